@@ -7,6 +7,7 @@ pub mod note;
 pub mod opening;
 pub mod progress;
 pub mod reading;
+pub mod side_world;
 pub mod store;
 pub mod theme;
 pub mod world_link;

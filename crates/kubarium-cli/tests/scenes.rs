@@ -5,7 +5,8 @@
 use kubarium_cli::scenes::{Worker, prove};
 use lesson::scene::{Choice, Scene};
 use page::scene::rehearsal::Rehearsal;
-use page::scene::{Event, Pace, wording};
+use page::scene::{Event, LineKind, Pace, wording};
+use page::task_bar::TaskState;
 
 const COUNTER: &str = "\
 --- world etcd 1
@@ -110,6 +111,58 @@ fn two_sides_differ_by_their_setup_and_starting_again_forgets_everything() {
     rehearsal.send(Event::Restart);
     rehearsal.rest().unwrap();
     assert_eq!(watched(&rehearsal), ["", "7"]);
+}
+
+#[test]
+fn the_bar_tells_a_step_on_the_way_from_a_mistake_and_keeps_the_tick() {
+    let mut rehearsal = open(&format!("{COUNTER}{GOAL}--- wrong\nValue: 2\n"));
+    let mut states = vec![rehearsal.stage.bar("Count to two.", "").state];
+    for choice in [Choice { control: 1, position: 1 }, COUNT, COUNT] {
+        rehearsal.send(Event::Choose(choice));
+        assert_eq!(rehearsal.stage.bar("", "").state, TaskState::Waiting);
+        rehearsal.rest().unwrap();
+        states.push(rehearsal.stage.bar("", "").state);
+    }
+    assert_eq!(states, [TaskState::Open, TaskState::Wrong, TaskState::Open, TaskState::Done]);
+
+    rehearsal.send(Event::Restart);
+    assert_eq!(rehearsal.stage.bar("", "").reply, "You reached this goal earlier.");
+    rehearsal.send(Event::Hint);
+    assert_eq!(rehearsal.stage.hint().unwrap(), "From the start, it takes 2 choices. The first is “Count”.");
+}
+
+#[test]
+fn its_console_takes_your_lines_and_survives_an_editor_and_a_program_that_never_ends() {
+    let mut rehearsal = open(COUNTER);
+    for line in ["vi notes", "sleep 1000"] {
+        rehearsal.send(Event::Type(line.into()));
+        let began = rehearsal.stage.main_run().now;
+        rehearsal.until(|stage| stage.pace() == Pace::Skipping).unwrap();
+        rehearsal.send(Event::Interrupt);
+        rehearsal.until(|stage| !stage.main_run().is_busy()).unwrap();
+        assert!(rehearsal.stage.main_run().now < began + 30_000_000, "only the timeout has ended `{line}`");
+        rehearsal.rest().unwrap();
+    }
+    for line in ["for n in 1 2; do", "etcdctl put count $n; done"] {
+        rehearsal.send(Event::Type(line.into()));
+    }
+    rehearsal.rest().unwrap();
+
+    assert_eq!(rehearsal.stage.main_run().watched, "2");
+    assert!(rehearsal.stage.console().iter().any(|line| line.kind == LineKind::Notice));
+}
+
+#[test]
+fn its_session_has_each_result_once_however_often_it_is_replayed() {
+    let mut rehearsal = open(COUNTER);
+    for _ in 0..2 {
+        rehearsal.send(Event::Choose(COUNT));
+        rehearsal.rest().unwrap();
+        rehearsal.send(Event::Turn(false));
+        rehearsal.send(Event::Turn(true));
+        rehearsal.rest().unwrap();
+    }
+    assert_eq!(rehearsal.stage.session().ended.len(), 2);
 }
 
 #[test]

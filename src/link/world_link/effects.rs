@@ -91,12 +91,11 @@ impl WorldLink {
         self.history.can_serve.set(false);
         messages::preload();
 
-        let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
         let name = match module {
             Module::Etcd => "etcd",
             Module::Kubernetes => "kubernetes",
         };
-        let spawned = WorldWorker::spawn(&script, name, move |report| match report {
+        let spawned = WorldWorker::spawn(self.router, name, move |report| match report {
             Report::Message(bytes) => self.receive(bytes),
             Report::CanServe => self.history.can_serve.set(true),
             Report::HasCommonCode => self.has_common_code.set(true),

@@ -4,7 +4,7 @@ use super::{Core, Notice, ReadingFacet, WorldLink};
 use crate::link::session;
 use crate::link::store::{Draft, Entry};
 use leptos::prelude::*;
-use page::{cluster::Need, reading};
+use page::{cluster::Need, reading, route::Route};
 use protocol::{EtcdRelease, Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
 
 impl ReadingFacet {
@@ -35,12 +35,8 @@ impl WorldLink {
         self.act(|core| core.open_link(fragment));
     }
 
-    /// Goes on with a cluster that has run elsewhere on the page, in the Playground.
-    pub fn continue_with(self, session: Session) {
-        self.act(|core| {
-            core.open_session(session);
-            core.go_to_cluster();
-        });
+    pub fn continue_scene(self, session: Session, note_title: &str, route: Route) {
+        self.act(|core| core.continue_scene(session, note_title, route));
     }
 
     pub fn open_stored(self, draft: Draft) -> Result<(), String> {

@@ -1,5 +1,6 @@
 //! The Web Worker in which the world runs.
 
+use crate::base::{dom, router::Router};
 use js_sys::Uint8Array;
 use protocol::ToWorld;
 use std::cell::Cell;
@@ -42,8 +43,6 @@ pub enum Report {
 /// A running worker. Dropping it ends it.
 pub struct WorldWorker {
     worker: Worker,
-    /// Its cluster module: `etcd` or `kubernetes`.
-    pub modules: &'static str,
     /// Whether it is still in use. A replaced worker may still have messages in the queue.
     alive: Rc<Cell<bool>>,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
@@ -51,16 +50,16 @@ pub struct WorldWorker {
 }
 
 impl WorldWorker {
-    /// Starts the script, an ES module that loads the wasm modules for this cluster, and passes its messages to
-    /// `report`.
+    /// Starts a worker with a cluster module, `etcd` or `kubernetes`, and passes its messages to `report`.
     ///
     /// # Errors
     /// If the browser does not start workers.
-    pub fn spawn(script: &str, modules: &'static str, report: impl Fn(Report) + 'static) -> Result<Self, String> {
+    pub fn spawn(router: Router, modules: &str, report: impl Fn(Report) + 'static) -> Result<Self, String> {
+        let script = router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         options.set_name(modules);
-        let worker = Worker::new_with_options(script, &options)
+        let worker = Worker::new_with_options(&script, &options)
             .map_err(|_| "this browser does not allow Web Workers on this page".to_owned())?;
         let report = Rc::new(report);
         let alive = Rc::new(Cell::new(true));
@@ -104,7 +103,7 @@ impl WorldWorker {
         };
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        Ok(Self { worker, modules, alive, _on_message: on_message, _on_error: on_error })
+        Ok(Self { worker, alive, _on_message: on_message, _on_error: on_error })
     }
 
     /// Asks it to fetch the code with which pods answer requests, as soon as it may prefetch.

@@ -1,9 +1,9 @@
 //! Gives [`page::drills::Round`] its events, and carries out its effects.
 
-use super::{Setting, prompt::Field, world::Worlds};
+use super::{Setting, world::Worlds};
 use crate::base::{dom, flow::FlowLink, router::Router};
-use crate::link::{embed, store, world_link::Report};
-use crate::views::help::tips_are_on;
+use crate::link::{embed, side_world::Report, store};
+use crate::views::{help::tips_are_on, prompt::Field};
 use leptos::prelude::*;
 use lesson::drill::Drills;
 use page::drills::{Candidates, Command, Context, Effect, Event, Mode, Round, Turn};

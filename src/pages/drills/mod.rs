@@ -8,7 +8,6 @@ mod link;
 mod log;
 mod map;
 mod progress;
-mod prompt;
 mod screen;
 mod summary;
 mod text;

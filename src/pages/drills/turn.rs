@@ -1,10 +1,10 @@
 //! The current turn of a round: its task bar and its console.
 
-use super::prompt::{Keys, Prompt};
 use super::verdict::{Explanations, ModelLine};
 use super::{Setting, changes::Changes, link::RoundLink, log::Log, progress::Dots};
 use crate::base::{dom, flow::FlowLink, route::Route};
 use crate::views::hooks::{closest, in_next_frame};
+use crate::views::prompt::{Keys, Prompt};
 use crate::views::prose::Prose;
 use crate::views::task_bar::{Placement, TaskBar};
 use leptos::{html::Div, prelude::*};

@@ -1,7 +1,7 @@
 //! The worlds of a round. Their clocks stand still: all drills run in forks.
 
 use crate::base::{dom, router::Router};
-use crate::link::world_link::{Report, WorldWorker};
+use crate::link::side_world::{Report, SideWorld};
 use protocol::{ClockControl, FromWorld, LabSetup, Session, ToWorld};
 
 /// A worker for each cluster module, because a round can alternate between them. The last one is in use. Dropping
@@ -10,7 +10,7 @@ use protocol::{ClockControl, FromWorld, LabSetup, Session, ToWorld};
 pub struct Worlds(Vec<World>);
 
 struct World {
-    worker: WorldWorker,
+    worker: SideWorld,
     setup: LabSetup,
 }
 
@@ -23,10 +23,10 @@ impl Worlds {
         setup: LabSetup,
         on_report: impl Fn(&str, Report) + 'static,
     ) -> Result<bool, String> {
-        let modules = if setup.kubernetes.is_some() { "kubernetes" } else { "etcd" };
-        let Some(position) = self.0.iter().position(|world| world.worker.modules == modules) else {
-            let script = router.asset(&dom::meta("kubarium-worker").ok_or("the page does not name its worker")?);
-            let worker = WorldWorker::spawn(&script, modules, move |report| on_report(modules, report))?;
+        let has_kubernetes = setup.kubernetes.is_some();
+        let module = SideWorld::module(has_kubernetes);
+        let Some(position) = self.0.iter().position(|world| world.module() == module) else {
+            let worker = SideWorld::spawn(router, has_kubernetes, move |report| on_report(module, report))?;
             self.0.push(World { worker, setup });
             return Ok(false);
         };
@@ -46,24 +46,25 @@ impl Worlds {
     }
 
     /// The message in a report, if it is from the world in use.
-    pub fn receive(&self, modules: &str, report: Report) -> Result<Option<FromWorld>, String> {
-        match (report, self.0.last().filter(|world| world.worker.modules == modules)) {
-            (Report::Died(reason), _) => Err(reason),
-            (Report::Message(bytes), Some(world)) => match protocol::decode(&bytes)? {
-                FromWorld::Loaded => world.start().map(|()| None),
-                // The first drill has its code, so the line is free for that of the others, and of tips.
-                message @ FromWorld::Trial(_) => {
-                    world.worker.prefetch();
-                    Ok(Some(message))
-                }
-                message => Ok(Some(message)),
-            },
-            _ => Ok(None),
+    pub fn receive(&self, module: &str, report: Report) -> Result<Option<FromWorld>, String> {
+        let message = report?;
+        let Some(world) = self.0.last().filter(|world| world.module() == module) else { return Ok(None) };
+
+        match message {
+            FromWorld::Loaded => world.start()?,
+            // The first drill has its code, so the line is free for that of the others, and of tips.
+            FromWorld::Trial(_) => world.worker.prefetch(),
+            _ => {}
         }
+        Ok(Some(message))
     }
 }
 
 impl World {
+    fn module(&self) -> &'static str {
+        SideWorld::module(self.setup.kubernetes.is_some())
+    }
+
     fn start(&self) -> Result<(), String> {
         self.worker.send(&ToWorld::Start(Session::of_lab(dom::random_seed(), self.setup.clone())))?;
         self.worker.send(&ToWorld::Clock(ClockControl::Pause))

@@ -8,7 +8,7 @@ use crate::base::{
 };
 use crate::link::{note::Run, world_link::NoteFacet};
 use crate::pages::{drills::Drills, learning::Learning, questions::QuestionsInText, scenes::Scenes};
-use crate::views::{insides::lazy_inside_figures, objects::lazy_figures};
+use crate::views::{insides::lazy_inside_figures, lending::Lender, objects::lazy_figures};
 use leptos::prelude::*;
 use lesson::data::Island;
 
@@ -36,8 +36,7 @@ pub fn Islands(text: Text) -> impl IntoView {
         <Learning text runs=runs.clone() />
         {drills.collect_view()}
         {use_context::<LabIslands>().map(|LabIslands(draw)| draw(text))}
-        <Scenes text />
-        <QuestionsInText text />
+        {Lender::of(text).map(|lender| view! { <Scenes text lender /><QuestionsInText text lender /> })}
         <LiveFigures text />
     }
 }

@@ -107,8 +107,8 @@ fn TileView(tile: Memo<Tile>, is_open: Signal<bool>, on_press: Callback<()>) -> 
         let own = own.or_else(|| is_mistaken.then(|| "✗".to_owned()));
         let is_wrong = is_mistaken || real_number.is_some();
         view! {
-            {real_number.map(|number| view! { <b class="question-number">{number}</b> })}
-            {own.map(|text| view! { <b class="question-number" class:is-wrong=is_wrong>{text}</b> })}
+            {real_number.map(|number| view! { <b class="question-number" data-mark=number></b> })}
+            {own.map(|text| view! { <b class="question-number" class:is-wrong=is_wrong data-mark=text></b> })}
         }
     };
 

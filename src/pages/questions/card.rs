@@ -1,37 +1,43 @@
-//! A question with its task, its picture and its buttons.
+//! A question with its task, its picture, its bar and its console.
 
 use super::board::BoardView;
 use super::console::{Console, Hint};
 use super::link::{QuestionLink, Terms};
 use super::verdict::Explanation;
-use crate::base::{dom, flow::FlowLink, layout::mark_page, route::Route, router::Router};
-use crate::views::hooks::{keep_focus, on_lost_focus, use_is_in_view};
-use leptos::{html, prelude::*};
+use crate::base::{dom, flow::FlowLink, layout::Pane, route::Route, router::Router};
+use crate::views::hooks::in_next_frame;
+use crate::views::lending::{Borrower, Lent, ToPanes};
+use crate::views::task_bar::{Placement, TaskBar};
+use leptos::{either::Either, html, prelude::*};
 use lesson::question::{Kind, Question};
-use page::question::{Answer, Asking, Event, Phase};
-use picture::question::{board, words};
+use page::question::{Action, Asking, Event, Setting};
+use picture::question::{WIDTH, board, words};
 
 /// Asks a question with new values, as often as you like.
 #[component]
-pub fn Series(question: Question, is_in_text: bool) -> impl IntoView {
+pub fn Series(
+    question: Question,
+    /// `None` on its own page.
+    borrower: Option<Borrower>,
+    on_next: Callback<()>,
+) -> impl IntoView {
     let question = StoredValue::new(question);
-    let first_seed = dom::random_seed();
-    let seed = RwSignal::new(first_seed);
+    let seed = RwSignal::new(dom::random_seed());
     let has_missed = StoredValue::new(false);
+    let setting = if borrower.is_some() { Setting::Note } else { Setting::OwnPage };
 
     let on_answer = Some(Callback::new(move |mistakes: Vec<String>| has_missed.set_value(!mistakes.is_empty())));
-    let on_again = Callback::new(move |()| seed.update(|seed| *seed = question.read_value().seed_after(*seed)));
-    let card = move || {
-        let seed = seed.get();
-        let starts_at_once = !is_in_text || seed != first_seed;
-        let is_repeated = has_missed.get_value();
-        let terms = Terms { on_answer, is_trial: false, starts_at_once, is_repeated, is_in_text };
-        view! { <Card question=question.get_value() seed terms on_again /> }
-    };
+    let on_again = Callback::new(move |()| {
+        seed.update(|seed| *seed = question.read_value().seed_after(*seed));
+        // The button goes with its bar.
+        request_animation_frame(|| dom::focus_first(".task-bar:not([hidden])"));
+    });
 
-    let host = NodeRef::<html::Div>::new();
-    keep_focus(host, move || seed.track());
-    view! { <div class="question-series" tabindex="-1" node_ref=host>{card}</div> }
+    move || {
+        let terms = Terms { on_answer, setting, is_repeated: has_missed.get_value() };
+        let seed = seed.get();
+        view! { <Card question=question.get_value() seed terms borrower on_again on_next /> }
+    }
 }
 
 #[component]
@@ -39,83 +45,125 @@ pub fn Card(
     question: Question,
     seed: u64,
     terms: Terms,
+    /// In a text, its cluster waits until you need it.
+    #[prop(optional_no_strip)]
+    borrower: Option<Borrower>,
     /// Asks for another draw.
     #[prop(optional)]
     on_again: Option<Callback<()>>,
+    #[prop(optional)] on_next: Option<Callback<()>>,
 ) -> impl IntoView {
     let (title, kind) = (question.title.clone(), question.kind);
     let link = QuestionLink::new(question, seed, terms);
     super::trial::continue_answer(link);
-    if terms.starts_at_once {
-        link.send(Event::Start);
+    match borrower {
+        Some(borrower) => {
+            borrower.stay_while(link.select(Asking::is_busy));
+            Effect::new(move || link.send(Event::At(borrower.is_at.get())));
+        }
+        None => link.send(Event::Start),
     }
 
     let (task, command) = link.peek(|asking| (asking.draw.task.clone(), asking.draw.command.clone()));
-    let is_right = link.select(|asking| Some(asking.verdict()?.mistakes.is_empty()));
-    let tone = move || is_right.get().map(|is_right| if is_right { "right" } else { "wrong" });
-    let has_console = link.select(move |asking| kind == Kind::Find && asking.phase == Phase::Open);
+    let is_judged = link.select(|asking| asking.verdict().is_some());
 
-    // The button that you have pressed may be gone, and the status says what has happened.
+    // Beside the picture, the explanation may begin below the edge of the screen.
     let root = NodeRef::<html::Div>::new();
-    let phase = link.select(|asking| (std::mem::discriminant(&asking.phase), asking.is_handed_in));
-    on_lost_focus(root, move || _ = phase.get(), focus_status);
-
-    // Before you begin, you may still be watching the step above.
-    let is_building = link.select(|asking| {
-        asking.takes_answer() && matches!(&asking.answer, Answer::Build(diagram) if !diagram.zones.is_empty())
+    Effect::new(move || {
+        let is_beside = borrower.is_some_and(|borrower| untrack(|| borrower.uses(Pane::Cluster)));
+        if let Some(root) = root.get().filter(|_| is_judged.get() && is_beside) {
+            in_next_frame(move || dom::keep_in_sight(&root));
+        }
     });
-    let cover = move || {
-        let question = root.get().filter(|_| terms.is_in_text && is_building.get())?;
-        Some(view! { <CoverPicture question=question.into() /> })
-    };
+
+    let picture = link.select(board);
+    let order = StoredValue::new(link.peek(|asking| asking.answer.reading_order(asking.draw.parts.len())));
+    let shape = move || (f64::from(WIDTH) / f64::from(picture.read().height)).to_string();
+    let mark = if kind == Kind::Find { "lends-prompt" } else { "lends-picture" };
 
     view! {
-        {cover}
         <div
             class="question"
             class:is-find=kind == Kind::Find
+            class:is-judged=is_judged
             role="group"
             aria-label=title.clone()
-            data-tone=tone
             node_ref=root
         >
             <div class="question-task">
                 <p class="question-title"><span>{words::kind(kind)}</span>" "<b>{title.clone()}</b></p>
                 <div inner_html=task></div>
                 {(!command.is_empty()).then(|| view! { <Command command /> })}
+                {borrower.map(|borrower| view! { <ToPanes borrower label="Answer in the picture" /> })}
             </div>
-            <BoardView
-                board=link.select(board)
-                order=link.peek(|asking| asking.answer.reading_order(asking.draw.parts.len()))
-                is_open=link.select(Asking::takes_answer)
-                on_event=Callback::new(move |event| link.send(event))
-            />
-            <div class="question-side">
-                <p class="question-status" role="status" tabindex="-1">{link.select(words::status)}</p>
-                <Explanation link />
-                <Buttons link on_again />
-                <Show when=move || has_console.get()>
-                    <Console link />
-                    {(!terms.is_trial).then(|| view! { <Hint link /> })}
-                </Show>
+            <div class="question-panes">
+                <Lent borrower pane=Pane::Cluster title="The cluster of this question" mark>
+                    <div class="question-picture" style:--shape=shape>
+                        <BoardView
+                            board=picture
+                            order=order.get_value()
+                            is_open=link.select(Asking::takes_answer)
+                            on_event=Callback::new(move |event| link.send(event))
+                        />
+                    </div>
+                </Lent>
+                <QuestionBar link borrower on_again on_next />
+                <Lent borrower pane=Pane::Console title="The console of this question" mark>
+                    <Console link on_next />
+                </Lent>
             </div>
+            <Show when=move || is_judged.get()>
+                <div class="question-side"><Explanation link /><NoteLink link /></div>
+            </Show>
         </div>
     }
 }
 
-/// Covers the diagram beside a note while a question that it would answer is on the screen.
 #[component]
-fn CoverPicture(question: web_sys::Element) -> impl IntoView {
-    let is_in_view = use_is_in_view(question);
-    move || {
-        if is_in_view.get() {
-            mark_page("predicting");
-        }
-    }
-}
+fn QuestionBar(
+    link: QuestionLink,
+    borrower: Option<Borrower>,
+    on_again: Option<Callback<()>>,
+    on_next: Option<Callback<()>>,
+) -> impl IntoView {
+    let (title, kind) = link.question.with_value(|question| (question.title.clone(), words::kind(question.kind)));
+    let bar = link.select(move |asking| asking.bar(&title, kind, words::status(asking), link.terms.setting));
+    let has_hint = link.select(|asking| asking.has_used_hint && asking.takes_answer());
 
-fn focus_status(root: &web_sys::Element, _gone: &web_sys::Element) {
-    dom::query(root, ".question-status").iter().for_each(dom::focus_element);
+    let on_press = Callback::new(move |action| match action {
+        Action::Start => link.send(Event::Start),
+        Action::SkipAhead => link.send(Event::SkipAhead),
+        Action::Hint => link.send(Event::ShowHint),
+        Action::Clear => link.send(Event::Clear),
+        Action::Check => link.send(Event::Check),
+        Action::Again => _ = on_again.map(|on_again| on_again.run(())),
+        Action::Next => _ = on_next.map(|on_next| on_next.run(())),
+    });
+
+    // A trial has a bar of its own.
+    if link.terms.setting == Setting::Trial {
+        let buttons = move || bar.get().help.into_iter().chain(bar.get().next);
+        return Either::Left(view! {
+            <div class="question-reply">
+                <p role="status">{move || bar.get().reply}</p>
+                <For each=buttons key=|button| button.label.clone() let:button>
+                    <button type="button" class="button" on:click=move |_| on_press.run(button.action)>{button.label}</button>
+                </For>
+            </div>
+        });
+    }
+
+    let placement = borrower.map(Borrower::placement);
+    Either::Right(move || {
+        let placement = placement.map_or(Some(Placement::Here), |placement| placement.get())?;
+        Some(untrack(|| {
+            view! {
+                <TaskBar bar on_press placement>
+                    <Show when=move || has_hint.get()><Hint link /></Show>
+                </TaskBar>
+            }
+        }))
+    })
 }
 
 /// It wraps between its words, and not after the hyphens of an option.
@@ -126,48 +174,10 @@ fn Command(command: String) -> impl IntoView {
 }
 
 #[component]
-fn Buttons(link: QuestionLink, on_again: Option<Callback<()>>) -> impl IntoView {
+fn NoteLink(link: QuestionLink) -> impl IntoView {
     let router: Router = expect_context();
-    let (kind, note) = link.question.with_value(|question| (question.kind, Route::Note(question.note.clone())));
-    let is_elsewhere = !link.terms.is_trial && router.route.get_untracked() != note;
-    let note = is_elsewhere.then(|| router.href(&note));
+    let note = link.question.with_value(|question| Route::Note(question.note.clone()));
+    let is_elsewhere = link.terms.setting != Setting::Trial && router.route.get_untracked() != note;
 
-    let start = link.select(|asking| match asking.phase {
-        Phase::Asleep if asking.needs_cluster() => Some("Start the cluster"),
-        Phase::Failed(_) => Some("Try again"),
-        _ => None,
-    });
-    let is_open = link.select(Asking::takes_answer);
-    let is_incomplete = link.select(|asking| !asking.answer.is_complete());
-    let is_judged = link.select(|asking| asking.verdict().is_some());
-    let send = move |event: Event| move |_| link.send(event.clone());
-
-    view! {
-        <div class="question-buttons">
-            {move || start.get().map(|label| view! {
-                <button type="button" class="button" on:click=send(Event::Start)>{label}</button>
-            })}
-            <Show when=move || is_open.get()>
-                <button
-                    type="button"
-                    class="button"
-                    class:primary=move || !is_incomplete.get()
-                    disabled=is_incomplete
-                    hidden=link.terms.is_trial
-                    on:click=send(Event::Check)
-                >
-                    "Check my answer"
-                </button>
-                {(kind != Kind::Find).then(|| view! {
-                    <button type="button" class="button plain" on:click=send(Event::Clear)>"Clear"</button>
-                })}
-            </Show>
-            <Show when=move || is_judged.get()>
-                {on_again.map(|on_again| view! {
-                    <button type="button" class="button" on:click=move |_| on_again.run(())>"Try another"</button>
-                })}
-                {note.clone().map(|note| view! { <a href=note>"Read the note"</a> })}
-            </Show>
-        </div>
-    }
+    is_elsewhere.then(|| view! { <p class="question-links"><a href=router.href(&note)>"Read the note"</a></p> })
 }

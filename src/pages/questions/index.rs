@@ -16,6 +16,8 @@ use lesson::site::QUESTIONS;
 use page::track::Standing;
 use picture::question::{example, words};
 use std::sync::Arc;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
 
 /// Draws the next step in the learner's track. Outside a track, it draws its argument, or else the way back to the path.
 pub type DrawNextUp = fn(Option<ViewFn>) -> AnyView;
@@ -28,6 +30,8 @@ pub fn Page(next_up: DrawNextUp) -> impl IntoView {
         fragment if fragment == MAIN => last.cloned().unwrap_or_default(),
         fragment => fragment,
     });
+
+    let is_list = move || name.read().is_empty();
 
     let title = NodeRef::<html::H1>::new();
     let focus_title = move || title.get_untracked().iter().for_each(|title| dom::focus_element(title));
@@ -44,8 +48,8 @@ pub fn Page(next_up: DrawNextUp) -> impl IntoView {
     });
 
     view! {
-        <div class="note questions">
-            <h1 class:visually-hidden=move || !name.read().is_empty() tabindex="-1" node_ref=title>{QUESTIONS.title}</h1>
+        <div class="note questions" class:is-list=is_list>
+            <h1 class:visually-hidden=move || !is_list() tabindex="-1" node_ref=title>{QUESTIONS.title}</h1>
             {content}
         </div>
     }
@@ -63,10 +67,23 @@ fn One(question: Question, questions: Arc<Questions>, next_up: DrawNextUp) -> im
         .map(|next| (href(router, next), next.title.clone()))
         .map(|(href, title)| ViewFn::from(move || view! { <NextQuestion href=href.clone() title=title.clone() /> }));
 
+    // The first link below the question leads to the next step in your track, the next question, or the list.
+    let links = NodeRef::<html::Div>::new();
+    let on_next = Callback::new(move |()| {
+        let first = links.get_untracked().and_then(|links| dom::query(&links, "a"));
+        if let Some(link) = first.and_then(|link| link.dyn_into::<HtmlElement>().ok()) {
+            link.click();
+        }
+    });
+
     view! {
-        <Series question is_in_text=false />
-        {next_up(to_following)}
-        <p class="question-links"><a href=router.href(&Route::Questions)>"All questions"</a></p>
+        <div class="question-page">
+            <Series question borrower=None on_next />
+            <div node_ref=links>
+                {next_up(to_following)}
+                <p class="question-links"><a href=router.href(&Route::Questions)>"All questions"</a></p>
+            </div>
+        </div>
     }
 }
 

@@ -18,11 +18,13 @@ use crate::base::{
     island::{Mount, Text},
     lazy::{Lazy, LazyView, wasm_split},
 };
+use crate::views::lending::Lender;
 use card::{Card, Series};
 use leptos::prelude::*;
 use lesson::data::Island;
 use link::Terms;
 use loading::{download, with_question};
+use page::question::Setting;
 
 /// Asks one draw of a question, starts its cluster at once, and records how it has gone.
 #[component]
@@ -36,8 +38,8 @@ pub fn PictureQuestion(
     #[prop(optional)]
     is_trial: bool,
 ) -> impl IntoView {
-    let is_repeated = TrialAnswer::is_reviewed();
-    let terms = Terms { on_answer, is_trial, starts_at_once: true, is_repeated, is_in_text: false };
+    let setting = if is_trial { Setting::Trial } else { Setting::Round };
+    let terms = Terms { on_answer, setting, is_repeated: TrialAnswer::is_reviewed() };
     view! { <Lazy view=move || lazy_question(name.clone(), seed, terms) /> }
 }
 
@@ -50,18 +52,22 @@ fn lazy_question(name: String, seed: u64, terms: Terms) -> LazyView {
 
 /// Brings the questions of a text to life.
 #[component]
-pub fn QuestionsInText(text: Text) -> impl IntoView {
+pub fn QuestionsInText(text: Text, lender: Lender) -> impl IntoView {
     let has_questions = text.data().islands.iter().any(|island| matches!(island, Island::Question(_)));
-    has_questions.then(|| view! { <Lazy view=move || lazy_in_text(text) fallback=|| () /> })
+    has_questions.then(|| view! { <Lazy view=move || lazy_in_text(text, lender) fallback=|| () /> })
 }
 
 #[wasm_split(questions, fallible)]
-fn lazy_in_text(text: Text) -> LazyView {
+fn lazy_in_text(text: Text, lender: Lender) -> LazyView {
     Ok(ViewFn::from(move || {
         let names = text.islands(|island| if let Island::Question(name) = island { Some(name.clone()) } else { None });
-        let show = |question| view! { <Series question is_in_text=true /> }.into_any();
         let questions = download();
-        let series = move |name| with_question(questions, name, show);
-        names.into_iter().map(move |(at, name)| view! { <Mount at replace=true>{series(name)}</Mount> }).collect_view()
+        let series = move |(at, name)| {
+            let borrower = lender.borrower(at, true);
+            let on_next = Callback::new(move |()| borrower.read_on(None));
+            let show = move |question| view! { <Series question borrower=Some(borrower) on_next /> }.into_any();
+            view! { <Mount at replace=true>{with_question(questions, name, show)}</Mount> }
+        };
+        names.into_iter().map(series).collect_view()
     }))
 }

@@ -44,9 +44,9 @@ fn EvidenceView(link: QuestionLink, evidence: Evidence) -> impl IntoView {
 
     view! {
         <p>{introduction}</p>
-        <div class="question-console" translate="no">
-            <div class="question-log is-evidence" role="group" aria-label="Output" tabindex="0">
-                <div class="question-echo">{format!("$ {command}")}</div>
+        <div class="small-console" translate="no">
+            <div class="small-log is-evidence" role="group" aria-label="Output" tabindex="0">
+                <div class="is-echo">{format!("$ {command}")}</div>
                 <Lines printed />
             </div>
         </div>

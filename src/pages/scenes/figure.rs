@@ -1,12 +1,12 @@
 //! A scene in its place: when it runs, and its picture.
 
-use super::controls::Controls;
-use super::link::SceneLink;
-use super::report::{Bar, Progress, Transcript};
-use crate::base::{dom, flow::FlowLink, island::Place, paint::use_painter};
+use super::bar::{Clock, SceneBar};
+use super::{console::Console, controls::Controls, link::SceneLink};
+use crate::base::{dom, flow::FlowLink, layout::Pane, paint::use_painter};
+use crate::views::hooks::use_is_in_view;
+use crate::views::lending::{Borrower, Lent, ToPanes};
 use leptos::{html, prelude::*};
 use leptos_use_document_visibility::use_document_visibility;
-use leptos_use_intersection_observer::{UseIntersectionObserverOptions, use_intersection_observer_with_options};
 use leptos_use_timeout_fn::use_timeout_fn;
 use lesson::scene::Scene;
 use page::scene::{Event, Stage};
@@ -15,81 +15,66 @@ use picture::scene::{Easel, act_of};
 use std::sync::Arc;
 use web_sys::{KeyboardEvent, MouseEvent, VisibilityState};
 
-/// How long a scene has to stay in view before it starts, in milliseconds. Scrolling past starts none.
-const LINGERING: f64 = 300.0;
 /// The time between two drawings of moving messages, in milliseconds.
 const FRAME: f64 = 33.0;
 
-/// Which one of the scenes on a page may have workers.
-#[derive(Clone, Copy, Default)]
-pub struct Turn {
-    holder: RwSignal<Option<Place>>,
-    is_holder_seen: RwSignal<bool>,
-}
-
 #[component]
-pub fn SceneFigure(at: Place, scene: Scene, turn: Turn) -> impl IntoView {
+pub fn SceneFigure(
+    scene: Scene,
+    borrower: Borrower,
+    /// Whether it is the scene that you were at last.
+    is_latest: Memo<bool>,
+    position: String,
+) -> impl IntoView {
     let link = SceneLink::new(Arc::new(scene));
-    take_turns(link, at, turn);
+    let figure = borrower.place;
+    let is_in_pane = Memo::new(move |_| borrower.uses(Pane::Cluster));
+    borrower.stay_while(link.select(|stage| stage.main_run().is_busy() && stage.is_ticking()));
+
+    let is_in_view = use_is_in_view(figure.element());
+    let visibility = use_document_visibility();
+    let is_shown = Memo::new(move |_| if is_in_pane.get() { borrower.is_at.get() } else { is_in_view.get() });
+    // A frame that is still outside of the screen starts no cluster.
+    let has_turn = Memo::new(move |had_turn| is_latest.get() && (had_turn == Some(&true) || is_shown.get()));
+    Effect::new(move || link.send(Event::Turn(has_turn.get())));
+    Effect::new(move || link.send(Event::Seen(is_shown.get() && visibility.get() == VisibilityState::Visible)));
 
     // The stylesheet shows the parts from the build, or hides them.
+    let has_picture = link.select(|stage| stage.runs.iter().all(|run| run.has_picture));
     let states = [
-        ("data-has-picture", link.select(|stage| stage.runs.iter().all(|run| run.has_picture))),
+        ("data-has-picture", has_picture),
+        ("data-in-pane", is_in_pane),
         ("data-ticking", link.select(Stage::is_ticking)),
-        ("data-solved", link.select(|stage| stage.main_run().is_solved)),
+        ("data-solved", link.select(|stage| stage.is_ticked)),
     ];
     Effect::new(move || {
-        dom::set(&at.element(), "data-live", "");
-        states.iter().for_each(|(name, is_so)| _ = at.element().toggle_attribute_with_force(name, is_so.get()));
+        dom::set(&figure.element(), "data-live", "");
+        for (name, is_so) in states {
+            let _ = figure.element().toggle_attribute_with_force(name, is_so.get());
+        }
     });
 
-    let claim = move || turn.holder.set(Some(at));
+    // Until its cluster runs, the pane shows the picture from the build.
+    let still = move || {
+        let still = dom::query(&figure.element(), ".scene-still").filter(|_| is_in_pane.get() && !has_picture.get())?;
+        Some(view! { <div class="scene-still" inner_html=still.inner_html()></div> })
+    };
+    let has_prompt = Memo::new(move |_| borrower.uses(Pane::Console));
+
     view! {
-        <div class="scene-live" on:pointerdown=move |_| claim() on:click=move |_| claim() on:change=move |_| claim()>
+        <div class="scene-live">
             <Controls link />
-            <Progress link />
-            <Picture link />
-            <Transcript link />
-            <Bar link />
+            <ToPanes borrower label="Go to its cluster" />
+            <Lent borrower=Some(borrower) pane=Pane::Cluster title="The cluster of this figure">
+                <div class="scene-picture" class:is-ticking=link.select(Stage::is_ticking)>{still}<Picture link /></div>
+                <Clock link />
+            </Lent>
+            <SceneBar link borrower position />
+            <Lent borrower=Some(borrower) pane=Pane::Console title="The console of this figure">
+                <Console link is_in_pane=has_prompt.get_untracked() />
+            </Lent>
         </div>
     }
-}
-
-/// Gives the scene the turn when it is in view, unless the one that has the turn is in view as well.
-fn take_turns(link: SceneLink, at: Place, Turn { holder, is_holder_seen }: Turn) {
-    let is_in_view = RwSignal::new(false);
-    // A strip at the edge of the screen does not count.
-    let options = UseIntersectionObserverOptions::default().root_margin("-15% 0px");
-    let observe = move |entries: Vec<web_sys::IntersectionObserverEntry>, _| {
-        is_in_view.set(entries.last().is_some_and(web_sys::IntersectionObserverEntry::is_intersecting));
-    };
-    use_intersection_observer_with_options(at.element(), observe, options);
-
-    let visibility = use_document_visibility();
-    let has_turn = Memo::new(move |_| holder.get() == Some(at));
-    let is_seen = Memo::new(move |_| is_in_view.get() && visibility.get() == VisibilityState::Visible);
-
-    Effect::new(move || link.send(Event::Turn(has_turn.get())));
-    Effect::new(move || {
-        link.send(Event::Seen(is_seen.get()));
-        if has_turn.get() {
-            is_holder_seen.set(is_seen.get());
-        }
-    });
-
-    let is_due = Memo::new(move |_| is_seen.get() && !is_holder_seen.get());
-    let claim = move |()| {
-        if is_due.get_untracked() {
-            is_holder_seen.set(true);
-            holder.set(Some(at));
-        }
-    };
-    let wait = use_timeout_fn(claim, LINGERING).start;
-    Effect::new(move || {
-        if is_due.get() {
-            wait(());
-        }
-    });
 }
 
 #[component]

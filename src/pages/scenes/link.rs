@@ -1,10 +1,14 @@
-//! Connects the flow of a scene to its workers.
+//! Connects the flow of a scene to its workers, its prompt and the record of learning.
 
-use crate::base::{dom, flow::FlowLink, router::Router};
-use crate::link::world_link::{Report, WorldWorker};
+use crate::base::{flow::FlowLink, route::Route, router::Router};
+use crate::link::side_world::SideWorld;
+use crate::link::store::{self, kinds::learning::Record};
+use crate::views::prompt::Field;
 use leptos::prelude::*;
 use lesson::scene::Scene;
+use page::drills::Candidates;
 use page::scene::{Effect, Event, Stage};
+use protocol::FromWorld;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -13,31 +17,40 @@ use std::sync::Arc;
 pub struct SceneLink {
     stage: RwSignal<Stage>,
     /// By side.
-    workers: StoredValue<BTreeMap<usize, WorldWorker>, LocalStorage>,
+    worlds: StoredValue<BTreeMap<usize, SideWorld>, LocalStorage>,
+    pub field: Field,
+    /// The key of its goal in the record; `None` outside of the site's notes.
+    key: StoredValue<Option<String>>,
     router: Router,
 }
 
 impl SceneLink {
     pub fn new(scene: Arc<Scene>) -> Self {
-        let workers = StoredValue::new_local(BTreeMap::new());
-        Self { stage: RwSignal::new(Stage::new(scene)), workers, router: expect_context() }
+        let router: Router = expect_context();
+        let route = router.route.get_untracked();
+        let key = matches!(route, Route::Note(_)).then(|| format!("{}#scene-{}", route.path(), scene.id));
+
+        let mut stage = Stage::new(scene);
+        stage.is_ticked = key.as_ref().is_some_and(|key| Record::read(store::get()).level(key).is_some());
+
+        let worlds = StoredValue::new_local(BTreeMap::new());
+        Self { stage: RwSignal::new(stage), worlds, field: Field::of_shell(), key: StoredValue::new(key), router }
     }
 
     fn spawn(self, side: usize) -> Result<(), String> {
-        let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
-        let modules = if self.peek(|stage| stage.scene.has_kubernetes()) { "kubernetes" } else { "etcd" };
-
-        let worker = WorldWorker::spawn(&script, modules, move |report| match report {
-            Report::Message(bytes) => self.send(match protocol::decode(&bytes) {
+        let world = SideWorld::spawn(self.router, self.peek(|stage| stage.scene.has_kubernetes()), move |report| {
+            self.send(match report {
+                Ok(FromWorld::Completion { id, start, candidates }) => {
+                    let words = candidates.into_iter().map(|candidate| candidate.text).collect();
+                    Event::Completed(Candidates { id, start: start as usize, words }, self.field.line())
+                }
                 Ok(message) => Event::Report(side, message),
                 Err(reason) => Event::Died(side, reason),
-            }),
-            Report::Died(reason) => self.send(Event::Died(side, reason)),
-            Report::CanAnswer | Report::HasCommonCode | Report::CanServe => {}
+            });
         })?;
 
-        worker.prefetch();
-        self.workers.update_value(|workers| _ = workers.insert(side, worker));
+        world.prefetch();
+        self.worlds.write_value().insert(side, world);
         Ok(())
     }
 }
@@ -59,9 +72,17 @@ impl FlowLink for SceneLink {
         let (side, result) = match effect {
             Effect::Spawn(side) => (side, self.spawn(side)),
             Effect::Send(side, message) => {
-                (side, self.workers.with_value(|workers| workers.get(&side).map_or(Ok(()), |it| it.send(&message))))
+                (side, self.worlds.with_value(|worlds| worlds.get(&side).map_or(Ok(()), |it| it.send(&message))))
             }
-            Effect::End(side) => return self.workers.update_value(|workers| _ = workers.remove(&side)),
+            Effect::End(side) => return self.worlds.update_value(|worlds| _ = worlds.remove(&side)),
+            Effect::Show(line) => return self.field.show(&line),
+            Effect::Record(level) => {
+                if let Some(key) = self.key.get_value() {
+                    Record::change(store::get(), |record| record.levels.reach(&key, level));
+                    store::announce();
+                }
+                return;
+            }
         };
 
         if let Err(reason) = result {

@@ -2,32 +2,51 @@
 //!
 //! All but this file is the part `scenes`. A scene has workers of its own, so it never touches the reader's cluster.
 
+mod bar;
+mod console;
 mod controls;
 mod figure;
 mod link;
-mod report;
 
 use crate::base::{
     island::{Mount, Text},
     lazy::{Lazy, LazyView, wasm_split},
+    router::Router,
 };
-use figure::{SceneFigure, Turn};
+use crate::views::lending::Lender;
+use figure::SceneFigure;
 use leptos::prelude::*;
 use lesson::data::Island;
 
 /// Brings the scenes of a text to life.
 #[component]
-pub fn Scenes(text: Text) -> impl IntoView {
+pub fn Scenes(text: Text, lender: Lender) -> impl IntoView {
     let has_scenes = text.data().islands.iter().any(|island| matches!(island, Island::Scene(_)));
-    has_scenes.then(|| view! { <Lazy view=move || lazy_scenes(text) fallback=|| () /> })
+    has_scenes.then(|| view! { <Lazy view=move || lazy_scenes(text, lender) fallback=|| () /> })
 }
 
 #[wasm_split(scenes, fallible)]
-pub(crate) fn lazy_scenes(text: Text) -> LazyView {
+pub(crate) fn lazy_scenes(text: Text, lender: Lender) -> LazyView {
     Ok(ViewFn::from(move || {
-        let turn = Turn::default();
+        let router: Router = expect_context();
+        // Other people's pages may have no panes.
+        let may_borrow = !router.embedded && !router.is_foreign(&router.route.get_untracked());
         let scenes = text.islands(|island| if let Island::Scene(scene) = island { scene.open() } else { None });
-        let figure = move |(at, scene)| view! { <Mount at><SceneFigure at scene turn /></Mount> };
-        scenes.into_iter().map(figure).collect_view()
+        let borrowers: Vec<_> = scenes.iter().map(|(at, _)| lender.borrower(*at, may_borrow)).collect();
+
+        // Only the scene that you were at last has workers.
+        let all = borrowers.clone();
+        let latest = Memo::new(move |before: Option<&Option<usize>>| {
+            all.iter().position(|borrower| borrower.is_at.get()).or(before.copied().flatten())
+        });
+
+        let figure = |(index, (at, scene)): (usize, _)| {
+            let borrower = borrowers[index];
+            let is_latest = Memo::new(move |_| latest.get() == Some(index));
+            let position = format!("Figure {} of {}", index + 1, borrowers.len());
+            let position = if borrowers.len() > 1 { position } else { String::new() };
+            view! { <Mount at><SceneFigure scene borrower is_latest position /></Mount> }
+        };
+        scenes.into_iter().enumerate().map(figure).collect::<Vec<_>>()
     }))
 }

@@ -27,6 +27,7 @@ use crate::views::{
     diagram::Surface,
     files::{Hub, lazy_transfers},
     hooks::in_next_frame,
+    lending::{LentPanes, LentSlot},
     panel::Panel,
     task_bar::TaskSlot,
     timeline::Timeline,
@@ -47,6 +48,7 @@ pub fn Workbench() -> impl IntoView {
     Hub::provide();
     provide_context(NoteDiscretion::default());
     provide_context(Explanations::default());
+    provide_context(LentPanes::default());
 
     let front_text = front::use_front_text();
     follow_address();
@@ -186,6 +188,7 @@ fn PaneFrame(pane: Pane, children: Children) -> impl IntoView {
             aria-labelledby=move || layout.has_tabs().then(|| format!("tab-{}", pane.id()))
             hidden=move || !layout.shows(pane)
         >
+            <LentSlot pane />
             {children()}
         </div>
     }

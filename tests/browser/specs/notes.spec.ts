@@ -30,7 +30,8 @@ test('what a block creates stays until it is cleaned up, and its commands can be
 });
 
 test('the anchor of a renamed heading leads to its section', { tag: '@gate' }, async ({ site, page }) => {
-  await site.ready('notes/probes#dead-is-restarted');
+  await site.open('notes/probes#dead-is-restarted');
+  await expect(page.locator('.scene-box').first()).toHaveAttribute('data-live', '', { timeout: 120_000 });
   await expect(page.getByRole('heading', { name: /^Liveness/ })).toBeInViewport();
   await page.evaluate(() => {
     const link = Object.assign(document.createElement('a'), { href: 'notes/storage#on-demand' });

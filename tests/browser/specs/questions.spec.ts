@@ -4,7 +4,8 @@ import { button, excess, expect, test, violations } from '../support/site';
 
 const picture = (page: Page) => page.getByRole('group', { name: 'The picture', exact: true });
 const part = (page: Page, name: string) => picture(page).getByRole('button', { name: new RegExp(`^${name}`) });
-const status = (page: Page) => page.locator('.question-status');
+const bar = (page: Page) => page.getByRole('region', { name: 'Your task' });
+const status = (page: Page) => bar(page).getByRole('status');
 const SLOW = { timeout: 60_000 };
 
 test('a diagram is built by keyboard, and a wrong arrow is explained by the real calls', { tag: '@gate' }, async ({ page }) => {
@@ -21,7 +22,7 @@ test('a diagram is built by keyboard, and a wrong arrow is explained by the real
 
   await button(page, 'Check my answer').press('Enter');
   await expect(status(page)).toContainText('Not quite.', SLOW);
-  await expect(status(page)).toBeFocused();
+  await expect(bar(page)).toBeFocused();
   await expect(page.getByRole('list', { name: 'Your mistakes' }).getByRole('listitem')).toHaveText([
     /^The scheduler never called etcd, only the API server \(\d+ messages\)\.$/,
     /^An arrow was missing: the scheduler called the API server/,
@@ -52,6 +53,29 @@ test('a stopped member is found with the console, which counts as done alone', a
   await expect(page.getByRole('listitem').filter({ hasText: 'Find the member' })).toContainText('done alone');
 });
 
+test("a question in a note has the only prompt, and gives the note's cluster back", async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.ready('notes/etcd-tour');
+  await site.run('export MINE=42');
+  await page.locator('.question-place').evaluate((place) => place.scrollIntoView());
+
+  const prompt = page.getByRole('textbox', { name: 'Your command for this question' });
+  await expect(prompt).toBeFocused(SLOW);
+  await expect(page.getByRole('textbox')).toHaveCount(1);
+  await page.keyboard.type('echo "[$MINE]"\n');
+  await expect(page.getByRole('log', { name: 'Output' })).toContainText('[]', SLOW);
+
+  await part(page, 'etcd-1').click();
+  await button(page, 'Check my answer').click();
+  await expect(status(page)).toContainText('had stopped.');
+  for (const shown of [picture(page), bar(page), prompt]) await expect(shown).toBeInViewport({ ratio: 1 });
+  expect(await violations(page)).toEqual([]);
+
+  await button(page, 'Next').click();
+  await expect(site.input).toBeFocused();
+  expect(await site.outputOf('echo $MINE')).toEqual(['42']);
+});
+
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 664 }, hasTouch: true });
 
@@ -77,7 +101,8 @@ test.describe('on a phone', () => {
 
   test('a note traces a request by touch, and asks again', async ({ page }) => {
     await page.goto('notes/reading-consistently');
-    await button(page, 'Start the cluster').tap(SLOW);
+    await page.locator('.question').waitFor(SLOW);
+    await page.locator('.question').evaluate((question) => question.scrollIntoView());
     await expect(status(page)).toContainText('Choose the parts in the order', SLOW);
 
     // The member that you ask always acts first.
@@ -88,6 +113,7 @@ test.describe('on a phone', () => {
 
     await expect(page.getByRole('list', { name: 'Your mistakes' })).toContainText(`You left out etcd-${asked}.`, SLOW);
     await expect(part(page, `etcd-${asked}`)).toHaveAccessibleName(/number 1 in the real order/);
+    await expect(bar(page)).toBeInViewport({ ratio: 1 });
     expect(await excess(page)).toBe(0);
     expect(await violations(page, '.question')).toEqual([]);
 

@@ -22,29 +22,37 @@ The ReplicaSet counts them.
 
 /** Other workers only download a file. */
 const worlds = (page: Page) => page.workers().filter((worker) => worker.url().includes('start-worker'));
-const picture = (scene: Locator) => scene.locator('.scene-live svg.scene');
+const bar = (page: Page) => page.getByRole('region', { name: 'Your task' });
+const cluster = (page: Page) => page.getByRole('region', { name: 'The cluster of this figure' });
+const commands = (page: Page) => page.getByRole('log', { name: 'Commands' });
+const prompt = (page: Page) => page.getByRole('textbox', { name: 'Your command for this figure' });
 
 async function show(scene: Locator) {
-  await scene.evaluate((figure) => figure.scrollIntoView({ block: 'center' }));
+  await scene.evaluate((figure) => figure.scrollIntoView());
+  await expect(scene).toHaveAttribute('data-at', '', SLOW);
   await expect(scene).toHaveAttribute('data-has-picture', '', SLOW);
 }
 
-test('a leader without links loses its write, and the scene runs only in view', { tag: '@gate' }, async ({ site, page }) => {
+test('a scene borrows the panes, in which a leader without links loses its write', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('notes/quorum-and-raft');
   const scene = page.locator('#scene-raft');
   expect(worlds(page)).toHaveLength(1);
   await show(scene);
+  await expect(prompt(page)).toBeFocused();
+  await expect(page.getByRole('textbox')).toHaveCount(1);
 
-  for (const other of ['etcd-1', 'etcd-2']) await scene.getByRole('button', { name: new RegExp(`^Cut.*etcd-0.*${other}`) }).press('Enter');
+  for (const other of ['etcd-1', 'etcd-2']) await cluster(page).getByRole('button', { name: new RegExp(`^Cut.*etcd-0.*${other}`) }).press('Enter');
   await scene.getByRole('button', { name: 'Write to etcd-0' }).press('Enter');
-  await expect(scene.getByRole('log')).toContainText(/put key.*Error/s, SLOW);
-  expect(await violations(page, '#scene-raft')).toEqual([]);
-  expect(await site.outputOf('etcdctl get first; echo code $?')).toEqual(['code 0']);
+  await expect(commands(page)).toContainText(/put key.*Error/s, SLOW);
+  expect(await violations(page)).toEqual([]);
 
   await scene.getByRole('button', { name: 'Write to etcd-1' }).click();
   await expect(scene).toHaveAttribute('data-ticking');
   await page.getByRole('heading', { level: 1 }).scrollIntoViewIfNeeded();
+  await expect(cluster(page)).toBeHidden(SLOW);
   await expect(scene).not.toHaveAttribute('data-ticking');
+  expect(await site.outputOf('etcdctl get key; echo code $?')).toEqual(['code 0']);
+
   await page.locator('.prose').getByRole('link', { name: 'Reading consistently', exact: true }).click();
   await expect.poll(() => worlds(page).length).toBe(1);
 });
@@ -57,17 +65,18 @@ test('only a readiness probe stops a broken rollout, and the console continues w
 
   await scene.getByRole('button', { name: 'Roll out a broken version' }).click();
   await expect(scene.getByRole('log')).toContainText('$((++release))');
-  await expect(picture(scene)).toHaveAccessibleName(/readiness probe fails/, SLOW);
+  await expect(scene.locator('.scene-live svg.scene')).toHaveAccessibleName(/readiness probe fails/, SLOW);
   await expect(scene).toContainText(/Waiting for you · \d+ s skipped/, SLOW);
   await expect(scene).toContainText('none failed');
 
   await scene.getByRole('switch', { name: 'Readiness probe' }).press('Space');
   await expect(scene.locator('.scene-live .of-requests')).toContainText(/\d+ failed/, SLOW);
+  await expect(bar(page)).toBeInViewport({ ratio: 1 });
   expect(await violations(page, '#scene-rollout')).toEqual([]);
   expect(await excess(page)).toBeLessThanOrEqual(0);
 
-  await page.setViewportSize({ width: 1366, height: 768 });
   await scene.getByRole('button', { name: 'Open in the console' }).click();
+  await page.setViewportSize({ width: 1366, height: 768 });
   await expect(page).toHaveURL(/playground/);
   expect(await site.outputOf('kubectl get deployment shop -o jsonpath={..image}; echo', 120_000)).toEqual(['example.com/shop:broken-1']);
 });
@@ -80,15 +89,48 @@ test('of many scenes, one has a worker, and the others keep what you did', async
 
   await show(first);
   await first.locator('.scene-live .scene-controls button').first().click();
-  await expect(first.locator('.scene-clock')).toContainText('Waiting for you', SLOW);
-  const before = await first.getByRole('log').innerText();
+  await expect(commands(page)).toContainText('scaled', SLOW);
+  await expect(bar(page)).toHaveAttribute('data-state', 'wrong', SLOW);
+  const before = await commands(page).innerText();
 
   await show(last);
   await expect.poll(() => worlds(page).length).toBeLessThanOrEqual(3);
   await show(first);
-  await first.getByRole('button', { name: 'Keep running' }).click();
+  await button(page, 'Keep running').click();
   await expect(first).toHaveAttribute('data-ticking', '', SLOW);
-  expect(await first.getByRole('log').innerText()).toBe(before);
+  expect(await commands(page).innerText()).toBe(before);
+});
+
+test('a goal keeps its tick, Enter gives the panes back, and a cluster of etcd continues at /etcd', async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.open('notes/leases-and-locks#scene-choose-a-ttl');
+  const scene = page.locator('#scene-choose-a-ttl');
+  await expect(scene).toHaveAttribute('data-has-picture', '', SLOW);
+
+  await scene.getByRole('slider').and(page.locator(':enabled')).fill('1');
+  await expect(bar(page)).toHaveAttribute('data-state', 'waiting');
+  await expect(bar(page)).toHaveAttribute('data-state', 'open', SLOW);
+  await scene.getByRole('button', { name: 'Crash the server' }).click();
+  await expect(bar(page)).toHaveAttribute('data-state', 'done', SLOW);
+  await expect(bar(page)).toBeInViewport({ ratio: 1 });
+  await prompt(page).press('Enter');
+  await expect(site.input).toBeFocused();
+  await expect(scene.locator('.scene-result')).toBeInViewport();
+
+  await page.reload();
+  await expect(bar(page)).toContainText('You reached this goal earlier.', SLOW);
+  await expect(scene.locator('.scene-result')).toBeVisible();
+
+  await prompt(page).fill('etcdctl put mine 42');
+  await prompt(page).press('Enter');
+  await expect(commands(page)).toContainText('OK', SLOW);
+  await button(page, 'Open in the console').click();
+  await expect(page).toHaveURL(/\/etcd$/);
+  await site.answers();
+  await page.reload();
+  expect(await site.outputOf('etcdctl get mine --print-value-only', 120_000)).toEqual(['42']);
+  await expect(page.locator('.cluster-name')).toHaveText(/^Cluster: Figure in Leases/);
+  await expect(page.locator('.banner:visible')).toHaveCount(0);
 });
 
 test('a scene has a picture without scripts', async ({ browser, baseURL }) => {
@@ -111,11 +153,12 @@ test("another author's scene runs on its own, and its goal ticks", async ({ page
   // A control waits for its cluster.
   await scene.getByRole('slider', { name: 'Replicas' }).and(page.locator(':enabled')).press('Home');
   await expect(scene.getByRole('status')).toHaveText('That is not two.', SLOW);
+  await expect(bar(page)).toContainText('Have <b>two</b> ready pods');
   await expect(scene.getByText('The ReplicaSet counts them.')).toBeHidden();
   await scene.getByRole('slider', { name: 'Replicas' }).fill('2');
   await expect(scene.getByText('The ReplicaSet counts them.')).toBeVisible(SLOW);
 
   await button(page, 'Start again').click();
   await expect(scene.getByRole('slider', { name: 'Replicas' })).toHaveValue('1');
-  await expect(scene).not.toHaveAttribute('data-solved');
+  await expect(scene.getByRole('status')).toHaveText('You reached this goal earlier.');
 });

@@ -61,12 +61,12 @@ export function phoneVisits(browser, until) {
 
     async question(site) {
       await browser.open(`${site}questions#find-member`);
-      await press('.question-prompt :is(input, textarea)');
+      await press('.question-console textarea');
       await browser.type('etcdctl version\n');
-      await shows('.question-log', /API version/);
+      await shows('.small-log', /API version/);
       await press('.question-board button', 'etcd-1');
-      await press('.question-buttons button', 'Check my answer');
-      await shows('.question-status', /had stopped/);
+      await press('.task-buttons button', 'Check my answer');
+      await shows('.task-reply', /had stopped/);
     },
   };
 }

@@ -19,6 +19,7 @@ pub mod kept;
 pub mod lab;
 pub mod lab_list;
 pub mod lab_source;
+pub mod lending;
 pub mod moved;
 pub mod new_cluster;
 pub mod note;

@@ -1,13 +1,13 @@
 //! Proves a lab with the prover of `kubarium labs`, whose actions run in a worker of their own.
 
-use crate::base::{dom, router::Router};
-use crate::link::world_link::{Report, WorldWorker};
-use gloo_timers::future::TimeoutFuture;
+use crate::base::router::Router;
+use crate::link::side_world::{Report, SideWorld};
 use leptos::{prelude::*, task::spawn_local_scoped_with_cancellation};
 use lesson::Lab;
 use lesson::proof::{self, Action, Claim, Failure, Prover, SEEDS};
 use protocol::{FromWorld, Session, Setup, ToWorld, objects::Packed};
-use std::{cell::RefCell, collections::VecDeque, rc::Rc, sync::Arc};
+use std::task::{Poll, Waker};
+use std::{cell::RefCell, collections::VecDeque, future::poll_fn, rc::Rc, sync::Arc};
 
 /// The most bytes of the console that are kept to explain a failure.
 const CONSOLE_MAX: usize = 4_000;
@@ -105,17 +105,28 @@ fn shortened(Failure { reason, output }: Failure) -> Failure {
 
 /// A worker that only the proof sees. Dropping it ends it.
 struct Bench {
-    worker: WorldWorker,
-    inbox: Rc<RefCell<VecDeque<Report>>>,
+    worker: SideWorld,
+    inbox: Rc<RefCell<Inbox>>,
+}
+
+#[derive(Default)]
+struct Inbox {
+    reports: VecDeque<Report>,
+    reader: Option<Waker>,
 }
 
 impl Bench {
     async fn spawn(router: Router, lab: &Lab) -> Result<Self, String> {
-        let inbox = Rc::<RefCell<VecDeque<Report>>>::default();
-        let script = router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
-        let modules = if lab.lab_setup.kubernetes.is_some() { "kubernetes" } else { "etcd" };
+        let inbox = Rc::<RefCell<Inbox>>::default();
         let posted = inbox.clone();
-        let worker = WorldWorker::spawn(&script, modules, move |report| posted.borrow_mut().push_back(report))?;
+        let worker = SideWorld::spawn(router, lab.lab_setup.kubernetes.is_some(), move |report| {
+            let mut inbox = posted.borrow_mut();
+            inbox.reports.push_back(report);
+            if let Some(reader) = inbox.reader.take() {
+                reader.wake();
+            }
+        })?;
+
         worker.prefetch();
         let bench = Self { worker, inbox };
         while !matches!(bench.next().await?, FromWorld::Loaded) {}
@@ -125,16 +136,12 @@ impl Bench {
     }
 
     async fn next(&self) -> Result<FromWorld, String> {
-        loop {
-            let report = self.inbox.borrow_mut().pop_front();
-            match report {
-                None | Some(Report::CanAnswer | Report::HasCommonCode | Report::CanServe) => {
-                    TimeoutFuture::new(5).await
-                }
-                Some(Report::Died(reason)) => return Err(format!("The cluster stopped: {reason}.")),
-                Some(Report::Message(message)) => return protocol::decode(&message),
-            }
-        }
+        let report = poll_fn(|context| {
+            let mut inbox = self.inbox.borrow_mut();
+            inbox.reader = Some(context.waker().clone());
+            inbox.reports.pop_front().map_or(Poll::Pending, Poll::Ready)
+        });
+        report.await.map_err(|reason| format!("The cluster stopped: {reason}."))
     }
 
     async fn act(&self, action: &Action) -> proof::Report {

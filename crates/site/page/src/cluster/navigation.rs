@@ -4,9 +4,11 @@ use super::handover::Held;
 use super::keeper::{Keeper, Standing};
 use super::need::{Need, slot_of_exercise};
 use super::{Arrival, Cluster, Effect, wording};
+use crate::provenance::{Provenance, Section};
 use crate::route::{INCIDENT, Route, is_slug};
+use crate::session::Record;
 use crate::store::heads::{self, Slot};
-use crate::store::{Browser, Entry, Store, kinds::exams};
+use crate::store::{Browser, Entry, Origin, Store, kinds::exams};
 use protocol::{EtcdRelease, Input, Session, Setup};
 use std::collections::VecDeque;
 
@@ -256,7 +258,23 @@ impl<B: Browser> Cluster<'_, B> {
             // The page of the exam only shows the tasks of the latest one.
             Some(_) => (Route::Console, Need::Any),
         };
-        self.emit(Effect::Navigate(route.clone(), ticket.unwrap_or_default().to_owned()));
+        let fragment = ticket.unwrap_or_default().to_owned();
+        self.go_to(route, fragment, need);
+    }
+
+    /// Goes on with the cluster of a scene on another page. The clusters of both pages stay theirs, so it needs no notice.
+    pub fn continue_scene(&mut self, mut session: Session, note_title: &str, route: Route) {
+        Provenance::current(self.store.browser().build()).write(&mut session);
+        // With any other origin, it would count as an attempt at the note.
+        let entry = self.store.new_entry([wording::OF_SCENE, note_title].concat(), Origin::Opened);
+
+        self.switch(Keeper::new(entry, Record::of(session), Standing::OnTrial));
+        let need = Need::of_route(&route);
+        self.go_to(route, String::new(), need);
+    }
+
+    fn go_to(&mut self, route: Route, fragment: String, need: Need) {
+        self.emit(Effect::Navigate(route.clone(), fragment));
 
         self.keeper.chosen_on = Some(route.clone());
         self.page.route = route;

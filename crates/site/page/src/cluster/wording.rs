@@ -12,9 +12,12 @@ const QUOTED_MAX: usize = 80;
 
 pub(super) const STORE_NOT_LOADED: &str = "the code for storing it could not be loaded";
 
+/// What the name of a scene's cluster begins with.
+pub(super) const OF_SCENE: &str = "Figure in ";
+
 pub(super) fn cluster_name(entry: &Entry, lab: Option<&str>) -> String {
     let owner = match lab.map(slot_of_exercise) {
-        _ if entry.origin == Origin::Opened => "Shared: ",
+        _ if entry.origin == Origin::Opened && !entry.name.starts_with(OF_SCENE) => "Shared: ",
         Some(Slot::Lab) => "Lab: ",
         // Their names say what they are.
         _ => "",

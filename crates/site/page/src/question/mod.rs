@@ -1,30 +1,35 @@
 //! The flow of a question with the picture: your answer, and the cluster that judges it.
 //!
-//! A question has a worker of its own, from the first press until the verdict is complete.
+//! A question has a worker of its own, from when it needs its cluster until the verdict is complete.
 
 mod answer;
+mod bar;
 mod reports;
 mod terminal;
 mod truth;
 
 pub use answer::{Answer, Call, Change, Diagram, ZONE_CAPACITY, Zone};
+pub use bar::{Action, Setting};
+pub(crate) use terminal::{NO_FULL_SCREEN, visible};
 pub use terminal::{Printed, Terminal};
 pub use truth::{Mistake, Truth, Turn, Way, Wiring};
 
 use crate::cluster::Scene;
 use crate::console::line::Line;
 use crate::drills::Completion;
-use crate::store::kinds::learning::Level;
+use crate::store::kinds::learning::{Level, Levels, Miss};
 use calendar::micros::SECOND;
-use lesson::question::{Draw, Kind};
+use lesson::question::{Draw, Kind, Question};
 use protocol::objects::Packed;
 use protocol::trial::{self, Trial};
-use protocol::{ClockControl, FromWorld, Input, ToWorld, Waterfall};
+use protocol::{ClockControl, FromWorld, Input, Stream, ToWorld, Waterfall};
 use std::collections::VecDeque;
 use terminal::TERMINAL;
 
 /// The speed at which the command of a question runs, in thousandths of real time.
 const HURRY: u32 = 8_000;
+/// The same after Skip ahead.
+const SKIPPING: u32 = 60_000;
 /// How long a cluster runs on after your latest input, in microseconds.
 const ATTENTION: u64 = 120 * SECOND;
 /// How long the command of a clue may take. Without etcd, the API server gives up after a minute.
@@ -34,6 +39,8 @@ const CLUE_SECONDS: u32 = 70;
 #[expect(clippy::large_enum_variant, reason = "an event is handled at once")]
 pub enum Event {
     Start,
+    /// Whether you are at it, in a text.
+    At(bool),
     /// On the part with this index.
     Press(usize),
     Place(Zone),
@@ -42,6 +49,8 @@ pub enum Event {
     ShowHint,
     Type(String),
     Interrupt,
+    /// Hurries to the end of the command in the console.
+    SkipAhead,
     Complete(Line),
     /// A report of the worker, with the line that is in the prompt by now.
     Report(FromWorld, Line),
@@ -68,12 +77,18 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// `could_look_it_up` says that the page has shown the answer, which counts as help.
-    pub fn level(self, could_look_it_up: bool) -> Level {
-        match (self.is_right, self.has_used_hint || could_look_it_up) {
+    /// Writes it into the record. `is_repeated` says that you have just read the explanation of a wrong answer to the
+    /// same question, which counts as help and says nothing about tomorrow.
+    pub fn record(self, levels: &mut Levels, question: &Question, is_repeated: bool, today: u32) {
+        let level = match (self.is_right, self.has_used_hint || is_repeated) {
             (false, _) => Level::Seen,
             (true, true) => Level::Helped,
             (true, false) => Level::Alone,
+        };
+
+        levels.reach(&question.path(), level);
+        if !is_repeated {
+            levels.review(Miss::Question(question.slug.clone()), self.is_right, today);
         }
     }
 }
@@ -117,13 +132,19 @@ pub struct Asking {
     /// Whether you have pressed Check.
     pub is_handed_in: bool,
     pub has_used_hint: bool,
+    /// Whether your latest press was Check, without enough of an answer.
+    is_check_early: bool,
 
     pub cluster: Scene,
     pub terminal: Terminal,
+    /// The lines that you have typed while the cluster starts.
+    pub queued: Vec<String>,
+    has_typed: bool,
     completion: Completion,
     /// World times in microseconds: the present, and when a running clock pauses.
     now: u64,
     rests_at: Option<u64>,
+    hurries_until: Option<u64>,
 
     /// The id of the question's command, and the time at which it has ended.
     ended: Option<(u64, u64)>,
@@ -146,11 +167,15 @@ impl Asking {
             phase: Phase::Asleep,
             is_handed_in: false,
             has_used_hint: false,
+            is_check_early: false,
             cluster: Scene::default(),
             terminal: Terminal::default(),
+            queued: Vec::new(),
+            has_typed: false,
             completion: Completion::default(),
             now: 0,
             rests_at: None,
+            hurries_until: None,
             ended: None,
             messages: None,
             stopped: None,
@@ -164,12 +189,20 @@ impl Asking {
         let has_console = self.draw.kind == Kind::Find && self.phase == Phase::Open;
         match event {
             Event::Start => self.start(),
+            Event::At(true) if self.phase == Phase::Asleep && self.needs_cluster() => self.start(),
+            Event::At(true) => {}
+            Event::At(false) => self.fall_asleep(),
             Event::Report(report, typed) => self.receive(report, &typed),
             Event::Died(reason) => self.fail(reason),
             Event::ShowHint => self.has_used_hint = true,
 
-            Event::Type(text) if has_console => self.give(Input::Submit { terminal: TERMINAL, text }),
+            Event::Type(text) => self.enter(text),
+            Event::SkipAhead if has_console && self.terminal.is_busy() => {
+                self.hurries_until = Some(self.now + u64::from(CLUE_SECONDS) * SECOND);
+                self.send(ToWorld::Clock(ClockControl::Speed(SKIPPING)));
+            }
             Event::Interrupt if has_console => self.give(Input::Interrupt { terminal: TERMINAL }),
+            Event::Interrupt => self.queued.clear(),
             Event::Complete(line) if has_console => {
                 let id = self.completion.request(line.clone());
                 let cursor = u32::try_from(line.cursor).unwrap_or(u32::MAX);
@@ -193,6 +226,15 @@ impl Asking {
 
     pub fn has_kubernetes(&self) -> bool {
         self.draw.session.lab.as_ref().is_some_and(|lab| lab.kubernetes.is_some())
+    }
+
+    /// Whether a command runs in its cluster.
+    pub fn is_busy(&self) -> bool {
+        match self.phase {
+            Phase::Running(_) | Phase::Reading => true,
+            Phase::Open => self.terminal.is_busy(),
+            _ => false,
+        }
     }
 
     /// Whether a press on the picture counts.
@@ -224,8 +266,7 @@ impl Asking {
     /// After a failure, it begins with a new cluster and keeps your answer.
     fn start(&mut self) {
         if matches!(self.phase, Phase::Failed(_)) {
-            let fresh = Self::new(self.draw.clone(), self.seed);
-            *self = Self { answer: self.answer.clone(), has_used_hint: self.has_used_hint, ..fresh };
+            self.forget_cluster();
         }
         if self.phase == Phase::Asleep {
             self.phase = Phase::Starting;
@@ -233,8 +274,34 @@ impl Asking {
         }
     }
 
+    fn forget_cluster(&mut self) {
+        let fresh = Self::new(self.draw.clone(), self.seed);
+        *self = Self { answer: self.answer.clone(), has_used_hint: self.has_used_hint, ..fresh };
+    }
+
+    /// A cluster that you have not touched is easy to start again, and need not take memory until then.
+    fn fall_asleep(&mut self) {
+        if matches!(self.phase, Phase::Starting | Phase::Open) && !self.is_handed_in && !self.has_typed {
+            self.forget_cluster();
+            self.effects.push(Effect::End);
+        }
+    }
+
+    fn enter(&mut self, text: String) {
+        self.has_typed = true;
+        match self.phase {
+            Phase::Open => self.give(Input::Submit { terminal: TERMINAL, text }),
+            Phase::Asleep | Phase::Starting => {
+                self.start();
+                self.queued.push(text);
+            }
+            _ => self.terminal.printed.add(Stream::Notice, "The cluster of this question no longer runs."),
+        }
+    }
+
     fn change_answer(&mut self, event: &Event) {
         self.start();
+        self.is_check_early = matches!(event, Event::Check) && !self.answer.is_complete();
         match (event, &mut self.answer) {
             (Event::Press(part), answer) if *part < self.draw.parts.len() => answer.press(*part),
             (Event::Place(zone), Answer::Build(diagram)) => diagram.place(*zone),

@@ -1,6 +1,6 @@
 //! Takes the reports of a question's worker.
 
-use super::terminal::TERMINAL;
+use super::terminal::{NO_FULL_SCREEN, TERMINAL};
 use super::{Answer, Asking, Effect, Evidence, Phase, Printed, Truth, Way, Wiring, truth};
 use crate::console::line::Line;
 use crate::drills::Candidates;
@@ -13,8 +13,8 @@ use protocol::{ClockControl, CommandState, Frame, FromWorld, Input, Story, Strea
 /// How long the command of a question may take, and how long its effects may take after that, in microseconds.
 const COMMAND_TIMEOUT: u64 = 60 * SECOND;
 const AFTERMATH: u64 = 8 * SECOND;
-
-const NO_FULL_SCREEN: &str = "This small console has no room for full-screen programs, so it has started a new shell.";
+/// The usual speed of the clock.
+const REAL_TIME: u32 = 1_000;
 
 impl Asking {
     pub(super) fn receive(&mut self, report: FromWorld, typed: &Line) {
@@ -58,7 +58,12 @@ impl Asking {
 
         self.stopped = truth::stopped(&self.draw.parts, &self.cluster);
         match self.stopped {
-            Some(_) => self.phase = Phase::Open,
+            Some(_) => {
+                self.phase = Phase::Open;
+                for text in std::mem::take(&mut self.queued) {
+                    self.give(Input::Submit { terminal: TERMINAL, text });
+                }
+            }
             None => self.fail("its setup has not stopped exactly one part".into()),
         }
     }
@@ -70,6 +75,10 @@ impl Asking {
             self.send(ToWorld::Input(Input::CloseTerminal { terminal: TERMINAL }));
             self.send(ToWorld::Input(Input::OpenTerminal { terminal: TERMINAL }));
             self.terminal.printed.add(Stream::Notice, NO_FULL_SCREEN);
+        }
+
+        if self.hurries_until.take_if(|until| frame.now >= *until || !self.terminal.is_busy()).is_some() {
+            self.send(ToWorld::Clock(ClockControl::Speed(REAL_TIME)));
         }
 
         if let Phase::Running(since) = self.phase {

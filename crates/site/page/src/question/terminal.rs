@@ -7,6 +7,9 @@ pub(super) const TERMINAL: TerminalId = TerminalId(0);
 const LINES_MAX: usize = 400;
 const LINE_MAX: usize = 600;
 
+pub(crate) const NO_FULL_SCREEN: &str =
+    "This small console has no room for full-screen programs, so it has started a new shell.";
+
 /// What the terminal has printed, without colors and cursor movements.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Printed {
@@ -48,7 +51,7 @@ impl Printed {
 }
 
 /// The characters of a text without its control characters and escape sequences.
-fn visible(text: &str) -> impl Iterator<Item = char> {
+pub(crate) fn visible(text: &str) -> impl Iterator<Item = char> {
     let mut is_in_sequence = false;
     text.chars().filter(move |letter| {
         let is_hidden = is_in_sequence || letter.is_control() && *letter != '\t';

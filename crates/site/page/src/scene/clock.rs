@@ -36,12 +36,23 @@ pub(super) struct Clock {
     /// The time at which the current skip began, and the time that skips have taken since the latest control.
     pub skipping_since: Option<u64>,
     pub skipped: u64,
+    /// Whether you have asked it to hurry since the latest control.
+    pub is_hurried: bool,
 }
 
 impl Clock {
     pub fn new(scene: &Scene) -> Self {
         let (speed, within) = (scene.speed.into(), scene.within);
-        Self { speed, within, acted_at: 0, changed_at: 0, awake_until: 0, skipping_since: None, skipped: 0 }
+        Self {
+            speed,
+            within,
+            acted_at: 0,
+            changed_at: 0,
+            awake_until: 0,
+            skipping_since: None,
+            skipped: 0,
+            is_hurried: false,
+        }
     }
 
     /// The world time that passes in a time of yours.
@@ -83,7 +94,7 @@ impl Clock {
         let stride = (self.within / SKIPS).max(3 * SECOND);
         let left = if is_busy { stride } else { self.awake_until.saturating_sub(now) };
 
-        (is_dull && self.skipping_since.is_none() && left > SECOND).then_some(stride.min(left))
+        ((is_dull || self.is_hurried) && self.skipping_since.is_none() && left > SECOND).then_some(stride.min(left))
     }
 
     pub fn end_skip(&mut self, now: u64) {

@@ -2,6 +2,7 @@
 //!
 //! Only one scene of a page has workers at a time. The others keep their sessions, and replay them on their turn.
 
+mod bar;
 mod clock;
 pub mod proof;
 pub mod rehearsal;
@@ -10,14 +11,22 @@ mod series;
 mod transcript;
 pub mod wording;
 
+pub use bar::Action;
 pub use clock::Pace;
 pub use run::{Phase, Run};
 pub use series::{COLUMNS, Column, Series};
 pub use transcript::{Line, LineKind};
 
+use crate::console::line::Line as PromptLine;
+use crate::drills::{Candidates, Completion};
+use crate::route::Route;
+use crate::store::kinds::learning::Level;
 use lesson::scene::{Act, Choice, ControlKind, Scene};
 use protocol::{FromWorld, Session, ToWorld};
 use std::sync::Arc;
+
+/// The most lines of earlier commands that its console keeps.
+const EARLIER_MAX: usize = 400;
 
 /// What happens to a scene. A side is named by its index.
 #[derive(Clone, Debug)]
@@ -30,6 +39,16 @@ pub enum Event {
     Choose(Choice),
     /// A press in the picture.
     Act(Act),
+    /// A line from its prompt.
+    Type(String),
+    Interrupt,
+    Complete(PromptLine),
+    /// The answer to that, with the line that is in the prompt by now.
+    Completed(Candidates, PromptLine),
+    /// Shows the next stage of help.
+    Hint,
+    /// Hurries until the latest control has had its effect.
+    SkipAhead,
     /// Pauses the clock, resumes it, or lets a scene at rest run on.
     ToggleClock,
     Restart,
@@ -38,13 +57,17 @@ pub enum Event {
     Died(usize, String),
 }
 
-/// What a scene asks of the worker of a side.
+/// What a scene asks of the page, or of the worker of a side.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::large_enum_variant, reason = "an effect is carried out at once")]
 pub enum Effect {
     Spawn(usize),
     Send(usize, ToWorld),
     End(usize),
+    /// Replaces the line in the prompt.
+    Show(PromptLine),
+    /// You have reached the goal.
+    Record(Level),
 }
 
 /// A scene as the reader has left it.
@@ -56,6 +79,17 @@ pub struct Stage {
     pub positions: Vec<usize>,
     /// How often it has started again.
     pub restarts: u32,
+    /// Whether you have ever reached the goal, also on an earlier visit.
+    pub is_ticked: bool,
+    /// How many acts it took to reach the goal since the latest start.
+    solved_after: Option<usize>,
+    /// The stages of help that you have opened.
+    hints: u8,
+    /// Your latest choices, since you last typed a line or pressed the picture.
+    choices: Vec<Choice>,
+    /// The lines before those of the latest control.
+    earlier: Vec<Line>,
+    completion: Completion,
     has_turn: bool,
     is_seen: bool,
     is_paused: bool,
@@ -68,6 +102,12 @@ impl Stage {
             positions: scene.controls.iter().map(|control| control.start).collect(),
             scene,
             restarts: 0,
+            is_ticked: false,
+            solved_after: None,
+            hints: 0,
+            choices: Vec::new(),
+            earlier: Vec::new(),
+            completion: Completion::default(),
             has_turn: false,
             is_seen: false,
             is_paused: false,
@@ -80,16 +120,40 @@ impl Stage {
             Event::Turn(has_turn) => self.has_turn = has_turn,
             Event::Seen(is_seen) => self.is_seen = is_seen,
             Event::Choose(choice) => self.choose(choice),
-            Event::Act(act) => self.runs.iter_mut().for_each(|run| run.enqueue(None, std::slice::from_ref(&act))),
+            Event::Type(text) if self.runs.iter().all(Run::takes_input) => {
+                self.runs.iter_mut().for_each(|run| run.give_line(&text));
+            }
+            Event::Type(text) => self.act(Act::Run(text)),
+            Event::Act(act) => self.act(act),
+            Event::Interrupt => self.runs.iter_mut().for_each(Run::interrupt),
+            Event::Complete(line) => {
+                let id = self.completion.request(line.clone());
+                self.runs.last_mut().expect("a scene has a side").complete(id, line);
+            }
+            Event::Completed(candidates, typed) => {
+                effects.extend(self.completion.finish(candidates, &typed, "").map(Effect::Show));
+            }
+            Event::Hint => self.hints = self.hints.saturating_add(1),
+            Event::SkipAhead => {
+                self.is_paused = false;
+                self.runs.iter_mut().for_each(Run::hurry);
+            }
             Event::ToggleClock if self.can_run_on() => self.runs.iter_mut().for_each(Run::wake),
             Event::ToggleClock => self.is_paused = !self.is_paused,
             Event::Restart => {
                 effects.extend((0..self.runs.len()).map(Effect::End));
-                let Self { has_turn, is_seen, restarts, .. } = *self;
-                *self = Self { has_turn, is_seen, restarts: restarts + 1, ..Self::new(Arc::clone(&self.scene)) };
+                let Self { has_turn, is_seen, restarts, is_ticked, hints, .. } = *self;
+                let fresh = Self::new(Arc::clone(&self.scene));
+                *self = Self { has_turn, is_seen, restarts: restarts + 1, is_ticked, hints, ..fresh };
             }
             Event::Report(side, report) => self.runs[side].receive(report),
             Event::Died(side, reason) => self.runs[side].fail(reason),
+        }
+
+        if self.main_run().is_solved && self.solved_after.is_none() {
+            self.solved_after = Some(self.main_run().acted.len());
+            self.is_ticked = true;
+            effects.push(Effect::Record(if self.hints > 0 { Level::Helped } else { Level::Alone }));
         }
 
         let may_tick = self.is_seen && !self.is_paused;
@@ -105,8 +169,35 @@ impl Stage {
             return;
         }
 
+        let acts = control.positions[position].acts.clone();
         self.positions[index] = position;
-        self.runs.iter_mut().for_each(|run| run.enqueue(Some(index), &control.positions[position].acts));
+        self.choices.push(Choice { control: index, position });
+        self.enqueue(Some(index), &acts);
+    }
+
+    fn act(&mut self, act: Act) {
+        self.choices.clear();
+        self.enqueue(None, &[act]);
+    }
+
+    fn enqueue(&mut self, control: Option<usize>, acts: &[Act]) {
+        if !self.main_run().is_busy() {
+            self.earlier.extend(wording::transcript(self));
+            self.earlier.drain(..self.earlier.len().saturating_sub(EARLIER_MAX));
+        }
+
+        self.completion.choices.clear();
+        self.runs.iter_mut().for_each(|run| run.enqueue(control, acts));
+    }
+
+    /// What its console shows: the earlier commands, and then [`wording::transcript`].
+    pub fn console(&self) -> Vec<Line> {
+        [&self.earlier[..], &wording::transcript(self)].concat()
+    }
+
+    /// The words to choose from, if the latest completion has several.
+    pub fn completions(&self) -> &[String] {
+        &self.completion.choices
     }
 
     /// The side that the goal is about, and that the console continues with.
@@ -116,6 +207,11 @@ impl Stage {
 
     pub fn session(&self) -> Session {
         self.main_run().session()
+    }
+
+    /// The page that suits [`Self::session`].
+    pub fn playground(&self) -> Route {
+        if self.scene.has_kubernetes() { Route::Playground } else { Route::Etcd }
     }
 
     /// Why a cluster has stopped, if one has.

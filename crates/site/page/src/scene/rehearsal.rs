@@ -36,7 +36,7 @@ impl<C: Connection> Rehearsal<C> {
                 // The next start replaces the world.
                 Effect::Spawn(side) => self.send(Event::Report(side, FromWorld::Loaded)),
                 Effect::Send(side, message) => self.worlds[side].send(message),
-                Effect::End(_) => {}
+                Effect::End(_) | Effect::Show(_) | Effect::Record(_) => {}
             }
         }
     }

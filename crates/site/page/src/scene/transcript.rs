@@ -1,10 +1,11 @@
 //! The commands of the latest control, and what they have printed.
 
+use crate::question::visible;
 use lesson::scene::Act;
 use protocol::{ConsoleChunk, Stream};
 
 /// The most lines that are kept, and the most bytes of one.
-const LINES_MAX: usize = 60;
+const LINES_MAX: usize = 400;
 const LINE_MAX: usize = 600;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -52,13 +53,13 @@ impl Transcript {
                 self.push(kind, String::new());
             }
             if let Some(last) = self.lines.last_mut().filter(|last| last.text.len() < LINE_MAX) {
-                last.text.extend(piece.trim_end_matches('\n').chars().take(LINE_MAX));
+                last.text.extend(visible(piece).take(LINE_MAX));
             }
             self.is_open = !piece.ends_with('\n');
         }
     }
 
-    fn push(&mut self, kind: LineKind, text: String) {
+    pub fn push(&mut self, kind: LineKind, text: String) {
         // The first line says what the others are about.
         if self.lines.len() == LINES_MAX {
             self.lines.remove(1);

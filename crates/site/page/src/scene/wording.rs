@@ -3,7 +3,6 @@
 use super::{Line, LineKind, Pace, Stage};
 use crate::words::count;
 use calendar::micros::SECOND;
-use lesson::scene::Scene;
 
 /// The commands of the latest control. If two sides answer differently, each has its own lines.
 pub fn transcript(stage: &Stage) -> Vec<Line> {
@@ -18,25 +17,6 @@ pub fn transcript(stage: &Stage) -> Vec<Line> {
         lines.extend(run.lines());
     }
     lines
-}
-
-/// How far the goal is. It is silent until you have used a control.
-pub fn progress(stage: &Stage) -> String {
-    let run = stage.main_run();
-    match &run.verdict {
-        _ if run.is_solved => "You have reached the goal.".to_owned(),
-        Some(says) if !run.acted.is_empty() && !run.is_busy() => says.clone(),
-        _ => String::new(),
-    }
-}
-
-/// `None` without a goal.
-pub fn solution(scene: &Scene) -> Option<String> {
-    let choices: Vec<String> = scene.goal.as_ref()?.solution.iter().map(|choice| scene.words(*choice)).collect();
-    Some(match &choices[..] {
-        [only] => format!("Start again, and choose “{only}”."),
-        _ => format!("Start again, and wait for the effect of each choice: “{}”.", choices.join("”, then “")),
-    })
 }
 
 /// What the clock does, and how much it has skipped.
@@ -56,8 +36,4 @@ pub fn clock(stage: &Stage) -> String {
         (Pace::Running, speed @ 1_001..) => format!("Live at {}× speed{skipped}", speed / 1_000),
         (Pace::Running, speed) => format!("Live at 1/{} speed", 1_000 / speed.max(1)),
     }
-}
-
-pub fn failure(reason: &str) -> String {
-    format!("This figure has stopped: {}. Choose Start again.", reason.trim_end_matches('.'))
 }

@@ -5,8 +5,10 @@ use lesson::output::{fits, line_fits};
 use lesson::question::{Draw, Kind, Question, Questions};
 use page::console::line::Line;
 use page::question::{
-    Answer, Asking, Call, Change, Diagram, Effect, Event, Mistake, Outcome, Phase, Truth, Way, Wiring, Zone,
+    Answer, Asking, Call, Change, Diagram, Effect, Event, Mistake, Outcome, Phase, Setting, Truth, Way, Wiring, Zone,
 };
+use page::store::kinds::learning::{Level, Levels};
+use page::task_bar::TaskState;
 use protocol::{FromWorld, Part, Program, Stream, ToWorld};
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -275,6 +277,62 @@ fn real_commands_tell_each_fault_from_the_others_and_only_its_part_passes() {
         let [against, evidence] = &sitting.asking.evidence[..] else { panic!("{:?}", sitting.asking.evidence) };
         assert_eq!((against.part, evidence.part), (other, stopped));
         assert!(fits(clue.symptom.as_ref().unwrap(), &output(&evidence.printed.lines), &line_fits), "{evidence:?}");
+    }
+}
+
+#[test]
+fn a_question_only_has_a_worker_while_you_are_at_it_or_have_typed_into_it() {
+    let mut building = Asking::new(QUESTIONS.get("build-core").unwrap().draw(1), 1);
+    assert_eq!(building.handle(Event::At(true)), []);
+
+    let mut asking = Asking::new(QUESTIONS.get("find-member").unwrap().draw(1), 1);
+    assert_eq!(asking.handle(Event::At(true)), [Effect::Spawn]);
+    assert_eq!(asking.handle(Event::At(false)), [Effect::End]);
+
+    let mut sitting = Sitting { asking, worker: None, outcomes: Vec::new(), shown: None };
+    sitting.send(Event::Type("echo $((6 * 7))".into()));
+    sitting.send(Event::At(false));
+    sitting.until(|sitting| output(&sitting.asking.terminal.printed.lines) == "42\n");
+}
+
+#[test]
+fn the_bar_skips_a_slow_command_and_has_no_hint_in_a_trial() {
+    let mut sitting = Sitting::open(&QUESTIONS.get("find-member").unwrap().draw(1));
+    let labels = |sitting: &Sitting, setting| {
+        let bar = sitting.asking.bar("", "", String::new(), setting);
+        Vec::from_iter(bar.help.into_iter().chain(bar.next).map(|button| button.label))
+    };
+    assert_eq!(labels(&sitting, Setting::Note), ["Hint", "Skip", "Check my answer"]);
+
+    sitting.send(Event::Type("sleep 60".into()));
+    sitting.until(|sitting| sitting.asking.is_busy());
+    assert_eq!(labels(&sitting, Setting::Trial), ["Skip ahead", "Check my answer"]);
+
+    sitting.send(Event::SkipAhead);
+    let ticks = std::cell::Cell::new(0);
+    sitting.until(|sitting| ticks.replace(ticks.get() + 1) > 100 || !sitting.asking.is_busy());
+    assert!(!sitting.asking.is_busy());
+
+    sitting.send(Event::Press(0));
+    let is_right = sitting.check() == Truth::Find(0);
+    let bar = sitting.asking.bar("", "", String::new(), Setting::Note);
+    assert_eq!(bar.state, if is_right { TaskState::Done } else { TaskState::Wrong });
+    assert_eq!(labels(&sitting, Setting::Note), ["Try another", "Next"]);
+}
+
+#[test]
+fn only_a_hint_or_the_explanation_before_counts_as_help() {
+    let question = QUESTIONS.get("build-core").unwrap();
+    for (is_right, has_used_hint, is_repeated, level, misses) in [
+        (true, false, false, Level::Alone, 0),
+        (true, true, false, Level::Helped, 0),
+        (true, false, true, Level::Helped, 0),
+        (false, false, false, Level::Seen, 1),
+        (false, false, true, Level::Seen, 0),
+    ] {
+        let mut levels = Levels::default();
+        Outcome { is_right, has_used_hint }.record(&mut levels, question, is_repeated, 10);
+        assert_eq!((levels.of(&question.path()), levels.misses().count()), (Some(level), misses));
     }
 }
 

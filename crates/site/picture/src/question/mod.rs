@@ -219,8 +219,11 @@ fn number_on(way: &Way, part: usize) -> Option<usize> {
 /// It begins with the visible name, so that voice control finds the button.
 fn label(asking: &Asking, index: usize, tile: &Tile) -> String {
     let parts = &asking.draw.parts;
-    let mut pieces = vec![words::title(&parts[index])];
-    pieces.extend((!tile.remark.is_empty()).then(|| tile.remark.to_owned()));
+    let title = words::title(&parts[index]);
+    let mut pieces = match tile.remark {
+        "" => vec![title],
+        remark => vec![title.replacen(&tile.name, &format!("{} {remark}", tile.name), 1)],
+    };
     pieces.extend(tile.own_number.map(|number| format!("number {number} in your order")));
     pieces.extend(tile.real_number.map(|number| format!("number {number} in the real order")));
     pieces.extend((tile.look == Look::Idle).then(|| "did nothing".to_owned()));

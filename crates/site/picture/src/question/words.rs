@@ -49,8 +49,7 @@ pub fn status(asking: &Asking) -> String {
         (Phase::Failed(reason), _) => format!("The cluster of this question has stopped: {reason}."),
         (Phase::Judged(verdict), _) => result(parts, verdict),
         (Phase::Running(_) | Phase::Reading, _) => "The command is running…".into(),
-        (Phase::Starting, _) if !asking.takes_answer() => "The cluster is starting…".into(),
-        (Phase::Asleep, _) if asking.needs_cluster() => "This question has a cluster of its own.".into(),
+        (Phase::Asleep | Phase::Starting, _) if !asking.takes_answer() => "The cluster is starting…".into(),
 
         (_, Answer::Build(diagram)) => [latest_change(parts, diagram), next_move(parts, diagram)].concat(),
         (_, Answer::Trace(order)) if order.is_empty() => {

@@ -49,6 +49,8 @@ pub struct Run {
     side: usize,
     pub phase: Phase,
     session: Session,
+    /// The world time up to which the worker has replayed that session.
+    replayed_until: u64,
     outbox: Vec<ToWorld>,
 
     /// The world time in microseconds.
@@ -65,6 +67,8 @@ pub struct Run {
     ended: u32,
     last_command: u64,
     transcript: Transcript,
+    /// What the shell shows before your line.
+    pub prompt: String,
     /// Whether a command of the latest control has failed, or has not ended by itself.
     pub has_failed: bool,
     pub has_hung: bool,
@@ -104,6 +108,7 @@ impl Run {
             side,
             phase: Phase::Asleep,
             session: Session::of_lab(SEED, scene.sides[side].world.clone()),
+            replayed_until: 0,
             outbox: Vec::new(),
             now: 0,
             clock: Clock::new(&scene),
@@ -116,6 +121,7 @@ impl Run {
             ended: 0,
             last_command: 0,
             transcript: Transcript::default(),
+            prompt: String::new(),
             has_failed: false,
             has_hung: false,
             acted: Vec::new(),
@@ -205,6 +211,10 @@ impl Run {
     /// Lets the clock run on, as it does after a control.
     pub(super) fn wake(&mut self) {
         self.clock.act(self.now);
+    }
+
+    pub(super) fn hurry(&mut self) {
+        self.clock.is_hurried = true;
     }
 
     pub(super) fn fail(&mut self, reason: String) {

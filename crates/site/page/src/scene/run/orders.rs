@@ -1,6 +1,8 @@
 //! Carries out the controls of a scene.
 
-use super::{Order, Question, Run, TERMINAL, Typed};
+use super::{Order, Phase, Question, Run, TERMINAL, Typed};
+use crate::console::line::Line;
+use crate::scene::LineKind;
 use calendar::micros::SECOND;
 use lesson::scene::{Act, ControlKind, Traffic};
 use lesson::step::press_targets;
@@ -12,7 +14,7 @@ const COMMAND_TIMEOUT: u64 = 60 * SECOND;
 const RENEWAL: u64 = 120 * SECOND;
 
 impl Run {
-    fn give(&mut self, input: Input) {
+    pub(super) fn give(&mut self, input: Input) {
         self.outbox.push(ToWorld::Input(input));
     }
 
@@ -33,12 +35,44 @@ impl Run {
             typed.at = self.now;
             self.has_hung = true;
             self.give(Input::Interrupt { terminal: TERMINAL });
+            self.transcript.push(LineKind::Notice, "It was still running, so the figure stopped it.".to_owned());
         }
 
         while self.typed.is_none()
             && let Some(order) = self.queue.pop_front()
         {
             self.begin(order);
+        }
+    }
+
+    /// Whether a line of yours is still running, so that the next one is its input.
+    pub(in crate::scene) fn takes_input(&self) -> bool {
+        let is_yours = self.typed.as_ref().is_some_and(|typed| typed.order.0.is_none());
+        is_yours && self.phase == Phase::Ready && self.queue.is_empty()
+    }
+
+    pub(in crate::scene) fn give_line(&mut self, text: &str) {
+        self.transcript.add_act(&Act::Run(text.to_owned()));
+        self.give(Input::Submit { terminal: TERMINAL, text: text.to_owned() });
+        if let Some(typed) = &mut self.typed {
+            typed.at = self.now;
+            typed.ended_before = self.ended;
+        }
+    }
+
+    /// Ctrl-C. It also drops the lines of yours that wait.
+    pub(in crate::scene) fn interrupt(&mut self) {
+        self.queue.retain(|(control, act)| control.is_some() || !matches!(act, Act::Run(_)));
+        if self.typed.is_some() && self.phase == Phase::Ready {
+            self.has_hung = true;
+            self.give(Input::Interrupt { terminal: TERMINAL });
+        }
+    }
+
+    pub(in crate::scene) fn complete(&mut self, id: u64, line: Line) {
+        if self.phase == Phase::Ready {
+            let cursor = u32::try_from(line.cursor).unwrap_or(u32::MAX);
+            self.outbox.push(ToWorld::Complete { id, terminal: TERMINAL, line: line.text, cursor });
         }
     }
 
@@ -55,7 +89,9 @@ impl Run {
         self.transcript.add_act(&act);
         self.acted.push(self.now);
         self.clock.act(self.now);
+        self.clock.is_hurried = false;
         self.has_hung = false;
+        self.verdict = None;
         // An answer about the cluster before this act must not count for the goal.
         self.asked.1.take_if(|question| *question == Question::Goal);
 

@@ -2,13 +2,15 @@
 
 use super::{Column, Phase, Run, TERMINAL};
 use crate::cluster::diagram_query;
+use crate::question::NO_FULL_SCREEN;
+use crate::scene::LineKind;
 use calendar::micros::SECOND;
 use lesson::scene::Chart;
 use lesson::spotlight::View;
 use protocol::store::KeysQuery;
 use protocol::timeline::{Timeline, TimelineRequest};
 use protocol::{
-    ClockControl, CommandState, Frame, FromWorld, Input, Inside, KubernetesNews, PodState, PodView, PromptState,
+    ClockControl, CommandState, Ended, Frame, FromWorld, Input, Inside, KubernetesNews, PodState, PodView, PromptState,
     Subscription, ToWorld,
 };
 use std::sync::Arc;
@@ -18,6 +20,7 @@ impl Run {
         match report {
             FromWorld::Loaded => {
                 let clock = [ClockControl::Pause, ClockControl::Speed(self.scene.speed)];
+                self.replayed_until = self.now;
                 self.outbox.push(ToWorld::Start(self.session()));
                 self.outbox.extend(clock.map(ToWorld::Clock));
             }
@@ -84,6 +87,15 @@ impl Run {
         self.cluster.members = frame.members;
         self.wire = frame.wire;
 
+        // A later replay compares its results with these.
+        for command in &frame.commands {
+            if let CommandState::Ended { code, at, digest } = command.state
+                && at > self.replayed_until
+            {
+                self.session.ended.push(Ended { terminal: command.terminal, at, code, digest });
+            }
+        }
+
         if let Some(typed) = &self.typed {
             let own = frame.console.iter().filter(|chunk| chunk.command > typed.after_command);
             own.for_each(|chunk| self.transcript.add_output(chunk));
@@ -95,6 +107,14 @@ impl Run {
 
         let Some(prompt) = frame.prompts.iter().find(|prompt| prompt.terminal == TERMINAL) else { return };
         self.ended = prompt.ended;
+        self.prompt.clone_from(&prompt.text);
+        if prompt.takes_keys && self.typed.is_some() && !self.has_hung {
+            self.has_hung = true;
+            self.give(Input::CloseTerminal { terminal: TERMINAL });
+            self.give(Input::OpenTerminal { terminal: TERMINAL });
+            self.transcript.push(LineKind::Notice, NO_FULL_SCREEN.to_owned());
+        }
+
         let is_free = matches!(prompt.state, PromptState::Ready | PromptState::Closed);
         let has_ended = |typed: &mut super::Typed| is_free && (prompt.ended > typed.ended_before || self.has_hung);
         if self.typed.take_if(has_ended).is_some() {

@@ -1,10 +1,11 @@
-//! The line in which you type an answer.
+//! The line in which you type into the cluster of a drill, a scene or a question.
 
 use crate::base::dom;
 use crate::views::console::field;
 use leptos::{attr::custom::custom_attribute, html::Textarea, prelude::*};
 use page::console::{
     keyboard::Chord,
+    keymap,
     line::Line,
     readline::{Outcome, Readline},
 };
@@ -14,20 +15,53 @@ use web_sys::KeyboardEvent;
 /// The characters that a phone's keyboard hides behind another key.
 const SYMBOLS: [&str; 6] = ["-", "/", "=", ":", "'", "|"];
 
+/// What a key asks for, beyond editing the line.
+pub enum Request {
+    Submit(String),
+    Explain(String),
+    /// The previous command, if the field has no history of its own.
+    Recall,
+    Complete(Line),
+}
+
+impl From<Request> for Event {
+    fn from(request: Request) -> Self {
+        match request {
+            Request::Submit(text) => Self::Command(Command::Submit(text)),
+            Request::Explain(text) => Self::Command(Command::Explain(text)),
+            Request::Recall => Self::Recall,
+            Request::Complete(line) => Self::Complete(line),
+        }
+    }
+}
+
 /// The text of a [`Prompt`]; a handle that can be copied. Without a prompt on the page, it is empty.
 #[derive(Clone, Copy)]
 pub struct Field {
     area: NodeRef<Textarea>,
     readline: StoredValue<Readline>,
+    /// Whether it belongs to a shell, where Up and Down go through the history. In a drill, they move in a long answer.
+    is_shell: bool,
 }
 
 impl Field {
     pub fn new() -> Self {
-        Self { area: NodeRef::new(), readline: StoredValue::default() }
+        Self { area: NodeRef::new(), readline: StoredValue::default(), is_shell: false }
+    }
+
+    pub fn of_shell() -> Self {
+        Self { is_shell: true, ..Self::new() }
     }
 
     pub fn line(self) -> Line {
-        self.area.get_untracked().map(|area| field::read(&area)).unwrap_or_default()
+        self.area.try_get_untracked().flatten().map(|area| field::read(&area)).unwrap_or_default()
+    }
+
+    /// Shows the previous line of its history.
+    pub fn recall(self) {
+        let mut line = self.line();
+        self.readline.write_value().run(keymap::Command::PreviousHistory, &mut line);
+        self.show(&line);
     }
 
     pub fn show(self, line: &Line) {
@@ -56,28 +90,33 @@ impl Field {
     }
 
     /// Empties the prompt, and returns the event that tries its line.
-    pub fn submit(self) -> Event {
-        Event::Command(Command::Submit(self.take()))
+    pub fn submit<Asked: From<Request>>(self) -> Asked {
+        Request::Submit(self.take()).into()
     }
 
     /// Edits the line, and returns what else the key asks for.
-    fn press(self, event: &KeyboardEvent) -> Option<Event> {
+    fn press(self, event: &KeyboardEvent, on_interrupt: Option<Callback<()>>) -> Option<Request> {
         let area = self.area.get_untracked()?;
         let key = field::key_event(event);
         let mut line = field::read(&area);
 
         let asked = match key.chord() {
-            Chord::Named("F1") => Some(Event::Command(Command::Explain(line.text))),
+            Chord::Named("F1") => Some(Request::Explain(line.text)),
             Chord::Named("Escape") => {
                 self.take();
                 None
             }
-            Chord::Named("ArrowUp") if line.text.is_empty() => Some(Event::Recall),
+            Chord::Named("ArrowUp") if line.text.is_empty() && !self.is_shell => Some(Request::Recall),
             Chord::Named("Enter") if !key.shift => Some(self.submit()),
             Chord::Control('c' | 'x') if field::selected(&area).is_some() => return None,
-            // There is no place to show a search, and Up and Down move in a long answer.
+            Chord::Control('c') => {
+                self.take();
+                on_interrupt.inspect(|on_interrupt| on_interrupt.run(()));
+                None
+            }
+            // There is no place to show a search.
             Chord::Control('r' | 's') => None,
-            Chord::Named("ArrowUp" | "ArrowDown") => return None,
+            Chord::Named("ArrowUp" | "ArrowDown") if !self.is_shell => return None,
             _ => {
                 let outcome = self.readline.write_value().press(&key, &mut line);
                 if matches!(outcome, Outcome::Default | Outcome::Suspend) {
@@ -87,7 +126,7 @@ impl Field {
                 field::write(&area, &line);
                 match outcome {
                     Outcome::Accept => Some(self.submit()),
-                    Outcome::Complete(_) => Some(Event::Complete(line)),
+                    Outcome::Complete(_) => Some(Request::Complete(line)),
                     _ => None,
                 }
             }
@@ -99,24 +138,31 @@ impl Field {
 
 /// The prompt. It stays the same element for a whole round, so it keeps the focus.
 #[component]
-pub fn Prompt(
+pub fn Prompt<Asked>(
     field: Field,
     #[prop(into)] placeholder: Signal<&'static str>,
-    /// Gets what a key asks of the round.
-    on_event: Callback<Event>,
-) -> impl IntoView {
+    /// Gets what a key asks for.
+    on_event: Callback<Asked>,
+    /// Runs after Ctrl-C has emptied the line.
+    #[prop(optional)]
+    on_interrupt: Option<Callback<()>>,
+    #[prop(default = "Your command")] label: &'static str,
+) -> impl IntoView
+where
+    Asked: From<Request> + 'static,
+{
     let press = move |event: KeyboardEvent| {
-        if let Some(asked) = field.press(&event) {
-            on_event.run(asked);
+        if let Some(request) = field.press(&event, on_interrupt) {
+            on_event.run(request.into());
         }
     };
     view! {
         <div class="drill-prompt">
             <textarea
-                id="drill-input"
+                id=(!field.is_shell).then_some("drill-input")
                 node_ref=field.area
-                aria-label="Your command"
-                aria-describedby="drill-task drill-example drill-hint"
+                aria-label=label
+                aria-describedby=(!field.is_shell).then_some("drill-task drill-example drill-hint")
                 placeholder=placeholder
                 rows="1"
                 maxlength="2000"
@@ -133,14 +179,21 @@ pub fn Prompt(
 
 /// The keys that are hard to reach on a phone.
 #[component]
-pub fn Keys(
+pub fn Keys<Asked>(
     field: Field,
-    /// The program of the drill, whose name has a key.
+    /// The program whose name has a key.
     #[prop(into)]
     tool: Signal<String>,
     on_insert: Callback<String>,
-    on_event: Callback<Event>,
-) -> impl IntoView {
+    on_event: Callback<Asked>,
+    /// Further keys.
+    #[prop(optional)]
+    children: Option<Children>,
+) -> impl IntoView
+where
+    Asked: From<Request> + 'static,
+{
+    let ask = move |request: Request| on_event.run(request.into());
     let tool_word = move || format!("{} ", tool.read());
     let symbol = |symbol: &'static str| {
         view! { <button type="button" on:click=move |_| on_insert.run(symbol.to_owned())>{symbol}</button> }
@@ -148,11 +201,12 @@ pub fn Keys(
     view! {
         <div class="drill-keys">
             <button type="button" on:click=move |_| on_insert.run(tool_word())>{tool_word}</button>
-            <button type="button" on:click=move |_| on_event.run(Event::Complete(field.line()))>"Tab"</button>
-            <button type="button" aria-label="Previous command" on:click=move |_| on_event.run(Event::Recall)>
+            <button type="button" on:click=move |_| ask(Request::Complete(field.line()))>"Tab"</button>
+            <button type="button" aria-label="Previous command" on:click=move |_| ask(Request::Recall)>
                 "↑"
             </button>
             {SYMBOLS.map(symbol)}
+            {children.map(|children| children())}
         </div>
     }
 }

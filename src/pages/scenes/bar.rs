@@ -1,0 +1,93 @@
+//! The task bar of a scene, and the buttons of its clock.
+
+use super::link::SceneLink;
+use crate::base::{dom, flow::FlowLink, router::Router};
+use crate::link::world_link::NoteFacet;
+use crate::views::{lending::Borrower, task_bar::TaskBar};
+use leptos::prelude::*;
+use page::scene::{Action, Event, Pace, Stage, wording};
+use page::session;
+
+#[component]
+pub fn SceneBar(link: SceneLink, borrower: Borrower, position: String) -> impl IntoView {
+    let figure = borrower.place;
+    let goal = goal_of(&figure.element());
+    let has_more_text = figure.element().next_element_sibling().is_some();
+    let bar = link.select(move |stage| {
+        let mut bar = stage.bar(&goal, &position);
+        bar.next.take_if(|_| !has_more_text);
+        bar
+    });
+    let hint = link.select(Stage::hint);
+
+    let on_press = Callback::new(move |action| match action {
+        Action::SkipAhead => link.send(Event::SkipAhead),
+        Action::Hint => link.send(Event::Hint),
+        Action::Restart => link.send(Event::Restart),
+        Action::Next => borrower.read_on(dom::query(&figure.element(), "[data-solved] > .scene-result")),
+    });
+
+    let placement = borrower.placement();
+    move || {
+        let placement = placement.get()?;
+        Some(untrack(|| {
+            view! {
+                <TaskBar bar on_press placement>
+                    <p class="scene-hint" aria-live="polite">{hint}</p>
+                </TaskBar>
+            }
+        }))
+    }
+}
+
+/// The words of the goal that the build has written, with code between backticks.
+fn goal_of(figure: &web_sys::Element) -> String {
+    let mut words = String::new();
+    let mut next = dom::query(figure, ".scene-task > b").and_then(|label| label.next_sibling());
+
+    while let Some(node) = next {
+        let quote = if node.node_name() == "CODE" { "`" } else { "" };
+        words += &format!("{quote}{}{quote}", node.text_content().unwrap_or_default());
+        next = node.next_sibling();
+    }
+    words.trim().to_owned()
+}
+
+#[component]
+pub fn Clock(link: SceneLink) -> impl IntoView {
+    let world = NoteFacet::from_context();
+    let router: Router = expect_context();
+    let pace = link.select(Stage::pace);
+    let is_ticking = link.select(Stage::is_ticking);
+    let can_run_on = link.select(Stage::can_run_on);
+    let has_cluster = link.select(|stage| stage.main_run().has_picture);
+
+    let toggle = move || match pace.get() {
+        Pace::Paused => "Resume",
+        _ if can_run_on.get() => "Keep running",
+        _ => "Pause",
+    };
+    let open = move |_| {
+        let (session, route) = link.peek(|stage| (stage.session(), stage.playground()));
+        if !router.embedded {
+            let title = document().query_selector(".note h1").ok().flatten().and_then(|title| title.text_content());
+            return world.continue_scene(session, &title.unwrap_or_default(), route);
+        }
+
+        // A frame stores nothing, and has no room for a console.
+        if let Ok(fragment) = session::to_link(&session) {
+            let address = router.asset(&format!("{}.html#{fragment}", route.path()));
+            let _ = window().open_with_url_and_target_and_features(&address, "_blank", "noopener");
+        }
+    };
+
+    view! {
+        <div class="scene-bar">
+            <span class="scene-clock" class:is-ticking=is_ticking class:is-skipping=move || pace.get() == Pace::Skipping>
+                {link.select(wording::clock)}
+            </span>
+            <button type="button" on:click=move |_| link.send(Event::ToggleClock)>{toggle}</button>
+            <button type="button" disabled=move || !has_cluster.get() on:click=open>"Open in the console"</button>
+        </div>
+    }
+}

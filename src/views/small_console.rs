@@ -1,0 +1,67 @@
+//! The console of a scene or a question: a log and a prompt, without tabs, tips or full-screen programs.
+
+use super::console::selection;
+use super::prompt::{Field, Keys, Prompt, Request};
+use leptos::prelude::*;
+use page::console::line::Line;
+use web_sys::MouseEvent;
+
+/// What you do at the prompt.
+pub enum Typing {
+    Enter(String),
+    /// Enter at an empty prompt.
+    GoOn,
+    Interrupt,
+    Complete(Line),
+}
+
+/// Lines of output, which stay scrolled to their end.
+#[component]
+pub fn Log(label: &'static str, field: Field, children: Children) -> impl IntoView {
+    let type_on = move |_| {
+        if selection::in_page().is_none() {
+            field.focus();
+        }
+    };
+    view! { <div class="small-log" role="log" aria-label=label tabindex="0" on:click=type_on><div>{children()}</div></div> }
+}
+
+#[component]
+pub fn ShellPrompt(
+    field: Field,
+    label: &'static str,
+    has_kubernetes: bool,
+    /// What the shell shows before your line.
+    sign: Memo<String>,
+    is_busy: Memo<bool>,
+    /// The words to choose from after Tab.
+    choices: Memo<String>,
+    on_typing: Callback<Typing>,
+) -> impl IntoView {
+    let on_event = Callback::new(move |request: Request| match request {
+        Request::Submit(text) if text.is_empty() && !is_busy.get_untracked() => on_typing.run(Typing::GoOn),
+        Request::Submit(text) => on_typing.run(Typing::Enter(text)),
+        Request::Complete(line) => on_typing.run(Typing::Complete(line)),
+        Request::Recall => field.recall(),
+        Request::Explain(_) => {}
+    });
+    let on_interrupt = Callback::new(move |()| on_typing.run(Typing::Interrupt));
+    let on_insert = Callback::new(move |text: String| field.insert(&text));
+
+    let placeholder = Signal::derive(move || if is_busy.get() { "Running… Ctrl-C stops it" } else { "Type a command" });
+    let tool = if has_kubernetes { "kubectl" } else { "etcdctl" };
+
+    view! {
+        <div class="small-prompt">
+            <span aria-hidden="true">{sign}</span>
+            <Prompt field label placeholder on_event on_interrupt />
+        </div>
+        <p class="small-choices" role="status">{choices}</p>
+        // The prompt keeps the focus, and with it a phone's keyboard.
+        <div on:mousedown=|event: MouseEvent| event.prevent_default()>
+            <Keys field tool=tool.to_owned() on_insert on_event>
+                <button type="button" on:click=move |_| on_interrupt.run(())>"Ctrl-C"</button>
+            </Keys>
+        </div>
+    }
+}
