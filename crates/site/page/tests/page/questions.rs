@@ -191,7 +191,7 @@ fn only_the_real_order_passes() {
 fn expected_diagram(draw: &Draw) -> Diagram {
     let mut calls = vec![("api", "etcd"), ("kubelet", "runtime")];
     calls.extend(["controllers", "scheduler", "kubelet", "proxy"].map(|client| (client, "api")));
-    calls.extend(draw.command.contains("kubectl logs").then_some(("api", "kubelet")));
+    calls.extend(draw.command.contains("kubectl exec").then_some(("api", "kubelet")));
 
     let index = |name| draw.parts.iter().position(|part| short(part) == name);
     let zone = |part| match short(part) {
