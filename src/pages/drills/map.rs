@@ -31,7 +31,7 @@ pub fn Map(
     /// The names in the address, which no drill has; empty if the address has none.
     unknown: String,
 ) -> impl IntoView {
-    let record = Arc::new(Record::read(store::get()));
+    let record = Arc::new(Record::with_notes(store::get(), &drills.entries()));
     let cards = TOOLS.map(|tool| view! { <ToolCard tool drills=drills.clone() record=record.clone() /> });
     let maps = TOOLS.map(|tool| view! { <ToolMap tool drills=drills.clone() record=record.clone() /> });
     let sheets = CHEAT_SHEETS.map(|sheet| view! { <a href=sheet.path>{sheet.title}</a> });

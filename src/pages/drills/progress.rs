@@ -57,7 +57,8 @@ pub fn Streak() -> impl IntoView {
 /// How many of a tool's everyday commands the learner knows.
 #[component]
 pub fn CoreBar(drills: Arc<Drills>, tool: &'static str) -> impl IntoView {
-    let progress = ToolProgress::new(tool, &drills.entries(), &Record::read(store::get()), dom::today());
+    let entries = drills.entries();
+    let progress = ToolProgress::new(tool, &entries, &Record::with_notes(store::get(), &entries), dom::today());
     view! {
         <p class="track-progress">
             <progress max=progress.core value=progress.core_known aria-hidden="true"></progress>

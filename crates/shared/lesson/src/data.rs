@@ -4,7 +4,7 @@
 //! browsers neither show nor run.
 
 use protocol::{EtcdRelease, LabSetup, decisions, objects::Packed};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::hints::HintLadder;
 use crate::lab_list::Subject;
@@ -177,8 +177,7 @@ impl PageData {
 
     /// The element that carries the data in a page.
     pub(crate) fn to_block(&self) -> Html {
-        let bytes = protocol::encode(self).expect("plain data can be encoded");
-        [BLOCK_START, &percent_encoded(&bytes), BLOCK_END].concat()
+        [BLOCK_START, &to_text(self), BLOCK_END].concat()
     }
 
     /// Whether the page is an [overview](crate::overview).
@@ -197,8 +196,18 @@ impl PageData {
     }
 }
 
+/// Writes what the build hands to the site. Nothing may store it, because it changes with its type.
+pub(crate) fn to_text(value: &impl Serialize) -> String {
+    percent_encoded(&protocol::encode(value).expect("plain data can be encoded"))
+}
+
+/// Reads what [`to_text`] has written; `None` if it is damaged, or does not fit the type.
+pub(crate) fn from_text<T: DeserializeOwned>(text: &str) -> Option<T> {
+    protocol::decode(&percent_decoded(text)?).ok()
+}
+
 /// Unlike Base64, this leaves text as it is, so compression finds most of it again in the HTML of the page.
-pub(crate) fn percent_encoded(bytes: &[u8]) -> String {
+fn percent_encoded(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     for &byte in bytes {
         if matches!(byte, b' '..=b'~' | b'\n') && !matches!(byte, b'%' | b'<') {
@@ -210,7 +219,7 @@ pub(crate) fn percent_encoded(bytes: &[u8]) -> String {
     text
 }
 
-pub(crate) fn percent_decoded(text: &str) -> Option<Vec<u8>> {
+fn percent_decoded(text: &str) -> Option<Vec<u8>> {
     let mut pieces = text.split('%');
     let mut bytes = pieces.next()?.as_bytes().to_vec();
     for piece in pieces {

@@ -14,9 +14,10 @@ pub(crate) use question::IDLE;
 pub use question::{Question, Staging};
 pub use state::{Change, Item, State};
 
-use crate::exam::{RECORD, UNIT};
-use crate::syllabus::DrillEntry;
+use crate::data;
+use crate::syllabus::{DrillEntry, Ties};
 use protocol::{EtcdRelease, LabSetup};
+use serde::{Deserialize, Serialize};
 
 /// The programs that have drills.
 pub const TOOLS: [&str; 2] = ["etcdctl", "kubectl"];
@@ -24,11 +25,9 @@ pub const TOOLS: [&str; 2] = ["etcdctl", "kubectl"];
 const STORE_VIEWS: [&str; 5] = ["keys", "versions", "leases", "access", "alarms"];
 /// The most drills at the end of a note.
 const PER_NOTE: usize = 3;
-/// Precedes the ids of the core in the file for the site.
-const CORE_MARK: &str = "\n# core: ";
 
 /// The drills of one file, which share a subject and a world.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Deck {
     pub slug: String,
     pub title: String,
@@ -37,8 +36,6 @@ pub struct Deck {
     /// Decks with the same header keys have equal worlds, so one world serves them all.
     pub world: LabSetup,
     pub drills: Vec<Drill>,
-    /// The text of the file.
-    source: String,
 }
 
 impl Deck {
@@ -49,7 +46,7 @@ impl Deck {
 }
 
 /// A drill. Its texts and scripts contain placeholders.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drill {
     /// `DECK/COMMAND`, in addresses and in the learner's record. It stays when the drill moves to another deck.
     pub id: String,
@@ -62,6 +59,8 @@ pub struct Drill {
     /// Right answers. The first is the model, whose result all others have to match.
     pub right: Vec<String>,
     pub wrong: Vec<Mistake>,
+    /// Empty unless the deck was read together with the notes.
+    pub ties: Ties,
     placeholders: String,
     setup: String,
     /// Prints the [`State`].
@@ -79,6 +78,13 @@ impl Drill {
         !self.view.is_empty() && functions.all(|function| STORE_VIEWS.contains(&function))
     }
 
+    /// Its task and its model answer, with the first of its values. Those that come from its setup stay placeholders.
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) fn sample(&self) -> (String, String) {
+        let values = crate::exam::Values::choose(&self.placeholders, None).unwrap_or_default();
+        (values.fill(&self.task), values.fill(self.right.first().map_or("", String::as_str)))
+    }
+
     /// What the model answer needs and a text never mentions: its options, and its words that are in [`Drill::command`].
     pub fn untaught_words(&self, text: &str) -> Vec<&str> {
         let mentions = |text: &str, word: &str| split_words(text).any(|other| other == word);
@@ -94,7 +100,7 @@ fn split_words(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// A typical wrong answer.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mistake {
     pub line: String,
     /// What it does, for anyone whose answer has the same result and its distinguishing words.
@@ -102,7 +108,7 @@ pub struct Mistake {
 }
 
 /// All drills.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drills {
     /// The shell functions of all scripts.
     pub common: String,
@@ -110,6 +116,7 @@ pub struct Drills {
     /// The ids of the everyday core of all tools, in the order in which it is taught.
     pub core: Vec<String>,
     /// Lines that print a lot without regard to a task. Only the prover has them.
+    #[serde(skip)]
     pub blanket_answers: Vec<String>,
 }
 
@@ -144,6 +151,7 @@ impl Drills {
             id: drill.id.clone(),
             tool: deck.tool.clone(),
             is_core: self.core.contains(&drill.id),
+            ties: drill.ties.clone(),
         };
         self.current().map(entry).collect()
     }
@@ -156,22 +164,12 @@ impl Drills {
 
     /// The file for the site.
     pub fn to_text(&self) -> String {
-        // The core is a last comment of the shell functions, so an open page of an earlier release can read the file.
-        let head = format!("{}{CORE_MARK}{}", self.common, self.core.join(" "));
-        self.decks.iter().fold(head, |text, deck| text + RECORD + &deck.slug + UNIT + &deck.source)
+        data::to_text(self)
     }
 
     /// Reads the file for the site; `None` if it is another file.
     pub fn from_text(text: &str) -> Option<Self> {
-        let deck = |record: &str| record.split_once(UNIT).and_then(|(slug, source)| parse_deck(slug, source).ok());
-        let (head, records) = text.split_once(RECORD)?;
-        let (common, core) = head.rsplit_once(CORE_MARK)?;
-        Some(Self {
-            common: common.to_owned(),
-            decks: records.split(RECORD).map(deck).collect::<Option<_>>()?,
-            core: core.split_whitespace().map(str::to_owned).collect(),
-            blanket_answers: Vec::new(),
-        })
+        data::from_text(text)
     }
 }
 

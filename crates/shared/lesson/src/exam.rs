@@ -9,7 +9,6 @@ pub use draw::{Drawn, draw};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use pool::MEMBERS;
 pub use pool::{Pool, SETTLE};
-pub(crate) use pool::{RECORD, UNIT};
 pub(crate) use task::misses;
 pub use task::{Task, World, parse_task};
 #[cfg(not(target_family = "wasm"))]

@@ -100,12 +100,13 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let pool = Pool { common: read_text(&root.join("exam/common.sh")).unwrap_or_default(), tasks };
     let incidents = incidents(root, &mut problems);
     let decks = pages(root, "drills", parse_deck, &mut problems).into_iter().map(|(_, deck)| deck).collect();
-    let drills = Drills {
+    let mut drills = Drills {
         common: read_text(&root.join("drills/common.sh")).unwrap_or_default(),
         decks,
         core: optional_list(root, DRILL_CORE),
         blanket_answers: optional_list(root, "drills/blanket.txt"),
     };
+    crate::syllabus::build::tie(&mut drills, &notes);
     let questions = questions(root, &mut problems);
     let tour = single(root, "tour.md", parse_tour, &mut problems);
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);

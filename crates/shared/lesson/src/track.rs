@@ -4,7 +4,7 @@ mod outline;
 #[cfg(not(target_family = "wasm"))]
 pub mod pace;
 
-pub use outline::{Item, ItemKind, Outline, read_outlines};
+pub use outline::{Item, ItemKind, Outline, read_outlines, write_outlines};
 
 use protocol::decisions::{self, Component};
 

@@ -8,7 +8,9 @@ pub(crate) mod file;
 #[cfg(not(target_family = "wasm"))]
 mod tasks;
 
-use crate::exam::{Pool, RECORD, UNIT, mix};
+use crate::data;
+use crate::exam::{Pool, mix};
+use serde::{Deserialize, Serialize};
 
 /// About how long a trial takes.
 pub const MINUTES: u32 = 20;
@@ -17,11 +19,9 @@ pub const FOLDER: &str = "trials/";
 
 /// What [`Variant::task`] has before the name of a question with the picture.
 const QUESTION: &str = "question:";
-/// The separator of ASCII between a trial and its pool.
-const FILE: &str = "\u{1c}";
 
 /// A trial with everything that it can draw.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trial {
     /// The name and the title of its track.
     pub track: String,
@@ -31,11 +31,13 @@ pub struct Trial {
     pub notes: Vec<String>,
     /// The variants of one skill follow each other.
     pub variants: Vec<Variant>,
+    /// It travels in the format in which a running trial stores it.
+    #[serde(skip)]
     pub pool: Pool,
 }
 
 /// One way to test a skill.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Variant {
     /// What you can do if you pass, as an imperative: "Draw the cluster from memory". It names no fault.
     pub skill: String,
@@ -79,33 +81,13 @@ impl Trial {
 
     /// The file for the site.
     pub fn to_text(&self) -> String {
-        let head =
-            [&self.track, &self.track_title, &self.summary, &self.notes.join(" ")].map(String::as_str).join(UNIT);
-        let variant = |one: &Variant| [&one.skill, &one.task, &one.notes.join(" ")].map(String::as_str).join(UNIT);
-
-        let records: Vec<String> = [head].into_iter().chain(self.variants.iter().map(variant)).collect();
-        [records.join(RECORD), self.pool.to_text()].join(FILE)
+        data::to_text(&(self, self.pool.to_text()))
     }
 
     /// Reads the file for the site; `None` if it is another file.
     pub fn from_text(text: &str) -> Option<Self> {
-        let words = |text: &str| text.split(' ').map(str::to_owned).collect();
-        let variant = |record: &str| {
-            let [skill, task, notes] = record.split(UNIT).collect::<Vec<_>>()[..] else { return None };
-            Some(Variant { skill: skill.to_owned(), task: task.to_owned(), notes: words(notes) })
-        };
-
-        let (own, pool) = text.split_once(FILE)?;
-        let (head, variants) = own.split_once(RECORD)?;
-        let [track, track_title, summary, notes] = head.split(UNIT).collect::<Vec<_>>()[..] else { return None };
-        Some(Self {
-            track: track.to_owned(),
-            track_title: track_title.to_owned(),
-            summary: summary.to_owned(),
-            notes: words(notes),
-            variants: variants.split(RECORD).map(variant).collect::<Option<_>>()?,
-            pool: Pool::from_text(pool)?,
-        })
+        let (trial, pool): (Self, String) = data::from_text(text)?;
+        Some(Self { pool: Pool::from_text(&pool)?, ..trial })
     }
 }
 

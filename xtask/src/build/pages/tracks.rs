@@ -10,7 +10,7 @@ use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::{Context, escape};
 use lesson::site::{ESSAY, TODAY, TRACKS};
-use lesson::track::{ItemKind, PATH, Page, Stage, Track, pace};
+use lesson::track::{ItemKind, PATH, Page, Stage, Track, pace, write_outlines};
 use page::track::Standing;
 use page::words::count;
 use picture::emblem::Emblem;
@@ -24,11 +24,11 @@ const ESSAY_TITLE: &str = "How Kubernetes works";
 /// Writes `tracks/SLUG.html`, `lists/tracks.html`, `lists/today.html` and the outlines in `tracks.txt` to `folder`.
 pub fn write(context: &Context<'_>, content: &Content, folder: &Path) -> Result<()> {
     sh::files().create_dir(folder.join("tracks"))?;
-    let mut outlines = String::new();
+    let mut outlines = Vec::new();
     for (_, track) in &content.tracks {
         let file = folder.join(format!("tracks/{}.html", track.slug));
         sh::files().write_file(file, with_islands(context, |context| page(context, content, track)))?;
-        outlines.push_str(&content.outline(track).to_text());
+        outlines.push(content.outline(track));
     }
     let list = with_islands(context, |page| overview(page, content, &index_head(&TRACKS)) + &footer(page.base));
     let today = with_islands(context, |page| {
@@ -38,6 +38,7 @@ pub fn write(context: &Context<'_>, content: &Content, folder: &Path) -> Result<
             page.island(Island::Today)
         )
     });
+    let outlines = write_outlines(&outlines);
     for (name, text) in [("lists/tracks.html", list), ("lists/today.html", today), ("tracks.txt", outlines)] {
         sh::files().write_file(folder.join(name), text)?;
     }

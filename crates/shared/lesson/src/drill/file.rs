@@ -1,4 +1,4 @@
-//! The file of a deck. It is read line by line, so the site needs no Markdown parser for it.
+//! The file of a deck, which is read line by line.
 
 use super::{Deck, Drill, Mistake, TOOLS};
 use crate::error::ParseError;
@@ -43,7 +43,7 @@ pub fn parse_deck(path: &str, text: &str) -> Result<Deck, ParseError> {
         None => Ok(drill),
     };
     let drills = drills.into_iter().map(complete).collect::<Result<_, _>>()?;
-    Ok(Deck { slug, title: front.require("title")?, tool, world: lab::lab_setup("drills", &front)?, drills, source })
+    Ok(Deck { slug, title: front.require("title")?, tool, world: lab::lab_setup("drills", &front)?, drills })
 }
 
 /// Adds a line of the file to its drill.

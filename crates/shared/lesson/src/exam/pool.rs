@@ -21,8 +21,8 @@ const CONSOLE_OF_ETCD: &str = "rm /usr/bin/why";
 pub(crate) const MEMBERS: u8 = 3;
 
 /// The separators of ASCII for tasks and their fields. Text compresses better than postcard in base64.
-pub(crate) const RECORD: &str = "\u{1e}";
-pub(crate) const UNIT: &str = "\u{1f}";
+const RECORD: &str = "\u{1e}";
+const UNIT: &str = "\u{1f}";
 
 /// All tasks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -7,7 +7,7 @@ mod parse;
 use protocol::{LabSetup, Part, Preparation, Session};
 use serde::{Deserialize, Serialize};
 
-use crate::data::{Html, percent_decoded, percent_encoded};
+use crate::data::{self, Html};
 use crate::exam::{Values, mix};
 
 pub use parse::parse_question;
@@ -169,12 +169,12 @@ impl Questions {
 
     /// The file for the site.
     pub fn to_text(&self) -> String {
-        percent_encoded(&protocol::encode(self).expect("plain data can be encoded"))
+        data::to_text(self)
     }
 
     /// Reads [`Self::to_text`]; `None` if the file is damaged.
     pub fn from_text(text: &str) -> Option<Self> {
-        let questions: Self = protocol::decode(&percent_decoded(text)?).ok()?;
+        let questions: Self = data::from_text(text)?;
         questions.all.iter().all(|question| !question.cases.is_empty()).then_some(questions)
     }
 }

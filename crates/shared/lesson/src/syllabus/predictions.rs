@@ -3,15 +3,15 @@
 #[cfg(not(target_family = "wasm"))]
 mod build;
 
-use crate::data::{Answer, Html, Question};
-use crate::exam::{RECORD, UNIT};
+use crate::data::{self, Html, Question};
 use fnv1a::Fnv32;
+use serde::{Deserialize, Serialize};
 
 /// What the ID of a run block begins with. That of a step has no underscore.
 const BLOCK_PREFIX: &str = "run_";
 
 /// A prediction outside its note. There is one for each set of values that it has.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Prediction {
     pub note: String,
     /// The ID of its step, or a [`block_id`].
@@ -40,32 +40,10 @@ pub fn is_block_id(id: &str) -> bool {
 
 /// The content of `predictions.txt`.
 pub fn to_text(predictions: &[Prediction]) -> String {
-    let record = |Prediction { note, step, situation, question, explanation }: &Prediction| {
-        let mut fields: Vec<&str> = vec![note, step, situation, explanation, &question.text];
-        for choice in &question.choices {
-            fields.extend([if choice.is_right { "right" } else { "wrong" }, &choice.text, &choice.feedback]);
-        }
-        fields.join(UNIT) + RECORD
-    };
-    predictions.iter().map(record).collect()
+    data::to_text(&predictions)
 }
 
 /// Reads what [`to_text`] has written; `None` if it is another file.
 pub fn from_text(text: &str) -> Option<Vec<Prediction>> {
-    let answer = |fields: &[&str]| {
-        let [verdict, text, feedback] = *fields else { return None };
-        Some(Answer { text: text.into(), is_right: verdict == "right", feedback: feedback.into() })
-    };
-    let prediction = |record: &str| {
-        let fields: Vec<&str> = record.split(UNIT).collect();
-        let [note, step, situation, explanation, text, ref choices @ ..] = fields[..] else { return None };
-        Some(Prediction {
-            note: note.into(),
-            step: step.into(),
-            situation: situation.into(),
-            question: Question { text: text.into(), choices: choices.chunks(3).map(answer).collect::<Option<_>>()? },
-            explanation: explanation.into(),
-        })
-    };
-    text.split_terminator(RECORD).map(prediction).collect()
+    data::from_text(text)
 }

@@ -1,14 +1,13 @@
 //! What the site needs to know about the tracks, and the file in which it gets that.
 
-use protocol::decisions::{Component, Target};
+use protocol::decisions::Component;
+use serde::{Deserialize, Serialize};
 
 use super::ROUND;
-
-/// The last field of an item on the short way.
-const SHORT: &str = "short";
+use crate::data;
 
 /// A track without its stages and texts.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outline {
     pub slug: String,
     pub title: String,
@@ -16,7 +15,7 @@ pub struct Outline {
 }
 
 /// A page in an [`Outline`].
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
     /// Its name in the learner's progress. Only rounds of drills and other links have the track in it, so all other
     /// pages count for every track that has them.
@@ -79,34 +78,14 @@ impl ItemKind<'_> {
     }
 }
 
-impl Outline {
-    /// One line for the track and one for each item, with tabs between the fields.
-    pub fn to_text(&self) -> String {
-        let line = |Item { id, path, title, part, is_on_short_way }: &Item| {
-            let part = part.map(|part| Target::new(part).address()).unwrap_or_default();
-            let way = if *is_on_short_way { SHORT } else { "" };
-            format!("{id}\t{path}\t{title}\t{part}\t{way}\n")
-        };
-        format!("{}\t{}\n{}", self.slug, self.title, self.items.iter().map(line).collect::<String>())
-    }
+/// The content of `tracks.txt`.
+pub fn write_outlines(outlines: &[Outline]) -> String {
+    data::to_text(&outlines)
 }
 
-/// Reads what [`Outline::to_text`] has written for any number of tracks.
-pub fn read_outlines(text: &str) -> Vec<Outline> {
-    let mut all: Vec<Outline> = Vec::new();
-    for line in text.lines() {
-        let mut fields = line.split('\t').map(str::to_owned);
-        match (fields.next(), fields.next(), fields.next(), all.last_mut()) {
-            (Some(id), Some(path), Some(title), Some(track)) => {
-                let part = fields.next().and_then(|name| Some(Target::parse(&name)?.component));
-                let is_on_short_way = fields.next().is_some_and(|way| way == SHORT);
-                track.items.push(Item { id, path, title, part, is_on_short_way });
-            }
-            (Some(slug), Some(title), None, _) => all.push(Outline { slug, title, items: Vec::new() }),
-            _ => {}
-        }
-    }
-    all
+/// Reads what [`write_outlines`] has written; `None` if it is another file.
+pub fn read_outlines(text: &str) -> Option<Vec<Outline>> {
+    data::from_text(text)
 }
 
 #[cfg(not(target_family = "wasm"))]

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 
 use lesson::folder::{self, Content};
 use lesson::site::ESSAY;
-use lesson::track::{Item, Outline, PATH, Page, Track, pace, parse_track, read_outlines};
+use lesson::track::{Item, Outline, PATH, Page, Track, pace, parse_track, read_outlines, write_outlines};
 use lesson::{Block, Move, Note, inline_text};
 use protocol::decisions::{COMPONENTS, Component};
 use vocabulary::{Terms, Wording, commands};
@@ -195,7 +195,8 @@ fn the_short_way_through_the_architecture_fits_into_an_afternoon() {
 #[test]
 fn an_outline_can_be_read_again() {
     let outlines: Vec<Outline> = CONTENT.tracks.iter().map(|(_, track)| CONTENT.outline(track)).collect();
-    assert_eq!(read_outlines(&outlines.iter().map(Outline::to_text).collect::<String>()), outlines);
+    assert_eq!(read_outlines(&write_outlines(&outlines)), Some(outlines));
+    assert_eq!(read_outlines("<!doctype html>"), None);
 }
 
 #[test]

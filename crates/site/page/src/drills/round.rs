@@ -219,7 +219,8 @@ impl Round {
     fn restart(&mut self, command: &Command, context: Context<'_>) {
         let planned = match command {
             Command::Start => {
-                plan(&self.drills, &self.names, self.mode, &Record::read(context.store), context.today, context.seed)
+                let record = Record::with_notes(context.store, &self.drills.entries());
+                plan(&self.drills, &self.names, self.mode, &record, context.today, context.seed)
             }
             Command::RepeatMissed => {
                 let missed = self.turns.iter().filter(|turn| turn.is_missed());
@@ -350,7 +351,7 @@ impl Round {
             return;
         }
 
-        let mut record = Record::read(context.store);
+        let mut record = Record::with_notes(context.store, &self.drills.entries());
         let days = record.answer(&turn.drill.id, recall, context.today);
         let comeback = match (self.mode, record.write(context.store)) {
             (Mode::Embedded, _) => Comeback::Never,

@@ -19,7 +19,7 @@ pub type Entry<'a> = (&'a Deck, &'a Drill);
 /// How rounds treat drills that the learner has not met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
-    /// Each comes as a worked example first.
+    /// Each comes as a worked example first, unless they have found its command in a note.
     Teaching,
     /// The learner has chosen to be asked at once.
     Asking,
@@ -64,16 +64,17 @@ pub fn plan<'a>(
     let mut questions = take_first(&mut due, room);
     room -= questions.len();
 
-    let mut lessons = take_first(&mut new, if mode == Mode::Teaching { room.min(EXAMPLES_MAX) } else { room });
-    room -= lessons.len();
+    // A command that the learner has found in a note is asked at once.
+    let needs_example = |position: &usize| mode == Mode::Teaching && !record.is_found(&pool[*position].1.id);
+    let (mut lessons, known): (Vec<_>, Vec<_>) = take_first(&mut new, room).into_iter().partition(needs_example);
+    room -= lessons.len() + known.len();
+    questions.extend(known);
 
     // Early answers earn nothing, so they only fill a round once there is nothing else to learn.
-    if new.is_empty() {
+    if lessons.len() <= EXAMPLES_MAX {
         questions.extend(take_first(&mut early, room));
     }
-    if mode != Mode::Teaching {
-        questions.append(&mut lessons);
-    }
+    lessons.truncate(EXAMPLES_MAX);
 
     // In the order of the files, drills with the same world follow each other.
     questions.sort_unstable();

@@ -83,11 +83,21 @@ pub struct Round {
 }
 
 impl Round {
-    /// Takes one of each kind in turn, so that a heap of quizzes does not crowd out the rest.
+    /// Takes the missed drills, and then one of each kind in turn, so that a heap of quizzes does not crowd out the rest.
     pub fn plan(history: &History<'_>, today: u32) -> Self {
         let kinds = due(history, today);
         let mut taken = kinds.each_ref().map(|_| 0);
+
+        let is_missed = |id: &String| history.drills.card(id).is_some_and(|card| !card.is_known());
+        let is_missed_drill =
+            |turn: &&Turn| matches!(&turn.exercise, Exercise::Drills(ids) if ids.iter().all(is_missed));
         let mut seconds = 0;
+        for (turns, taken) in kinds.iter().zip(&mut taken) {
+            for turn in turns.iter().take_while(is_missed_drill) {
+                seconds += turn.seconds;
+                *taken += 1;
+            }
+        }
 
         for rank in 0..kinds.iter().map(Vec::len).max().unwrap_or(0) {
             for (turns, taken) in kinds.iter().zip(&mut taken) {
@@ -192,17 +202,15 @@ fn due(history: &History<'_>, today: u32) -> [Vec<Turn>; 6] {
                 add(questions, Exercise::Question(slug.clone()), title, QUESTION_SECONDS);
             }
             Miss::Step { note, step } => {
-                let Some((entry, step)) = step_of(note, step) else { continue };
+                let Some((entry, _)) = step_of(note, step) else { continue };
                 let Some(closing) = entry.steps.last() else { continue };
 
-                match step.drill.as_ref().filter(|_| step != closing) {
-                    // From its first answer on, a drill has a schedule of its own.
-                    Some(drill) if history.drills.card(drill).is_some() => {}
-                    // A new drill comes as an example first.
-                    Some(drill) => add(drills, Exercise::Drills(vec![drill.clone()]), "", 2 * DRILL_SECONDS),
-                    // Until the learner has reached the closing task, continuing the note leads there.
-                    None if history.learning.levels.of_step(note, &closing.id).is_none() => {}
-                    None => add(tasks, Exercise::ClosingTask(note.clone()), &entry.title, TASK_SECONDS),
+                // The miss is on the drill's card, which has a schedule of its own.
+                let has_drill = syllabus.drill_for(note, step).is_some_and(|it| history.drills.card(&it.id).is_some());
+                // Until the learner has reached the closing task, continuing the note leads there.
+                let is_reached = history.learning.levels.of_step(note, &closing.id).is_some();
+                if is_reached && !has_drill {
+                    add(tasks, Exercise::ClosingTask(note.clone()), &entry.title, TASK_SECONDS);
                 }
             }
             Miss::Lab(slug) => {
@@ -214,7 +222,7 @@ fn due(history: &History<'_>, today: u32) -> [Vec<Turn>; 6] {
 
     let mut reviews = Vec::from_iter(syllabus.drills.iter().filter_map(|it| Some((it, history.drills.card(&it.id)?))));
     reviews.retain(|(_, card)| card.is_due(today));
-    reviews.sort_by_key(|(drill, card)| (!drill.is_core, card.due()));
+    reviews.sort_by_key(|(drill, card)| (card.is_known(), !drill.is_core, card.due()));
     for (drill, _) in reviews {
         add(drills, Exercise::Drills(vec![drill.id.clone()]), "", DRILL_SECONDS);
     }

@@ -4,12 +4,14 @@ use crate::store::kinds::learning::{self, Level};
 use crate::store::kinds::{drills, exams, incidents, labs};
 use crate::store::{Kind, Records};
 use lesson::site::ESSAY;
-use lesson::syllabus::Syllabus;
+use lesson::syllabus::{NoteEntry, StepEntry, Syllabus};
 use lesson::track::{Item, ItemKind, Outline, read_outlines};
 use protocol::decisions::Component;
 
 /// The track that used to have the drills and the incident that are now on the path.
 const FORMER_TRACK: &str = "from-zero";
+/// How many steps and questions about a component you have to do alone. One can be a guess.
+const PROOFS_OF_A_PART: usize = 2;
 
 /// What the site knows about the content, without its texts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,7 +23,7 @@ pub struct Course {
 impl Course {
     /// Reads the two files of the build; `None` if they are other files.
     pub fn read(tracks: &str, syllabus: &str) -> Option<Self> {
-        Some(Self { tracks: read_outlines(tracks), syllabus: Syllabus::from_text(syllabus)? })
+        Some(Self { tracks: read_outlines(tracks)?, syllabus: Syllabus::from_text(syllabus)? })
     }
 
     pub fn track(&self, slug: &str) -> Option<&Outline> {
@@ -34,7 +36,7 @@ impl Course {
 pub enum Standing {
     New,
     Seen,
-    /// Finished, and the records do not say whether with help.
+    /// Finished, and the records do not say whether the learner needs help with it.
     Done,
     Helped,
     Alone,
@@ -97,7 +99,7 @@ impl<'a> History<'a> {
             course,
             learning: learning::Record::read(store),
             solved_labs: labs.into_iter().filter_map(|(lab, is_solved)| is_solved.then_some(lab)).collect(),
-            drills: drills::Record::read(store),
+            drills: drills::Record::with_notes(store, &course.syllabus.drills),
             exams: exams::from_text(&store.record(Kind::Exams)).unwrap_or_default(),
             incidents: store.record(Kind::IncidentResults).lines().filter_map(incidents::Outcome::parse).collect(),
         }
@@ -126,25 +128,52 @@ impl<'a> History<'a> {
 
     /// The standing of the page with an ID such as `notes/pods`.
     pub fn of_page(&self, id: &str) -> Standing {
-        let level = Standing::from(self.learning.levels.of(id));
-        let was_finished = self.learning.done.iter().any(|done| done == id);
-        let recorded = if was_finished { level.max(Standing::Done) } else { level };
+        let recorded = self.recorded(id);
 
         match id.split_once('/') {
             Some(("labs", lab)) if self.solved_labs.iter().any(|solved| solved == lab) => recorded.max(Standing::Done),
-            Some(("notes", slug)) => match self.course.syllabus.note(slug).map(|note| note.steps.last()) {
-                Some(Some(closing)) => recorded.max(self.learning.levels.of_step(slug, &closing.id).into()),
+            Some(("notes", slug)) => match self.course.syllabus.note(slug) {
+                Some(note) if !note.steps.is_empty() => recorded.max(self.by_steps(note)),
                 // A reference has nothing to do but to read it.
-                Some(None) if recorded == Standing::Seen => Standing::Done,
+                Some(_) if recorded == Standing::Seen => Standing::Done,
                 _ => recorded,
             },
             _ => recorded,
         }
     }
 
+    /// What is stored for a page as a whole, for example by a trial.
+    pub(super) fn recorded(&self, id: &str) -> Standing {
+        let level = Standing::from(self.learning.levels.of(id));
+        let was_finished = self.learning.done.iter().any(|done| done == id);
+        if was_finished { level.max(Standing::Done) } else { level }
+    }
+
+    /// The level of a note's closing task, as far as its other steps bear that out.
+    fn by_steps(&self, note: &NoteEntry) -> Standing {
+        let levels = &self.learning.levels;
+        let level = |step: &StepEntry| levels.of_step(&note.slug, &step.id);
+        let closing = Standing::from(note.steps.last().and_then(level));
+        if !levels.counts_all_steps(&note.slug) {
+            return closing;
+        }
+
+        let done = note.steps.iter().filter(|step| level(step) >= Some(Level::Helped)).count();
+        let asked = note.steps.iter().filter(|step| step.is_asked).count();
+        let alone = note.steps.iter().filter(|step| level(step) == Some(Level::Alone)).count();
+
+        if 2 * done <= note.steps.len() {
+            closing.min(Standing::Seen)
+        } else if 2 * alone < asked {
+            closing.min(Standing::Helped)
+        } else {
+            closing
+        }
+    }
+
     /// A round counts as much as its weakest drill.
     fn of_drills(&self, names: &str) -> Standing {
-        let of_drill = |id| match self.drills.card(id) {
+        let of_drill = |id| match self.drills.answered(id) {
             Some(card) if card.is_known_unaided() => Standing::Alone,
             Some(_) => Standing::Helped,
             None => Standing::New,
@@ -152,14 +181,34 @@ impl<'a> History<'a> {
         names.split(',').map(of_drill).min().unwrap_or(Standing::New)
     }
 
-    /// The best standing of the pages about a component. The essay only introduces it.
+    /// The best standing of the pages about a component, or that of its own steps and questions.
     pub fn of_part(&self, part: Component) -> Standing {
         let items = self.course.tracks.iter().flat_map(|track| &track.items).filter(|item| item.part == Some(part));
         let best = items.map(|item| self.standing(item)).max().unwrap_or(Standing::New);
 
-        let introduction = self.course.syllabus.introductions.iter().find(|(other, _)| *other == part);
-        let by_step = introduction.and_then(|(_, step)| self.learning.levels.of(&format!("{ESSAY}#{step}")));
-        best.max(self.of_page(ESSAY).max(by_step.into()).min(Standing::Seen))
+        best.max(self.by_tasks(part)).max(self.of_page(ESSAY).min(Standing::Seen))
+    }
+
+    /// What the essay's steps about a component, and the questions that have it, add up to.
+    fn by_tasks(&self, component: Component) -> Standing {
+        let Some(part) = self.course.syllabus.parts.iter().find(|part| part.component == component) else {
+            return Standing::New;
+        };
+        let levels = &self.learning.levels;
+        let steps: Vec<Level> = part.steps.iter().filter_map(|step| levels.of(&format!("{ESSAY}#{step}"))).collect();
+        let questions: Vec<Level> =
+            part.questions.iter().filter_map(|question| levels.of(&format!("questions/{question}"))).collect();
+
+        let count = |levels: &[Level], least: Level| levels.iter().filter(|level| **level >= least).count();
+        if count(&steps, Level::Alone) + count(&questions, Level::Alone) >= PROOFS_OF_A_PART {
+            Standing::Alone
+        } else if 2 * count(&steps, Level::Helped) > part.steps.len() || count(&questions, Level::Helped) > 0 {
+            Standing::Done
+        } else if steps.is_empty() && questions.is_empty() {
+            Standing::New
+        } else {
+            Standing::Seen
+        }
     }
 
     /// Whether the learner is in the middle of a note that they have not done yet.
@@ -218,23 +267,23 @@ impl<'a> TrackProgress<'a> {
         (done + seen > 0).then_some(text)
     }
 
-    pub(super) fn position(&self, id: &str) -> Option<usize> {
-        self.track.items.iter().position(|item| item.id == id)
-    }
-
     /// The first new item from a position on, or else the first one that was left out.
     pub(super) fn open_from(&self, start: usize) -> Option<&'a Item> {
         let mut order = (start..self.standings.len()).chain(0..start);
         order.find(|at| self.standings[*at] == Standing::New).map(|at| &self.track.items[at])
     }
 
-    /// The item with which to continue, for the learner may have begun in the middle; `None` if the track is over.
+    /// The note that the learner has left in its middle, or else the first unfinished page; `None` if the track is over.
     pub fn current(&self, history: &History<'_>) -> Option<&'a Item> {
         let is_followed = history.followed().is_some_and(|followed| followed.slug == self.track.slug);
-        let last = history.learning.last.as_ref().filter(|_| is_followed);
-        let start = last.and_then(|(id, _)| self.position(id));
+        let last = history.learning.last.as_ref().filter(|(id, _)| is_followed && history.is_under_way(id));
+        let begun = last.and_then(|(id, _)| self.track.items.iter().find(|item| item.id == *id));
+        if begun.is_some() || self.is_passed() {
+            return begun;
+        }
 
-        let begun = start.map(|at| &self.track.items[at]).filter(|item| history.is_under_way(&item.id));
-        begun.or_else(|| self.open_from(start.unwrap_or(0)).filter(|_| !self.is_passed()))
+        let mut items = self.track.items.iter().zip(&self.standings);
+        let unfinished = items.find(|(item, standing)| **standing == Standing::New || history.is_under_way(&item.id));
+        unfinished.map(|(item, _)| item)
     }
 }

@@ -14,7 +14,7 @@ use page::track::{Course, Standing};
 const OVERVIEW: &str = "cluster-architecture";
 
 fn course() -> Course {
-    Course::read("", &CONTENT.syllabus().to_text()).unwrap()
+    crate::track::COURSE.clone()
 }
 
 #[test]

@@ -1,11 +1,11 @@
 //! What Today makes of the stored records.
 
 use crate::drills::CONTENT;
+use crate::track::{COURSE, note_entry};
 use lesson::data::LabData;
 use lesson::exam::Values;
 use lesson::html::Context;
-use lesson::syllabus::Syllabus;
-use lesson::syllabus::predictions;
+use lesson::syllabus::{DrillEntry, LabEntry, Remedy, Syllabus, Ties, predictions};
 use page::kept::lab::{new_world, next_seed};
 use page::store::kinds::exams::{self, Exam, Sheet};
 use page::store::kinds::learning::{Miss, Record};
@@ -16,13 +16,38 @@ use protocol::Session;
 use std::collections::BTreeSet;
 
 const TODAY: u32 = 100;
-const SYLLABUS: &str = "drill\ta/put\tetcdctl\ttrue\ndrill\ta/get\tetcdctl\ttrue\ndrill\tb/run\tkubectl\ttrue\n\
-    task\tsmall\tS\tlabs/small\tT\ntask\tlarge\tS\tlabs/large\tT\ntask\tsolved\tS\tlabs/other\tT\n\
-    fault\ttaint\tS\tlabs/taints\tT\nfault\tdns\tS\tnotes/dns\tT\n\
-    note\ta\tA\trun=b/run\tedit\tend\nlab\tb\tB\t2\nlab\tlong\tL\t20\nquestion\tq\tQ\n";
+
+/// The step `run` of the note `a` comes back as the drill `b/run`.
+fn course() -> Course {
+    let drill =
+        |id: &str, tool: &str| DrillEntry { id: id.into(), tool: tool.into(), is_core: true, ties: Ties::default() };
+    let ties = Ties { repeats: vec![("a".into(), "run".into())], ..Ties::default() };
+    let remedy = |slug: &str, path: &str| Remedy {
+        slug: slug.into(),
+        subject: "S".into(),
+        path: path.into(),
+        title: "T".into(),
+    };
+    let lab = |slug: &str, minutes| LabEntry { slug: slug.into(), title: "L".into(), minutes };
+
+    let syllabus = Syllabus {
+        drills: vec![
+            drill("a/put", "etcdctl"),
+            drill("a/get", "etcdctl"),
+            DrillEntry { ties, ..drill("b/run", "kubectl") },
+        ],
+        tasks: vec![remedy("small", "labs/small"), remedy("large", "labs/large"), remedy("solved", "labs/other")],
+        faults: vec![remedy("taint", "labs/taints"), remedy("dns", "notes/dns")],
+        notes: vec![note_entry("a", &["run", "edit", "end"])],
+        labs: vec![lab("b", 2), lab("long", 20)],
+        questions: vec![("q".into(), "Q".into())],
+        parts: Vec::new(),
+    };
+    Course { tracks: Vec::new(), syllabus }
+}
 
 /// Looks at what these records say about a course.
-pub fn with_history<T>(course: &Course, records: &[(Kind, &str)], look: impl FnOnce(History<'_>) -> T) -> T {
+pub fn with_history<'a, T>(course: &'a Course, records: &[(Kind, &str)], look: impl FnOnce(History<'a>) -> T) -> T {
     let profile = Profile::default();
     let store = Store::new(&profile);
     for (kind, text) in records {
@@ -35,7 +60,7 @@ pub fn with_history<T>(course: &Course, records: &[(Kind, &str)], look: impl FnO
 }
 
 fn with_today<T>(records: &[(Kind, &str)], look: impl FnOnce(History<'_>) -> T) -> T {
-    with_history(&Course::read("", SYLLABUS).unwrap(), records, look)
+    with_history(&course(), records, look)
 }
 
 fn plan(records: &[(Kind, &str)]) -> Round {
@@ -69,7 +94,7 @@ fn a_round_brings_back_each_kind_of_miss_once() {
         "A quiz that you missed",
         "A prediction that you missed",
         "A question that you missed",
-        "drills#b/run,a/put",
+        "drills#a/put,b/run",
         "notes/a#again",
         "labs/b#again",
     ];
@@ -94,6 +119,33 @@ fn what_another_way_brings_back_stays_out_of_the_round() {
 }
 
 #[test]
+fn a_command_that_you_look_up_comes_back_although_its_drill_was_known() {
+    for (drills, expected) in
+        [("drill b/run 95 4", "drills#b/run"), ("drill b/run 99 2", "drills#b/run"), ("drill b/run 100 1", "")]
+    {
+        let records = [(Kind::Levels, "repeat step a#run 0 99"), (Kind::Drills, drills)];
+        assert_eq!(turns(&records).concat(), expected, "{drills}");
+    }
+
+    assert_eq!(turns(&[(Kind::Levels, "repeat step a#run 0 465"), (Kind::Drills, "drill b/run 100 1")]), [""; 0]);
+}
+
+#[test]
+fn nothing_crowds_out_a_missed_drill() {
+    let known = COURSE.syllabus.drills.iter().filter(|drill| drill.tool == "kubectl");
+    let known: String = known.map(|drill| format!("drill {} 50 2\n", drill.id)).collect();
+    let missed = ["keys/put", "keys/get", "leases/put-ignore-value"];
+    let drills = known + &missed.map(|id| format!("drill {id} 99 0\n")).concat();
+
+    let repeats = "repeat lab first-pod 0 99\nrepeat question build-core 0 99\nrepeat step pods#on-your-own 0 99";
+    let records = [(Kind::Drills, &*drills), (Kind::Levels, repeats), (Kind::Labs, "solved first-pod")];
+    let round = with_history(&COURSE, &records, |history| Round::plan(&history, TODAY));
+
+    let leads: String = round.turns.iter().filter_map(|turn| Some(turn.lead()?.address)).collect();
+    assert!(leads.contains(&missed.join(",")) && round.turns.len() > 2, "{round:?}");
+}
+
+#[test]
 fn a_long_break_ends_in_ten_minutes_of_all_kinds() {
     let quizzes: String = (0..200).map(|id| format!("review a {id} 0 50\n")).collect();
     let round = plan(&[(Kind::Learning, &quizzes), (Kind::Levels, "repeat question q 0 50")]);
@@ -107,7 +159,7 @@ fn a_long_break_ends_in_ten_minutes_of_all_kinds() {
 fn a_round_leads_from_page_to_page_and_then_to_where_you_were() {
     let mut round = plan(&ALL_KINDS);
     round.position = 3;
-    assert!(round.is_at("drills#b/run,a/put") && !round.is_at("drills#etcdctl") && !round.is_at("notes/a"));
+    assert!(round.is_at("drills#a/put,b/run") && !round.is_at("drills#etcdctl") && !round.is_at("notes/a"));
 
     let mut visited = Vec::new();
     while round.current().is_some() {
@@ -153,14 +205,13 @@ fn every_prediction_can_be_asked_outside_its_note() {
 
 #[test]
 fn the_wrong_prediction_of_a_run_block_comes_back() {
-    let course = Course::read("", &CONTENT.syllabus().to_text()).unwrap();
     let mut blocks = CONTENT.notes.iter().flat_map(|(_, note)| note.runs().into_iter().map(move |run| (note, run)));
     let (note, run) = blocks.find(|(_, run)| run.prediction.is_some()).unwrap();
 
     let mut record = Record::default();
     record.levels.review(Miss::of_block(&note.slug, &run.script), false, TODAY - 1);
     let records = [(Kind::Levels, &*record.levels.to_text())];
-    let round = with_history(&course, &records, |history| Round::plan(&history, TODAY));
+    let round = with_history(&COURSE, &records, |history| Round::plan(&history, TODAY));
 
     let Exercise::Prediction { note, step } = &round.turns[0].exercise else { panic!("{round:?}") };
     assert!(CONTENT.predictions("/").iter().any(|it| it.note == *note && it.step == *step));
@@ -226,15 +277,16 @@ fn a_lab_comes_back_with_another_value_for_each_placeholder() {
 
 #[test]
 fn a_step_is_matched_with_the_drill_of_its_command() {
-    let mut content = lesson::folder::read("../../../content".as_ref()).unwrap();
-    let lines = ["kubectl scale deployment cart --replicas=2", "etcdctl get /a --prefix", "kubectl get pods | wc -l"];
-    let steps: String = (0..).zip(lines).map(|(id, line)| format!("```step s{id}\nT\n--- do\n{line}\n```\n")).collect();
-    let note = lesson::parse_note("notes/1-t.md", &format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n{steps}"));
-    content.notes = vec![("notes/1-t.md".into(), note.unwrap())];
-
-    let syllabus = content.syllabus();
-    let drills = Vec::from_iter(syllabus.notes[0].steps.iter().map(|step| step.drill.as_deref()));
-    assert_eq!(drills, [Some("deployments/scale"), Some("ranges/get-prefix"), None]);
+    for (note, step, expected) in [
+        ("key-value-store", "put", Some("keys/put")),
+        ("key-value-store", "prefix", Some("ranges/get-prefix")),
+        ("etcdctl", "keys", Some("ranges/get-keys-only")),
+        ("first-commands", "wide", Some("looking/get-o-wide")),
+        ("first-commands", "on-your-own", None),
+        ("how-kubernetes-works", "start-controllers", None),
+    ] {
+        assert_eq!(COURSE.syllabus.drill_for(note, step).map(|drill| drill.id.as_str()), expected, "{note}#{step}");
+    }
 }
 
 #[test]
@@ -274,11 +326,11 @@ fn a_recent_incident_that_was_not_resolved_leads_to_a_lab() {
 
 #[test]
 fn every_task_and_fault_has_something_to_practice() {
-    let syllabus = CONTENT.syllabus();
+    let syllabus = COURSE.syllabus.clone();
 
     assert_eq!(syllabus.tasks.len(), CONTENT.pool.tasks.len());
     assert_eq!(syllabus.faults.len(), CONTENT.incidents.faults.len());
-    assert_eq!(syllabus.introductions.len(), 8, "the essay has a step about each component");
+    assert!(syllabus.parts.iter().all(|part| !part.steps.is_empty()), "the essay has a step about each component");
     assert!(!syllabus.to_text().contains("{{"));
     assert_eq!(Syllabus::from_text(&syllabus.to_text()), Some(syllabus));
     assert_eq!(Syllabus::from_text("<!doctype html>"), None);

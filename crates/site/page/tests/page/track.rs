@@ -3,25 +3,45 @@
 use crate::drills::CONTENT;
 use crate::today::with_history;
 use lesson::site::ESSAY;
-use lesson::track::{ItemKind, PATH};
+use lesson::syllabus::{NoteEntry, StepEntry, Syllabus};
+use lesson::track::{Item, ItemKind, Outline, PATH};
 use page::store::{Kind, kinds::learning::Level};
 use page::track::{Course, Gap, Standing, TrackProgress};
 use protocol::decisions::{COMPONENTS, Component};
+use std::sync::LazyLock;
 
-const TRACKS: &str = "architecture\tA\nnotes/a\tnotes/a\tA\tetcd\nlabs/b\tlabs/b\tB\n\
-    architecture/practice\tdrills#x/y,x/z\tP\ntrials/architecture\ttrials/architecture\tT\n\
-    etcd\tE\nnotes/a\tnotes/a\tA\nnotes/c\tnotes/c\tC\netcd/repair\tincidents?area=etcd\tR\n";
-const SYLLABUS: &str = "note\ta\tA\tfirst\tsecond\tend\nnote\tc\tC\nnote\tz\tZ\tfirst\tend\npart\tcoredns\tdns\n";
+pub static COURSE: LazyLock<Course> = LazyLock::new(|| Course {
+    tracks: CONTENT.tracks.iter().map(|(_, track)| CONTENT.outline(track)).collect(),
+    syllabus: CONTENT.syllabus(),
+});
 
-fn course() -> Course {
-    Course::read(TRACKS, SYLLABUS).unwrap()
+/// A note whose steps all ask.
+pub fn note_entry(slug: &str, steps: &[&str]) -> NoteEntry {
+    let step = |id: &&str| StepEntry { id: (*id).into(), is_asked: true, ..StepEntry::default() };
+    NoteEntry { slug: slug.into(), title: slug.to_uppercase(), steps: steps.iter().map(step).collect() }
 }
 
-fn real_course() -> Course {
-    Course {
-        tracks: CONTENT.tracks.iter().map(|(_, track)| CONTENT.outline(track)).collect(),
-        syllabus: CONTENT.syllabus(),
-    }
+fn course() -> Course {
+    let link = |id: &str, path: &str| Item {
+        id: id.into(),
+        path: path.into(),
+        title: "T".into(),
+        part: None,
+        is_on_short_way: false,
+    };
+    let page = |id| link(id, id);
+    let track = |slug: &str, items| Outline { slug: slug.into(), title: "T".into(), items };
+
+    let about_etcd = Item { part: Some(Component::Etcd), ..page("notes/a") };
+    let drills = link("architecture/practice", "drills#x/y,x/z");
+    let tracks = vec![
+        track("architecture", vec![about_etcd, page("labs/b"), drills, page("trials/architecture")]),
+        track("etcd", vec![page("notes/a"), page("notes/c"), link("etcd/repair", "incidents?area=etcd")]),
+    ];
+
+    let notes =
+        vec![note_entry("a", &["first", "second", "end"]), note_entry("c", &[]), note_entry("z", &["first", "end"])];
+    Course { tracks, syllabus: Syllabus { notes, ..Syllabus::default() } }
 }
 
 fn records<'a>(learning: &'a str, levels: &'a str) -> [(Kind, &'a str); 2] {
@@ -30,7 +50,7 @@ fn records<'a>(learning: &'a str, levels: &'a str) -> [(Kind, &'a str); 2] {
 
 #[test]
 fn going_on_leads_once_through_the_whole_path_and_earns_nothing_but_seen() {
-    let course = real_course();
+    let course = COURSE.clone();
     with_history(&course, &[], |mut history| {
         let mut lead = history.continuation();
         assert_eq!(lead.address, ESSAY);
@@ -80,7 +100,7 @@ fn a_result_leads_to_a_note_that_is_not_done_alone_and_says_why() {
 
 #[test]
 fn only_the_end_of_the_short_way_offers_the_trial() {
-    let course = real_course();
+    let course = COURSE.clone();
     let items = &course.track("architecture").unwrap().items;
     let last = items.iter().rfind(|item| item.is_on_short_way).unwrap();
 
@@ -102,7 +122,7 @@ fn only_the_end_of_the_short_way_offers_the_trial() {
 
 #[test]
 fn every_track_ends_with_its_trial() {
-    for track in real_course().tracks {
+    for track in &COURSE.tracks {
         let last = track.items.last().unwrap();
         assert_eq!((last.kind(), &last.id), (ItemKind::Trial, &format!("trials/{}", track.slug)));
     }
@@ -117,7 +137,9 @@ fn a_visit_continues_where_you_were() {
         ("last notes/a A", "seen notes/a#first\nseen notes/a#second", "notes/a#step-end"),
         ("last notes/a A", "place a gone 2 3", "notes/a"),
         ("last notes/a A", "place a end 4 3\nhelped notes/a#end", "labs/b"),
-        ("track architecture\nlast labs/b B", "seen labs/b", "drills#x/y,x/z"),
+        ("track architecture\nlast labs/b B", "seen notes/a\nseen labs/b", "drills#x/y,x/z"),
+        ("track architecture\nlast labs/b B", "alone labs/b", "notes/a"),
+        ("track architecture\nlast labs/b B", "seen notes/a\nplace a second 2 3", "notes/a#step-second"),
         ("track architecture\nlast trials/architecture T", "seen trials/architecture", "notes/a"),
         ("track architecture", "alone trials/architecture\nalone notes/a", "notes/c"),
         ("track architecture\nlast notes/z Z", "", "notes/a"),
@@ -151,7 +173,7 @@ fn only_a_page_of_your_track_leads_on_in_it() {
 }
 
 #[test]
-fn a_note_and_its_part_count_by_the_closing_task() {
+fn a_note_of_an_earlier_release_and_its_part_count_by_the_closing_task() {
     for (levels, expected) in [
         ("alone notes/a#first", Standing::New),
         ("alone notes/a#first\nseen notes/a", Standing::Seen),
@@ -163,12 +185,106 @@ fn a_note_and_its_part_count_by_the_closing_task() {
             assert_eq!([history.of_page("notes/a"), history.of_part(Component::Etcd)], [expected; 2], "{levels}");
         });
     }
+}
 
-    let essay = format!("alone {ESSAY}#dns");
-    let parts = with_history(&course(), &records("", &essay), |it| {
-        [Component::Dns, Component::Etcd].map(|part| it.of_part(part))
-    });
-    assert_eq!(parts, [Standing::Seen, Standing::New]);
+#[test]
+fn a_note_counts_by_its_steps_and_keeps_what_it_had() {
+    for (levels, closing, expected) in [
+        ("seen notes/a#first\nseen notes/a#second", Level::Alone, Standing::Seen),
+        ("helped notes/a#first\nhelped notes/a#second", Level::Alone, Standing::Helped),
+        ("alone notes/a#first\nhelped notes/a#second", Level::Alone, Standing::Alone),
+        ("alone notes/a#first\nalone notes/a#second", Level::Helped, Standing::Helped),
+        ("alone notes/a#end", Level::Seen, Standing::Alone),
+    ] {
+        with_history(&course(), &records("", levels), |mut history| {
+            // A second try must not pass for one from an earlier release.
+            for _ in 0..2 {
+                history.learning.levels.reach_last_step("a", "end", closing);
+                assert_eq!(history.of_page("notes/a"), expected, "{levels}");
+            }
+        });
+    }
+}
+
+/// The standings of the essay and of each component, after all steps before the last have been done in one way.
+fn after_essay(level: impl Fn(&StepEntry) -> Level, others: &str) -> (Standing, [Standing; 8]) {
+    let essay = COURSE.syllabus.note(ESSAY.trim_start_matches("notes/")).unwrap();
+    let (last, earlier) = essay.steps.split_last().unwrap();
+
+    with_history(&COURSE, &records("", others), |mut history| {
+        for step in earlier {
+            history.learning.levels.reach_step(&essay.slug, &step.id, level(step));
+        }
+        history.learning.levels.reach_last_step(&essay.slug, &last.id, Level::Alone);
+        (history.of_page(ESSAY), COMPONENTS.map(|(part, _)| history.of_part(part)))
+    })
+}
+
+#[test]
+fn the_work_in_the_essay_lights_up_its_components() {
+    let flawless = |step: &StepEntry| if step.is_asked { Level::Alone } else { Level::Helped };
+    assert_eq!(after_essay(|_| Level::Seen, ""), (Standing::Seen, [Standing::Seen; 8]));
+
+    let (essay, parts) = after_essay(flawless, "");
+    assert!(essay == Standing::Alone && parts.iter().all(|part| part.is_done()), "{parts:?}");
+
+    let (_, parts) = after_essay(flawless, "alone questions/build-cluster\nalone questions/trace-deployment");
+    assert_eq!(parts[..7], [Standing::Alone; 7]);
+}
+
+#[test]
+fn a_step_or_a_question_only_lights_up_its_own_components() {
+    let lit = |levels: &str| {
+        let standings = with_history(&COURSE, &records("", levels), |it| COMPONENTS.map(|(part, _)| it.of_part(part)));
+        let parts = COMPONENTS.iter().zip(standings).filter(|(_, standing)| *standing != Standing::New);
+        Vec::from_iter(parts.map(|((_, name), standing)| format!("{name}: {}", standing.words()))).join(", ")
+    };
+
+    assert_eq!(lit(&format!("helped {ESSAY}#call-by-name")), "coredns: seen");
+    assert_eq!(lit(&format!("alone {ESSAY}#start-scheduler")), "scheduler: done");
+    assert_eq!(lit("alone questions/find-on-node"), "kubelet: done, runtime: done, kube-proxy: done");
+    assert_eq!(
+        lit(&format!("alone questions/find-on-node\nalone {ESSAY}#start-kube-proxy")),
+        "kubelet: done, runtime: done, kube-proxy: done alone"
+    );
+}
+
+#[test]
+fn a_step_shows_an_example_of_a_command_that_you_have_not_met() {
+    let examples = |step, records: &[(Kind, &str)]| {
+        let examples = with_history(&COURSE, records, |history| history.examples("key-value-store", step));
+        Vec::from_iter(examples.into_iter().map(|example| example.command.as_str()))
+    };
+
+    let [example] = examples("put", &[])[..] else { panic!("the first step needs one example") };
+    assert!(example.starts_with("etcdctl put ") && !example.contains("people"), "{example}");
+    assert_eq!(examples("put", &[(Kind::Levels, "seen notes/etcdctl#translate")]), [example]);
+    assert_eq!(examples("banana", &[]), [""; 0], "an earlier step has shown it");
+
+    for record in [
+        (Kind::Levels, "helped notes/etcdctl#translate"),
+        (Kind::Levels, "alone notes/etcdctl"),
+        (Kind::Learning, "done notes/etcdctl"),
+        (Kind::Drills, "drill keys/put 9 1"),
+    ] {
+        assert_eq!(examples("put", &[record]), [""; 0], "{record:?}");
+    }
+}
+
+#[test]
+fn the_questions_of_the_essay_only_use_commands_that_it_has_shown() {
+    let (_, essay) = CONTENT.notes.iter().find(|(_, note)| ESSAY.ends_with(&note.slug)).unwrap();
+
+    for (at, block) in essay.body.iter().enumerate() {
+        let lesson::Block::Question { name, .. } = block else { continue };
+        let before = lesson::plain_text(&essay.body[..at]);
+
+        for command in (0..32).map(|seed| CONTENT.questions.get(name).unwrap().draw(seed).command) {
+            for verb in command.split("kubectl ").skip(1).filter_map(|rest| rest.split(' ').next()) {
+                assert!(before.contains(&format!("kubectl {verb}")), "{name}: {command}");
+            }
+        }
+    }
 }
 
 #[test]
@@ -188,7 +304,7 @@ fn a_round_of_drills_counts_as_much_as_its_weakest() {
 
 #[test]
 fn what_an_earlier_release_has_finished_stays_finished() {
-    let course = real_course();
+    let course = COURSE.clone();
     let done = [
         "notes/how-kubernetes-works",
         "from-zero/practice-your-first-commands",

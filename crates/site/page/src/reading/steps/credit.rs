@@ -7,6 +7,8 @@ use crate::cluster::Cluster;
 use crate::provenance::Section;
 use crate::store::Browser;
 use crate::store::kinds::learning::{Level, Miss, Place, Record};
+use lesson::drill::TOOLS;
+use lesson::search::is_slip;
 use lesson::step::Task;
 use protocol::Session;
 use protocol::help::Tip;
@@ -14,12 +16,14 @@ use protocol::help::Tip;
 /// News for the record of learning.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Learned {
-    /// The step with this ID is done.
+    /// The step with this ID is done, and is not the last one.
     Step(String, Level),
     /// It has to come back in Today.
     Missed(String),
     /// The last step is done. Without more help than it gives by itself, it makes up for all steps that came back.
     Finished {
+        step: String,
+        level: Level,
         is_unaided: bool,
     },
     Prediction {
@@ -40,7 +44,8 @@ impl Learned {
                 levels.review(Miss::Prediction { note: note.to_owned(), step }, is_right, today);
             }
             Self::Place(place) => levels.set_place(note, place),
-            Self::Finished { is_unaided } => {
+            Self::Finished { step, level, is_unaided } => {
+                levels.reach_last_step(note, &step, level);
                 let is_made_up = |miss: &&Miss| is_unaided && matches!(miss, Miss::Step { note: of, .. } if of == note);
                 for miss in levels.due(today).filter(is_made_up).cloned().collect::<Vec<_>>() {
                     levels.review(miss, true, today);
@@ -83,6 +88,17 @@ fn best_level(task: &Task) -> Level {
     if task.is_asked { Level::Alone } else { Level::Helped }
 }
 
+/// Whether a command only differs from a typed line in the spelling of words, or in a forgotten program.
+fn is_respelling(typed: &str, command: &str) -> bool {
+    let is_program = |word: &&str| *word == "k" || TOOLS.iter().any(|tool| is_slip(word, tool));
+    let [typed, command] = [typed, command]
+        .map(|line| Vec::from_iter(line.split([' ', '=']).filter(|word| !word.is_empty()).skip_while(is_program)));
+
+    // With its space, a command of three letters is long enough for a slip.
+    let is_alike = |(one, other): (&&str, &&str)| one == other || is_slip(&format!("{one} "), &format!("{other} "));
+    typed.len() == command.len() && typed.iter().zip(&command).all(is_alike)
+}
+
 impl Steps {
     fn learn(&self, learned: Learned, effects: &mut Vec<Effect>) {
         effects.extend(self.text.note().map(|note| Effect::Learn { note: note.to_owned(), learned }));
@@ -94,11 +110,25 @@ impl Steps {
         }
     }
 
+    /// The miss is recorded at once, because the reader may never finish the step. Comparing afterward is free.
+    pub(super) fn look_up(&mut self, session: &Session, index: usize, effects: &mut Vec<Effect>) {
+        self.add_help(index, Help::Advice);
+        if let Some(task) = self.tasks.get(index).filter(|_| !self.is_done(session, index)) {
+            self.learn(Learned::Missed(task.id.clone()), effects);
+        }
+    }
+
     /// A tip that has a line of the solution is help at once. Any other command is if it then solves the step.
+    /// Neither is if it only corrects a typo.
     pub(super) fn notice_tips(&mut self, tips: &[Tip]) {
         let Some(task) = self.tasks.get(self.current) else { return };
         for tip in tips {
             for command in tip.command.as_deref().into_iter().chain(tip.text.split('`').skip(1).step_by(2)) {
+                let mut typed = self.transcript.entries.iter().flat_map(|entry| entry.script.lines());
+                if typed.any(|line| is_respelling(line, command)) {
+                    continue;
+                }
+
                 if is_line_of(task, command) {
                     self.tries.add_help(task, Help::Advice);
                 } else if !self.turn.suggestions.iter().any(|earlier| earlier == command) {
@@ -124,16 +154,18 @@ impl Steps {
             None => best_level(task),
         };
         effects.push(Effect::FinishStep(task.id.clone()));
-        self.learn(Learned::Step(task.id.clone(), level), effects);
 
         let is_last = index + 1 == self.tasks.len();
         let is_unaided = level == best_level(task);
-        if help == Some(Help::Delegated) || is_last && help.is_some() && !is_unaided {
+        // To let the page type what a step shows anyway says nothing about what the reader knows.
+        let has_given_up = help == Some(Help::Delegated) && task.is_asked;
+        if has_given_up || is_last && help.is_some() && !is_unaided {
             self.learn(Learned::Missed(task.id.clone()), effects);
         }
-        if is_last {
-            self.learn(Learned::Finished { is_unaided }, effects);
-        }
+
+        let step = task.id.clone();
+        let done = if is_last { Learned::Finished { step, level, is_unaided } } else { Learned::Step(step, level) };
+        self.learn(done, effects);
 
         // If the reader goes back in time and types it, they have at least seen it done.
         self.tries.set_help(task, help.and(Some(Help::Advice)));

@@ -50,8 +50,10 @@ pub enum Request {
     /// Carry out the repair of the current step, or redo it in a new cluster if it may be stuck.
     Repair,
     OpenCluster,
-    /// The reader has opened some help of the step with this index.
+    /// The reader has opened the hint of the step with this index.
     Help(usize),
+    /// They have opened its gaps or its answer, so it comes back in Today.
+    LookedUp(usize),
     /// The prediction of the step with this index has been judged.
     Predicted {
         step: usize,
@@ -149,6 +151,7 @@ impl Flow for Steps {
             Event::Tips(tips) => self.notice_tips(tips),
             Event::Completed(order) => self.complete(order),
             Event::Asked(Request::Help(index)) => self.add_help(index, Help::Advice),
+            Event::Asked(Request::LookedUp(index)) => self.look_up(cluster.session(), index, &mut effects),
             Event::Asked(Request::Predicted { step, is_right }) => self.credit_prediction(step, is_right, &mut effects),
             Event::Asked(request) => self.request(cluster, request, &mut effects),
         }
@@ -282,7 +285,7 @@ impl Steps {
         let solving = Plan { target: self.current, solves_target: true, may_restart: false };
         let only_waits = self.turn.attempt.has_ended() && self.turn.trouble.is_none();
         match request {
-            Request::OpenCluster | Request::Help(_) | Request::Predicted { .. } => {}
+            Request::OpenCluster | Request::Help(_) | Request::LookedUp(_) | Request::Predicted { .. } => {}
             Request::Again => self.is_again_pending = true,
             Request::Solve if only_waits && !self.text.has_pages() => {
                 if !self.is_catching_up() {

@@ -1,7 +1,9 @@
 //! Which drills the learner knows, when each is due again, and the days with practice.
 
+use super::learning::{self, Level, Miss};
 use crate::route::is_slug;
 use crate::store::{Kind, Records};
+use lesson::syllabus::DrillEntry;
 
 /// The days until a drill comes back, by level. A miss leads to level 0, and each success to the next one.
 const INTERVALS: [u32; 5] = [1, 3, 7, 21, 60];
@@ -12,11 +14,15 @@ const AIDED: usize = 1;
 /// The most cards, and the most days. The site has far fewer drills.
 const ITEMS_MAX: usize = 5_000;
 
-/// The whole record. Both lists are sorted, so the order of merges does not matter.
+/// The whole record. Its cards and days are sorted, so the order of merges does not matter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Record {
     cards: Vec<(String, Card)>,
     days: Vec<u32>,
+    /// Not stored: the drills whose command the learner has found alone in a note, or has shown in a trial.
+    found: Vec<String>,
+    /// Not stored: the drills whose command they have looked up in a note, with the day.
+    looked_up: Vec<(String, u32)>,
 }
 
 /// The standing of one drill.
@@ -72,14 +78,50 @@ impl Record {
         record
     }
 
+    /// The stored record, with what the notes and the trials say about the commands of these drills.
+    pub fn with_notes(store: &dyn Records, drills: &[DrillEntry]) -> Self {
+        let mut record = Self::read(store);
+        let levels = learning::Record::read(store).levels;
+        let is_found = |(note, step): &(String, String)| {
+            levels.of_step(note, step).max(levels.of(&format!("notes/{note}"))) == Some(Level::Alone)
+        };
+
+        for drill in drills {
+            if drill.ties.asked_in.iter().any(is_found) {
+                record.found.push(drill.id.clone());
+            }
+            for (note, step) in drill.ties.repeats.iter().cloned() {
+                if let Some(day) = levels.failed_on(&Miss::Step { note, step }) {
+                    record.looked_up.push((drill.id.clone(), day));
+                }
+            }
+        }
+        record
+    }
+
     /// Stores a record that was just read and changed. Returns whether the browser has taken it.
     #[must_use]
     pub fn write(&self, store: &dyn Records) -> bool {
         store.set_record(Kind::Drills, self.to_text())
     }
 
-    /// The standing of a drill that was answered before.
+    /// The standing of a drill that was answered before, or whose command was looked up, which counts as a miss.
     pub fn card(&self, id: &str) -> Option<Card> {
+        let answered = self.answered(id);
+        // A card that was due anyway stays, so that a day from a wrong clock cannot outlast every answer.
+        let is_news = |day: &u32| answered.is_none_or(|card| (card.day..card.due()).contains(day));
+
+        let days = self.looked_up.iter().filter(|(other, _)| other == id).map(|(_, day)| *day);
+        days.filter(is_news).max().map(|day| Card { day, level: 0 }).or(answered)
+    }
+
+    /// Whether the learner needs no example of a drill, because they have found its command elsewhere.
+    pub fn is_found(&self, id: &str) -> bool {
+        self.found.iter().any(|other| other == id)
+    }
+
+    /// The standing that the answers to the drill itself have earned.
+    pub fn answered(&self, id: &str) -> Option<Card> {
         self.position(id).ok().map(|at| self.cards[at].1)
     }
 

@@ -132,6 +132,11 @@ fn step_key(note: &str, step: &str) -> String {
     format!("notes/{note}#{step}")
 }
 
+/// See [`Levels::counts_all_steps`]. It has the form of a path, so an open tab of an earlier release keeps it.
+fn all_steps_key(note: &str) -> String {
+    format!("all-steps/{note}")
+}
+
 fn is_step_id(text: &str) -> bool {
     (1..=STEP_ID_MAX).contains(&text.len())
         && text.chars().all(|letter| letter.is_alphanumeric() || "-_".contains(letter))
@@ -176,6 +181,20 @@ impl Levels {
     /// Raises the level of a step.
     pub fn reach_step(&mut self, note: &str, step: &str, level: Level) {
         self.reach(&step_key(note, step), level);
+    }
+
+    /// Raises the level of a note's last step. What that step has earned the note in an earlier release stays.
+    pub fn reach_last_step(&mut self, note: &str, step: &str, level: Level) {
+        if let Some(earlier) = self.of_step(note, step).filter(|_| !self.counts_all_steps(note)) {
+            self.reach(&format!("notes/{note}"), earlier);
+        }
+        self.reach(&all_steps_key(note), Level::Seen);
+        self.reach_step(note, step, level);
+    }
+
+    /// Whether all steps decide the level of a note. In an earlier release, the last one did.
+    pub fn counts_all_steps(&self, note: &str) -> bool {
+        self.of(&all_steps_key(note)).is_some()
     }
 
     /// The IDs and levels of a note's steps in alphabetical order, including those that a rewritten note has lost.

@@ -5,7 +5,7 @@ use lesson::drill::{Drills, TOOLS, parse_deck};
 use lesson::exam::mix;
 use page::drills::{Command, Mastery, Mode, Purpose, ToolProgress, plan};
 use page::store::kinds::drills::{Recall, Record};
-use page::store::{Store, memory::Profile};
+use page::store::{Kind, Records, Store, memory::Profile};
 
 /// Two decks with the drills `a0` to `a9` and `b0` to `b9`, of which `b9` and `a5` are the core.
 fn sample() -> Drills {
@@ -63,6 +63,36 @@ fn drills_that_are_not_due_only_fill_up_when_nothing_else_is_new() {
     let nearly_all =
         record(&[("a0 a1 a2 a3 a4 a5 a6 a7 a8 a9", Recall::Missed, 0), ("b0 b1 b2 b3 b4 b5 b6 b7", Recall::Aided, 0)]);
     assert_eq!(round("etcdctl", Mode::Teaching, &nearly_all), "+b9 +b8 a0 a1 a2 a3 a4 a5 a6 a7 a8 a9 ?b9 ?b8");
+}
+
+#[test]
+fn a_command_from_a_note_or_a_trial_is_not_new() {
+    for (levels, expected) in [
+        ("helped notes/key-value-store#put", Purpose::Example),
+        ("alone notes/key-value-store#get", Purpose::Example),
+        ("alone notes/key-value-store#put", Purpose::Question),
+        ("alone notes/key-value-store", Purpose::Question),
+        ("repeat step key-value-store#put 0 99", Purpose::Question),
+    ] {
+        let profile = Profile::default();
+        let store = Store::new(&profile);
+        store.set_record(Kind::Levels, levels.to_owned());
+
+        assert_eq!(Learner::new(&store, "keys/put", Mode::Teaching).start().turn().purpose, expected, "{levels}");
+    }
+}
+
+#[test]
+fn a_command_that_was_looked_up_is_missed_until_its_drill_is_answered() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    store.set_record(Kind::Drills, "drill keys/put 95 4".to_owned());
+    store.set_record(Kind::Levels, "repeat step key-value-store#put 0 99".to_owned());
+    let mastery = || Mastery::new(&Record::with_notes(&store, &CONTENT.drills.entries()), "keys/put", TODAY);
+    assert_eq!(mastery(), Mastery::Missed);
+
+    Learner::new(&store, "keys/put", Mode::Teaching).start().solve_and_go_on();
+    assert_eq!(mastery(), Mastery::Known);
 }
 
 #[test]

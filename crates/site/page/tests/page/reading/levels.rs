@@ -65,7 +65,8 @@ fn only_an_answer_of_your_own_is_done_alone_and_the_last_step_finishes_the_note(
 
     reader.enter("etcdctl put fig ripe");
     assert_eq!(reader.levels(), [Some(Helped), Some(Alone), Some(Alone)]);
-    assert_eq!(reader.record().done, [""; 0], "the level of the last step says how the note was done");
+    assert_eq!(reader.record().done, [""; 0], "the levels of the steps say how the note was done");
+    assert!(reader.record().levels.counts_all_steps("sample"));
     assert!(reader.missed_steps().is_empty());
 }
 
@@ -98,6 +99,37 @@ fn a_delegated_step_comes_back_but_not_one_on_the_way() {
 
     assert_eq!(reader.levels(), [Some(Seen), Some(Seen), None]);
     assert_eq!(reader.missed_steps(), ["asked"]);
+}
+
+#[test]
+fn only_what_you_look_up_before_you_have_done_it_comes_back() {
+    for (before, expected) in [(Request::Help(1), &[][..]), (Request::LookedUp(1), &["asked"])] {
+        let mut reader = reader();
+        reader.request(Request::Solve);
+        reader.click(before);
+        reader.enter("etcdctl get color");
+        reader.click(Request::LookedUp(1));
+
+        assert_eq!(reader.levels()[1], Some(Helped));
+        assert_eq!(reader.missed_steps(), expected);
+    }
+}
+
+#[test]
+fn a_corrected_typo_is_no_help() {
+    for (typed, level) in [
+        ("etcdctl gte color", Alone),
+        ("etcdclt get color", Alone),
+        ("get color", Alone),
+        ("etcdctl read color", Helped),
+    ] {
+        let mut reader = reader();
+        reader.request(Request::Solve);
+        reader.enter(typed);
+        reader.get_tip("etcdctl get color");
+        reader.enter("etcdctl get color");
+        assert_eq!(reader.levels()[1], Some(level), "{typed}");
+    }
 }
 
 #[test]
