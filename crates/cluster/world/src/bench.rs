@@ -1,5 +1,6 @@
 //! Carries out the actions of a proof. The program and the site's worker both use it, so they get the same verdicts.
 
+use crate::records::SentRecords;
 use crate::{Kubernetes, Trials, World, WorldSetup, check::Check, preparation::Preparation};
 use calendar::micros::SECOND;
 use machine_api::Maker;
@@ -25,6 +26,7 @@ pub struct Bench {
     /// The seed and the setup of the world, as long as it has only been forked. Opening it again then costs nothing.
     fresh: Option<(u64, LabSetup)>,
     trials: Trials,
+    sent_records: SentRecords,
     running: Option<Running>,
 }
 
@@ -44,7 +46,8 @@ enum Running {
 impl Bench {
     /// A bench without a world.
     pub fn new(machines: Maker, kubernetes: Option<Kubernetes>) -> Self {
-        Self { machines, kubernetes, world: None, fresh: None, trials: Trials::default(), running: None }
+        let (trials, sent_records) = Default::default();
+        Self { machines, kubernetes, world: None, fresh: None, trials, sent_records, running: None }
     }
 
     /// The world that was opened last, for tests that look into it.
@@ -77,7 +80,7 @@ impl Bench {
         Ok(match (action, &mut self.world) {
             (Action::Open { .. }, Some(world)) if self.fresh.is_some() => Running::Until(world.now()),
             (Action::Open { seed, setup }, world) => {
-                (*world, self.trials) = (None, Trials::default());
+                (*world, self.trials, self.sent_records) = Default::default();
                 let preparation = setup.check().and_then(|()| Preparation::of(&setup, self.kubernetes));
                 let preparation = preparation.map_err(|why| format!("The cluster cannot start: {why}."))?;
                 *world = Some(World::new(seed, &WorldSetup::of_lab(&setup), &self.machines));
@@ -117,7 +120,11 @@ impl Bench {
                 failure.map_or(Ok(Outcome::default()), Err)
             }
             Running::Until(time) => Ok(world?.advance(*time, in_time).then(Outcome::default)?),
-            Running::Type { next, limit } => until_prompt(world?, next, *limit, in_time)?,
+            Running::Type { next, limit } => {
+                let world = world?;
+                let report = until_prompt(world, next, *limit, in_time)?;
+                report.map(|outcome| Outcome { lines: self.sent_records.news(world), ..outcome })
+            }
             Running::Check(check) => Ok(Outcome { verdicts: vec![check.advance()?], ..Outcome::default() }),
             Running::Trial => Ok(self.trials.advance()?),
         };

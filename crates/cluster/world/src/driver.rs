@@ -19,6 +19,7 @@ use crate::{
     inside::{self, Observer},
     kubernetes::{Kubernetes, Reporter},
     preparation::Preparation,
+    records::SentRecords,
     replay::Replay,
     scrollback::Scrollback,
     wire,
@@ -99,6 +100,7 @@ pub struct Driver {
     frame_interval: u64,
     /// The state last sent to the page, so that only changes are sent.
     last_sent: SentState,
+    sent_records: SentRecords,
     observer: Observer,
     inspector: crate::decisions::Inspector,
     time: timeline::Timekeeping,
@@ -215,6 +217,7 @@ impl Driver {
             since_frame: FRAME_MIN_WALL,
             frame_interval: 0,
             last_sent: SentState::default(),
+            sent_records: SentRecords::default(),
             observer: Observer::default(),
             inspector: Default::default(),
             time: timeline::Timekeeping::default(),
@@ -549,6 +552,7 @@ impl Driver {
             console,
             prompts: prompts.iter().filter(|p| !self.last_sent.prompts.contains(p)).cloned().collect(),
             commands: news_of(&commands),
+            lines: self.sent_records.news(&self.world),
             details: details.clone(),
         };
         self.time.reported.take_if(|_| !frame.commands.is_empty());

@@ -41,6 +41,7 @@ mod power;
 mod preparation;
 mod quiet;
 mod readiness;
+mod records;
 mod replay;
 mod restores;
 mod scene;

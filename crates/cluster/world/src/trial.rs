@@ -2,6 +2,7 @@
 
 use crate::World;
 use crate::check::{Check, TURNS};
+use crate::records::SentRecords;
 use machine_api::Job;
 use protocol::objects::Packed;
 use protocol::trial::{ERRORS, End, Line, OUTPUT, Outcome, Trial};
@@ -88,6 +89,7 @@ impl Trials {
             match step {
                 Step::Line(typed) => {
                     outcome.end = Some(typed.advance(&mut outcome.console)?);
+                    outcome.lines = SentRecords::default().news(&typed.fork);
                     outcome.store = Packed::of(&typed.fork.still_store(&KeysQuery::default()));
                 }
                 Step::Script(check) => outcome.verdicts.push(check.advance()?),

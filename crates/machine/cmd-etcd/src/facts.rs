@@ -40,6 +40,13 @@ pub struct V2Command {
     pub words: Vec<String>,
 }
 
+/// Whom a command asks, and as whom, whether flags, variables or defaults say so.
+pub struct Connection {
+    pub endpoints: Vec<String>,
+    /// Empty without a login.
+    pub user: String,
+}
+
 /// An environment variable sets a flag that the line also has.
 pub struct ConflictingVariable(pub String);
 

@@ -23,6 +23,7 @@ use program::{downloads::Downloads, transport::Transport};
 use protocol::disks::{FileRecord, PageCache};
 use protocol::files::{FileEntry, FileNews};
 use protocol::objects::Packed;
+use protocol::record::{LineRecord, LineVersion};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, Stream, TERMINALS_MAX, TerminalId};
 use shell::{Files, JobHandle, Os, Progress, Reader, SessionHandle, Signal};
 use sim::NodeId;
@@ -367,6 +368,12 @@ impl Machine for Local {
     fn typed_lines(&self, after: u64) -> Vec<TypedLine> {
         let lines = self.net.notices().recorder().lines();
         lines.iter().filter(|line| line.id > after).map(|line| self.describe(line)).collect()
+    }
+
+    fn line_records(&self, known: &[LineVersion]) -> Vec<LineRecord> {
+        let mut lines = self.net.notices().recorder().lines();
+        lines.retain(|line| !known.contains(&tips::line_version(line)));
+        lines.iter().filter_map(|line| Some(tips::line_record(line, self.terminal_of(line)?))).collect()
     }
 
     fn last_failure(&self) -> Option<FailedLine> {

@@ -14,7 +14,7 @@ use std::rc::{Rc, Weak};
 
 const LINES_MAX: usize = 16;
 /// The most runs of a line, and the most facts of a run. Later ones are not recorded.
-const RUNS_MAX: usize = 24;
+pub const RUNS_MAX: usize = 24;
 const FACTS_MAX: usize = 32;
 /// The most bytes of a line, of the arguments of a run, or of a text in a fact.
 pub const TEXT_MAX: usize = 16 << 10;

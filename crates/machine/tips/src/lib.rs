@@ -19,6 +19,7 @@ mod manifest;
 mod privileges;
 mod programs;
 mod questions;
+mod record;
 mod removals;
 mod runtimes;
 mod search;
@@ -30,6 +31,7 @@ mod traps;
 mod variables;
 
 pub use etcd::ETCDCTL_ALIAS;
+pub use record::{line_record, line_version};
 
 use machine_api::tips::{Inquiry, Refusal, Topic};
 use protocol::help::Tip;

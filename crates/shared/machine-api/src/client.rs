@@ -6,6 +6,7 @@ use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Job, Machine, Maker, Network, SessionId, Setup, Turn};
 use protocol::files::{FileEntry, FileNews};
 use protocol::objects::Packed;
+use protocol::record::{LineRecord, LineVersion};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
 use sim::NodeId;
 use std::cell::{Cell, RefCell};
@@ -258,6 +259,13 @@ impl Machine for MachineClient {
     fn typed_lines(&self, after: u64) -> Vec<TypedLine> {
         match self.0.ask(Ask::TypedLines { after }) {
             Some(Answer::TypedLines(lines)) => lines,
+            _ => Vec::new(),
+        }
+    }
+
+    fn line_records(&self, known: &[LineVersion]) -> Vec<LineRecord> {
+        match self.0.ask(Ask::LineRecords(known.to_vec())) {
+            Some(Answer::LineRecords(records)) => records,
             _ => Vec::new(),
         }
     }

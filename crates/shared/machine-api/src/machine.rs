@@ -5,6 +5,7 @@ use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, MachineRequest, Network, Sending};
 use protocol::files::{FileEntry, FileNews};
 use protocol::objects::Packed;
+use protocol::record::{LineRecord, LineVersion};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, Nodes, PromptView, TerminalId};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
@@ -122,6 +123,9 @@ pub trait Machine {
 
     /// The latest lines with an id above `after`, the oldest first.
     fn typed_lines(&self, after: u64) -> Vec<TypedLine>;
+
+    /// What the latest lines of the terminals have run, the oldest first, apart from the `known` versions.
+    fn line_records(&self, known: &[LineVersion]) -> Vec<LineRecord>;
 
     /// The newest of the latest lines that has failed.
     fn last_failure(&self) -> Option<FailedLine>;

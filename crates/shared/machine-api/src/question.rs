@@ -5,6 +5,7 @@ use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Network, SessionId, Setup, Turn};
 use protocol::files::{FileEntry, FileNews};
 use protocol::objects::Packed;
+use protocol::record::{LineRecord, LineVersion};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
@@ -70,6 +71,7 @@ pub(crate) enum Ask {
     HasExited { job: u32 },
     IsBusy { job: u32 },
     TypedLines { after: u64 },
+    LineRecords(Vec<LineVersion>),
     LastFailure,
     Advise(Inquiry),
     CaptureDisks(Packed<CaptureRequest>),
@@ -95,6 +97,7 @@ pub(crate) enum Answer {
     Code(Option<i32>),
     Is(bool),
     TypedLines(Vec<TypedLine>),
+    LineRecords(Vec<LineRecord>),
     LastFailure(Option<FailedLine>),
     Advice(Advice),
     Disks(CaptureResponse),

@@ -96,6 +96,7 @@ impl Hosted {
             Ask::Read(path) => Answer::Content(machine.read(&path)),
             Ask::Write { path, content } => Answer::Written(machine.write(&path, &content)),
             Ask::TypedLines { after } => Answer::TypedLines(machine.typed_lines(after)),
+            Ask::LineRecords(known) => Answer::LineRecords(machine.line_records(&known)),
             Ask::LastFailure => Answer::LastFailure(machine.last_failure()),
             Ask::Advise(inquiry) => Answer::Advice(machine.advise(&inquiry)),
             Ask::CaptureDisks(request) => Answer::Disks(machine.capture_disks(request)?),

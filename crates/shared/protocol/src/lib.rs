@@ -23,6 +23,7 @@ pub mod objects;
 mod part;
 pub mod proof;
 pub mod raft;
+pub mod record;
 pub mod release;
 pub mod restore;
 mod session;

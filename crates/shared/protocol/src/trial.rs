@@ -1,6 +1,7 @@
 //! Command lines that are tried in forks of the world, as the answers to a drill are. None of this is an input.
 
 use crate::objects::Packed;
+use crate::record::LineRecord;
 use crate::store::StillStore;
 use crate::{ConsoleChunk, Stream, Verdict};
 use serde::{Deserialize, Serialize};
@@ -49,6 +50,8 @@ pub struct Outcome {
     pub end: Option<End>,
     /// The output of the line, and its notices.
     pub console: Vec<ConsoleChunk>,
+    /// What the line has run.
+    pub lines: Packed<Vec<LineRecord>>,
     /// The result of each script.
     pub verdicts: Vec<Verdict>,
     /// etcd's store right after the line, or on the new stage.

@@ -23,6 +23,8 @@ pub struct Frame {
     pub prompts: Vec<PromptView>,
     /// The commands that started or ended since the previous frame.
     pub commands: Vec<CommandView>,
+    /// What the lines have run that began or came further since then; the default if there are none.
+    pub lines: crate::objects::Packed<Vec<crate::record::LineRecord>>,
     /// The component whose panel is open.
     pub details: Option<Details>,
 }

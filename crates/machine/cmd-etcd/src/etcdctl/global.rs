@@ -120,7 +120,13 @@ pub fn endpoints(invocation: &Invocation) -> Result<Vec<String>, Exit> {
         let (tls, plain) = (lookup("etcd-client-ssl"), lookup("etcd-client"));
         return Err(Exit::error(format!("dns lookup errors: {tls} and {plain}")));
     }
-    Ok(invocation.flags.list("endpoints").iter().map(|e| e.trim().to_owned()).collect())
+
+    let endpoints: Vec<String> = invocation.flags.list("endpoints").iter().map(|e| e.trim().to_owned()).collect();
+    invocation.process.record_fact(|| crate::facts::Connection {
+        endpoints: endpoints.clone(),
+        user: invocation.flags.text("user").split(':').next().unwrap_or_default().to_owned(),
+    });
+    Ok(endpoints)
 }
 
 /// The output format of `--write-out`.

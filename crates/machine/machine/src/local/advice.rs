@@ -50,7 +50,7 @@ impl Local {
         line.command == 0 && !self.machines().any(|os| line.is_on(os))
     }
 
-    fn terminal_of(&self, line: &Line) -> Option<TerminalId> {
+    pub(super) fn terminal_of(&self, line: &Line) -> Option<TerminalId> {
         let own = self.terminals.iter().find(|(_, terminal)| terminal.has_read(line)).map(|(id, _)| *id);
         own.or_else(|| self.submitted.terminal_of(line).filter(|_| self.is_in_container(line)))
     }

@@ -1,0 +1,69 @@
+//! Converts the record of a line to what the judge of steps and drills reads. This does not need the code of the rules.
+
+use json::Value;
+use kube_client::facts::{Configuration, Write, Writes};
+use protocol::TerminalId;
+use protocol::record::{LineRecord, LineVersion, RunRecord, WrittenObject};
+use shell::record::{Line, RUNS_MAX, Run, Stage};
+
+/// Where pods, workloads and CronJobs have their containers.
+const CONTAINERS: [&str; 3] =
+    ["/spec/containers", "/spec/template/spec/containers", "/spec/jobTemplate/spec/template/spec/containers"];
+
+/// How far a line has come. This is much cheaper than [`line_record`].
+pub fn line_version(line: &Line) -> LineVersion {
+    let mut progress = usize::from(matches!(line.stage(), Stage::Ended(_)));
+    for run in line.runs() {
+        let writes = run.fact::<Writes>().map_or(0, |writes| writes.0.borrow().len());
+        progress += 1 + writes + usize::from(run.code().is_some());
+    }
+    LineVersion { line: line.id, progress }
+}
+
+/// What a line of this terminal has run so far.
+pub fn line_record(line: &Line, terminal: TerminalId) -> LineRecord {
+    let runs: Vec<RunRecord> = line.runs().iter().map(|run| run_record(line, run)).collect();
+    LineRecord { version: line_version(line), terminal, started_at: line.started, is_cut: runs.len() == RUNS_MAX, runs }
+}
+
+fn run_record(line: &Line, run: &Run) -> RunRecord {
+    // A command that was interrupted, or is in the background, has no exit code of its own.
+    let line_code = if let Stage::Ended(code) = line.stage() { Some(code) } else { None };
+    let mut record = RunRecord {
+        words: run.args.clone(),
+        host: run.hostname().unwrap_or_default(),
+        exit_code: run.code().or(line_code),
+        ..RunRecord::default()
+    };
+
+    if let Some(configuration) = run.fact::<Configuration>() {
+        record.namespace = configuration.namespace.clone().unwrap_or_default();
+    }
+    if let Some(connection) = run.fact::<cmd_etcd::facts::Connection>() {
+        record.endpoints.clone_from(&connection.endpoints);
+        record.user.clone_from(&connection.user);
+    }
+    if let Some(writes) = run.fact::<Writes>() {
+        record.writes = writes.0.borrow().iter().filter_map(written_object).collect();
+    }
+    record
+}
+
+fn written_object(write: &Write) -> Option<WrittenObject> {
+    let parts: Vec<&str> = write.path.split('/').filter(|part| !part.is_empty()).collect();
+    let (["api", _, after_version @ ..] | ["apis", _, _, after_version @ ..]) = &parts[..] else { return None };
+    let in_namespace = match after_version {
+        ["namespaces", _, rest @ ..] if !rest.is_empty() => rest,
+        rest => rest,
+    };
+
+    let object: Value = json::from_slice(&write.response).ok()?;
+    let containers = CONTAINERS.iter().flat_map(|pointer| object.at(pointer).items());
+    Some(WrittenObject {
+        resource: (*in_namespace.first()?).to_owned(),
+        name: in_namespace.get(1).copied().unwrap_or(object.at("/metadata/name").text()).to_owned(),
+        is_deleted: write.method == "DELETE",
+        images: containers.map(|container| container.at("/image").text().to_owned()).collect(),
+        replicas: object.at("/spec/replicas").as_u64(),
+    })
+}
