@@ -2,6 +2,7 @@
 
 #![forbid(unsafe_code)]
 
+mod answer;
 mod bench;
 mod check;
 mod conformance;
@@ -59,6 +60,7 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
         "incidents" => labs::incidents::run(rest),
         "drills" => labs::drills::run(rest),
         "runs" => runs::run(rest),
+        "answer" => return answer::run(rest),
         "bench" => bench::run(rest),
         "help" | "--help" | "-h" => output::print(help::USAGE).map(drop),
         "--version" | "-V" => output::print(help::VERSION).map(drop),

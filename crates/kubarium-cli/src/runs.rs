@@ -35,6 +35,7 @@ const COMPLAINTS: [&str; 8] = [
 struct Options {
     is_verbose: bool,
     has_only_steps: bool,
+    attacks: bool,
 }
 
 /// A run block, with the file of its page.
@@ -62,11 +63,13 @@ impl Etcd {
 
 /// `runs DIR [NAME…]`: proves the run blocks of a content folder, and prints one line for each. A name is that of a
 /// note, or `tour`. The file of a note can take the place of the folder, and `FILE#ID` names one scene. With `--steps`, it
-/// only proves the steps.
+/// only proves the steps, and with `--attack`, it attacks them instead.
 pub fn run(words: &[String]) -> Result<(), String> {
     let has_flag = |flag: &str| words.iter().any(|word| word == flag);
-    let options = Options { is_verbose: has_flag("--verbose"), has_only_steps: has_flag("--steps") };
-    let operands: Vec<_> = words.iter().filter(|word| !["--verbose", "--steps"].contains(&word.as_str())).collect();
+    let flags = ["--verbose", "--steps", "--attack"];
+    let [is_verbose, has_only_steps, attacks] = flags.map(has_flag);
+    let options = Options { is_verbose, has_only_steps, attacks };
+    let operands: Vec<_> = words.iter().filter(|word| !flags.contains(&word.as_str())).collect();
     let [source, ref names @ ..] = operands[..] else { return Err("runs: which content folder?".into()) };
 
     if let Some((file, id)) = source.rsplit_once(".md#") {
@@ -104,6 +107,10 @@ pub(crate) fn read_note(path: &str) -> Result<lesson::Note, String> {
 
 /// Proves run blocks, and the steps and scenes of notes, and prints the results.
 fn report(runs: &[Block<'_>], notes: &[(String, lesson::Note)], options: Options) -> Result<(), String> {
+    if options.attacks {
+        return crate::steps::attack_all(notes, options.is_verbose);
+    }
+
     let mut failed = 0;
     let mut tell = |path: &str, outcome: Result<String, String>| match outcome {
         Ok(transcript) => println!("{}ok      {path}", if options.is_verbose { transcript.as_str() } else { "" }),

@@ -1,10 +1,14 @@
-//! Proves the steps of notes in order, each note in its own cluster.
+//! Proves the steps of notes in order, each note in its own cluster, and judges other answers to them.
+
+mod attacks;
+
+pub use attacks::attack_all;
 
 use crate::labs::bench::{act, bench, finish};
 use crate::parallel;
 use calendar::micros::SECOND;
 use lesson::Note;
-use lesson::proof::{Action, Prover, Report, SEEDS};
+use lesson::proof::{Action, Answered, Prover, Report, SEEDS};
 use lesson::step::{Step, press_targets};
 use world::Bench;
 
@@ -48,7 +52,52 @@ pub fn prove(note: &Note) -> Result<String, String> {
             transcript += &format!("--- {id}\n{output}");
         }
     }
+
+    for (index, step) in note.steps().into_iter().enumerate() {
+        prove_other_answers(note, index, step)?;
+    }
     Ok(transcript)
+}
+
+/// Proves the sections `wrong` and `also right` of the step with this index.
+fn prove_other_answers(note: &Note, index: usize, step: &Step) -> Result<(), String> {
+    let task = step.task.drawn(0);
+    let failure = |what: String| Err(format!("{}: {}: {what}", step.line, task.id));
+
+    for (number, commands) in (1..).zip(&task.wrong) {
+        if answer(note, index, commands)?.refusal.is_none() {
+            return failure(format!("Wrong answer {number} is accepted."));
+        }
+    }
+    for (number, commands) in (1..).zip(&task.also_right) {
+        if let Some(refusal) = answer(note, index, commands)?.refusal {
+            return failure(format!("Right answer {number} is refused. {refusal}"));
+        }
+    }
+    Ok(())
+}
+
+/// Judges an answer to the step with this index, with its first values. A fork would lack the shell and the programs
+/// that the earlier steps have left, so each answer gets a new cluster, in which those steps are done first.
+///
+/// # Errors
+/// If an earlier step does not hold, or the answer does not end.
+pub fn answer(note: &Note, index: usize, commands: &str) -> Result<Answered, String> {
+    let setup = note.setup.clone().ok_or("1: the note has no steps")?;
+    let mut bench = bench();
+    let opened = act(&mut bench, Action::Open { seed: SEEDS[0], setup });
+    finish(async { opened }).map_err(|problem| format!("1: the setup: {problem}"))?;
+
+    let steps = note.steps();
+    let place = |step: &Step, problem: String| format!("{}: {}: {problem}", step.line, step.task.id);
+    let mut prover = Prover(async |action| act_on_targets(&mut bench, action));
+    for step in &steps[..index] {
+        finish(prover.prove_step(&step.task)).map_err(|problem| place(step, problem))?;
+    }
+
+    let task = steps[index].task.drawn(0);
+    let commands = task.values(0).map_or_else(|| commands.to_owned(), |values| values.fill(commands));
+    finish(prover.answer_step(&task, &commands)).map_err(|problem| place(steps[index], problem))
 }
 
 /// Like [`act`], where a button can also be that of the leader, of a follower, or of all members.
@@ -77,6 +126,8 @@ mod tests {
             ("false", "The commands fail."),
             ("echo {{n}}\n--- values n=1|2\n--- output\n{{n}}", "--- a (draw 2)\n2"),
             (&format!("etcdctl put k 1; echo {{{{n}}}}\n--- values n=1|2\n{check}"), "a (draw 2), with pauses of 0"),
+            ("echo a\n--- solution\necho b\n--- output\nb\n--- wrong\necho bb", "Wrong answer 1 is accepted."),
+            ("echo a\n--- solution\necho b\n--- output\nb\n--- also right\necho c", "Right answer 1 is refused."),
             (&format!("ls\n--- press\nRestart all\n{check}"), "No member fits"),
         ] {
             let text = format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n```step a\nT\n--- do\n{sections}\n```");

@@ -28,6 +28,7 @@ mod hints;
 pub mod html;
 pub mod incident;
 mod index;
+pub mod judge;
 mod lab;
 pub mod lab_list;
 pub mod lab_page;

@@ -11,6 +11,7 @@ mod task;
 
 pub use lab::SEEDS;
 pub use protocol::proof::{Action, Failure, Report};
+pub use step::Answered;
 
 use crate::{Attempt, Move, exam, goals};
 use calendar::micros::SECOND;

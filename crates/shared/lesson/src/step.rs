@@ -63,6 +63,11 @@ pub struct Task {
     pub solution: Vec<Move>,
     /// Whether the reader has to find the solution. Otherwise, the step shows it.
     pub is_asked: bool,
+    /// The title and the text of its step, by which the [judge](crate::judge) knows the values that it names.
+    pub wording: String,
+    /// Other answers, which the prover has to refuse and to accept. A wrong one may begin with its reply, as a comment.
+    pub wrong: Vec<String>,
+    pub also_right: Vec<String>,
     /// The values of its placeholders, for one try after the other; empty if it has none. See [`Self::drawn`].
     pub draws: Vec<Values>,
     /// A script like the check of a lab.
@@ -93,7 +98,8 @@ impl Task {
         let Some(values) = self.values(draw) else { return task };
 
         let moves = task.solution.iter_mut().map(|(Move::Commands(text) | Move::Press { component: text, .. })| text);
-        for text in moves.chain(&mut task.check).chain(&mut task.expected).chain(&mut task.forbidden) {
+        let lists = [&mut task.expected, &mut task.forbidden, &mut task.wrong, &mut task.also_right];
+        for text in moves.chain(&mut task.check).chain([&mut task.wording]).chain(lists.into_iter().flatten()) {
             *text = values.fill(text);
         }
         task
@@ -232,6 +238,7 @@ mod tests {
             ("```step a\nT\n--- chek\nls\n```", 8, "no section"),
             ("```step a\nT\n--- do\n```", 8, "is empty"),
             ("```step a\nT\n--- press\nKill leader\n```", 7, "needs a check"),
+            ("```step a\nT\n--- do\nls\n--- wrong\npwd\n```", 7, "need a section `solution`"),
             ("> ```step a\n> T\n> ```", 7, "on its own"),
             ("```step a\nT\n--- values a=1|2\n--- do\nls {{b}}\n```", 8, "does not declare"),
             ("```step a\nT\n--- values a=2..1\n--- do\nls\n```", 8, "write a value"),

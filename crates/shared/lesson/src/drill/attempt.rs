@@ -53,9 +53,14 @@ pub(super) fn gives_away(hint: &str, line: &str, task: &str, model: &str) -> boo
 }
 
 /// A sentence about the first difference between what a try and the model answer have done.
-pub(super) fn describe_difference(own: &Outcome, model: &Outcome) -> Option<String> {
+pub(super) fn describe_difference(own: &Outcome, model: &Outcome, task: &str) -> Option<String> {
     if let Some(difference) = last_read(own).zip(last_read(model)).and_then(|(own, model)| compare_reads(&own, &model))
     {
+        return Some(difference);
+    }
+
+    let [own_lines, model_lines] = [own, model].map(|outcome| outcome.lines.open().unwrap_or_default());
+    if let Some(difference) = crate::judge::difference(&own_lines, &model_lines, task) {
         return Some(difference);
     }
 

@@ -122,7 +122,8 @@ impl Question {
             _ => AnswerKind::Look,
         };
 
-        let difference = self.rehearsals.first().and_then(|model| describe_difference(outcome, model));
+        let model = self.rehearsals.first();
+        let difference = model.and_then(|model| describe_difference(outcome, model, &self.task()));
         match difference.filter(|_| kind == AnswerKind::Wrong) {
             Some(difference) => (kind, format!("{difference} {shortfall}")),
             None => (kind, shortfall),

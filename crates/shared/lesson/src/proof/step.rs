@@ -1,7 +1,23 @@
-//! The proof of a step of a note.
+//! The proof of a step of a note, and the verdict on any other answer to it.
 
 use super::{Action, Check, Claim, Expected, Failure, Prover, Report};
+use crate::Move;
+use crate::judge::{Entry, Judgment, Reply};
 use crate::step::{Task, check_interval};
+use protocol::record::LineRecord;
+
+/// What has become of an answer to a step.
+#[derive(Clone, Debug, Default)]
+pub struct Answered {
+    /// Why the step is not done, for its author; `None` if it is.
+    pub refusal: Option<String>,
+    /// What a learner reads until the step is done or its time is over, in order.
+    pub replies: Vec<Reply>,
+    pub output: String,
+    lines: Vec<LineRecord>,
+    /// Whether the step only takes the output because the answer has asked for another format.
+    has_other_format: bool,
+}
 
 impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
     /// Proves that a step is not done yet, and that its solution does it in time. Continues in the open world, and
@@ -17,42 +33,97 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             self.prove(&claim).await.map_err(denied)?;
         }
 
-        // What earlier steps have printed late does not count.
-        self.output_of(Action::Type(String::new())).await?;
-        let mut output = String::new();
+        let Answered { refusal, output, has_other_format, .. } = self.play(task, &task.solution).await?;
+        // The page shows what the step expects, so the solution has to print exactly that.
+        match refusal.or_else(|| task.mismatch(&output).filter(|_| has_other_format)) {
+            Some(reason) => Err(Failure { reason, output }),
+            None => Ok(output),
+        }
+    }
+
+    /// Types an answer in place of the commands of a step's solution, and judges it as the page does. Continues in the
+    /// open world.
+    ///
+    /// # Errors
+    /// If the answer is incomplete or does not end.
+    pub async fn answer_step(&mut self, task: &Task, answer: &str) -> Result<Answered, Failure> {
+        let mut moves = Vec::new();
+        let mut answer = Some(Move::Commands(answer.to_owned()));
         for action in &task.solution {
-            output += &self.output_of(action.into()).await?;
+            match action {
+                Move::Commands(_) => moves.extend(answer.take()),
+                Move::Press { .. } => moves.push(action.clone()),
+            }
         }
 
-        if check.is_none() && task.expected.is_empty() {
-            let code = self.output_of(Action::Type("echo $?".to_owned())).await?;
-            if !code.lines().any(|line| line == "0") {
-                return Err(Failure { reason: "The commands fail.".to_owned(), output });
+        moves.extend(answer);
+        self.play(task, &moves).await
+    }
+
+    async fn play(&mut self, task: &Task, moves: &[Move]) -> Result<Answered, Failure> {
+        // What earlier steps have printed late does not count.
+        self.add_outcome(Action::Type(String::new()), &mut Answered::default()).await?;
+        let mut answered = Answered::default();
+        for action in moves {
+            self.add_outcome(action.into(), &mut answered).await?;
+        }
+
+        if task.check.is_none() && task.expected.is_empty() {
+            let mut code = Answered::default();
+            self.add_outcome(Action::Type("echo $?".to_owned()), &mut code).await?;
+            if !code.output.lines().any(|line| line == "0") {
+                return Ok(Answered { refusal: Some("The commands fail.".to_owned()), ..answered });
             }
         }
 
         let mut waited = 0;
         loop {
-            let miss = match (task.mismatch(&output), &check) {
-                (None, Some(check)) => {
-                    self.judge(check, 0).await?.map(|miss| format!("The check still says: {}", miss.reason))
-                }
-                (mismatch, _) => mismatch,
-            };
-            let Some(reason) = miss else { return Ok(output) };
-            if waited >= task.timeout {
-                return Err(Failure { reason, output });
+            let is_late = waited >= task.timeout;
+            let is_final = self.assess(task, &mut answered, is_late).await?;
+            if is_final || is_late {
+                return Ok(answered);
             }
 
             let pause = check_interval(waited);
             self.0(Action::Pass(pause)).await?;
-            output += &self.output_of(Action::Type(String::new())).await?;
+            self.add_outcome(Action::Type(String::new()), &mut answered).await?;
             waited += pause;
         }
     }
 
-    async fn output_of(&mut self, action: Action) -> Result<String, Failure> {
-        let console = self.0(action).await?.console;
-        Ok(console.into_iter().filter(|chunk| chunk.stream.is_output()).map(|chunk| chunk.text).collect())
+    /// Sets the refusal for the present, and adds its reply. Returns whether time can no longer change it.
+    async fn assess(&mut self, task: &Task, answered: &mut Answered, is_late: bool) -> Result<bool, Failure> {
+        let mismatch = task.mismatch(&answered.output);
+        let entry = Entry { lines: &answered.lines, output: Some(&answered.output) };
+        let judgment = Judgment::of(task, &[entry], mismatch.is_none());
+        answered.has_other_format = judgment.has_other_format;
+
+        let mut missing = String::new();
+        answered.refusal = match (mismatch.filter(|_| !judgment.has_other_format), &task.check) {
+            (None, _) if judgment.is_refused => {
+                Some(format!("The answer contradicts the task: {}", judgment.reply("", is_late).text()))
+            }
+            (None, Some(check)) => self.judge(&Check::Goal(check.clone()), 0).await?.map(|miss| {
+                missing = miss.reason;
+                format!("The check still says: {missing}")
+            }),
+            (mismatch, _) => mismatch,
+        };
+
+        let reply = judgment.reply(&missing, is_late);
+        if answered.refusal.is_some() && answered.replies.last() != Some(&reply) {
+            answered.replies.push(reply);
+        }
+        Ok(answered.refusal.is_none() || judgment.is_refused)
+    }
+
+    async fn add_outcome(&mut self, action: Action, answered: &mut Answered) -> Result<(), Failure> {
+        let outcome = self.0(action).await?;
+        answered.output.extend(outcome.console.into_iter().filter(|it| it.stream.is_output()).map(|chunk| chunk.text));
+
+        for line in outcome.lines.open().unwrap_or_default() {
+            crate::judge::add_line(&mut answered.lines, line);
+        }
+        Ok(())
     }
 }

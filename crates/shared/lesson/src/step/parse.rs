@@ -11,7 +11,7 @@ use crate::front::{self, Front};
 use crate::lab::{self, Move};
 use crate::markdown::only_paragraph;
 use crate::spotlight::{Spotlight, focus};
-use crate::{fence, goals, note, slugify};
+use crate::{fence, goals, inline_text, note, plain_text, slugify};
 
 /// The keys of a note's header that describe its cluster.
 pub(crate) const CLUSTER_KEYS: [&str; 7] = ["world", "machines", "members", "tls", "mirror", "flags", "etcd"];
@@ -95,6 +95,11 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
     }
 
     let task = &mut step.task;
+    task.wording = format!("{}\n{}", inline_text(&step.title), plain_text(&step.text));
+    if !task.is_asked && task.wrong.len() + task.also_right.len() > 0 {
+        return Err(ParseError::new(line, "the sections `wrong` and `also right` need a section `solution`"));
+    }
+
     task.timeout = timeout.unwrap_or(if task.check.is_some() { CHECK_TIMEOUT } else { OUTPUT_TIMEOUT });
     match (&task.check, task.solution.len()) {
         (None, 0) => Err(ParseError::new(line, "a step needs something to do, or a check")),
@@ -184,6 +189,8 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
             step.task.is_asked |= section.name == "solution";
             step.task.solution.push(Move::Commands(text.to_owned()));
         }
+        "wrong" => step.task.wrong.push(text.to_owned()),
+        "also right" => step.task.also_right.push(text.to_owned()),
         "output" | "output in order" => {
             step.task.is_ordered |= section.name != "output";
             for piece in text.lines().filter(|piece| !piece.trim().is_empty()) {
@@ -194,8 +201,8 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
             }
         }
         name => {
-            let names =
-                "do, solution, press, check, output, predict, again, hint, result, values, focus, view or within";
+            let names = "do, solution, press, check, output, wrong, also right, predict, again, hint, result, values, \
+                         focus, view or within";
             return Err(error(format!("a step has no section `{name}`; use {names}")));
         }
     }

@@ -3,6 +3,8 @@
 use crate::cluster::{Cluster, is_automatic};
 use crate::store::Browser;
 use calendar::micros::SECOND;
+use lesson::judge::add_line;
+use protocol::record::LineRecord;
 use protocol::{CommandState, Frame, Input, PromptState, Stream, TerminalId};
 
 const ENTRIES_MAX: usize = 16;
@@ -23,6 +25,8 @@ pub(super) struct Entry {
     pub output: String,
     /// What other terminals have printed meanwhile.
     pub other_output: String,
+    /// What its lines have run.
+    pub lines: Vec<LineRecord>,
     /// The latest command that has failed.
     pub failure: Option<String>,
     exit_code: i32,
@@ -59,6 +63,8 @@ pub(super) struct News {
     /// There was an input, or a command has ended, so the cluster may have changed.
     pub has_activity: bool,
     pub has_output: bool,
+    /// A line has come further.
+    pub has_lines: bool,
 }
 
 /// The entries of one world, oldest first.
@@ -67,6 +73,9 @@ pub(super) struct Transcript {
     /// See [`Cluster::ready_world`].
     pub world: Option<u64>,
     pub entries: Vec<Entry>,
+    /// The last lines of the session that has been replayed. They have no entries.
+    pub replayed_lines: Vec<LineRecord>,
+    began_at: u64,
     pub now: u64,
     /// How much of the session's log it has read.
     pub inputs_seen: usize,
@@ -79,7 +88,8 @@ impl Transcript {
     /// One that begins at the present.
     pub fn new(cluster: &Cluster<impl Browser>) -> Self {
         let session = cluster.session();
-        Self { world: cluster.ready_world(), now: session.now, inputs_seen: session.log.len(), ..Self::default() }
+        let (world, now) = (cluster.ready_world(), session.now);
+        Self { world, began_at: now, now, inputs_seen: session.log.len(), ..Self::default() }
     }
 
     pub fn observe(&mut self, cluster: &Cluster<impl Browser>, frame: &Frame) -> News {
@@ -99,6 +109,11 @@ impl Transcript {
             } else if let Some(entry) = self.entries.last_mut() {
                 news.has_output |= append(&mut entry.other_output, &chunk.text);
             }
+        }
+
+        for line in frame.lines.open().unwrap_or_default() {
+            self.take_line(line);
+            news.has_lines = true;
         }
 
         for command in &frame.commands {
@@ -145,6 +160,15 @@ impl Transcript {
         }
     }
 
+    fn take_line(&mut self, line: LineRecord) {
+        let is_its_entry = |entry: &&mut Entry| entry.terminal == line.terminal && entry.started_at <= line.started_at;
+        match self.entries.iter_mut().rfind(is_its_entry) {
+            Some(entry) => add_line(&mut entry.lines, line),
+            None if line.started_at <= self.began_at => add_line(&mut self.replayed_lines, line),
+            None => {}
+        }
+    }
+
     fn take_echo(&mut self, terminal: TerminalId, echo: &str, now: u64) {
         let is_echoed = |script: &str| script.lines().next().is_some_and(|line| echo.contains(line));
         let next = self.typed_ahead.iter().position(|(other, _)| *other == terminal);
@@ -169,6 +193,7 @@ impl Transcript {
             started_at,
             output: String::new(),
             other_output: String::new(),
+            lines: Vec::new(),
             failure: None,
             exit_code: 0,
             is_interrupted: false,

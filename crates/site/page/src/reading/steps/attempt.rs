@@ -7,6 +7,7 @@ use crate::reading::transcript::{Entry, News, Transcript, is_prompt_free};
 use crate::reading::trouble::{Cause, quoted};
 use crate::store::Browser;
 use calendar::micros::SECOND;
+use lesson::judge::{self, Judgment, Reply};
 use lesson::step::{Task, check_interval, press_targets, single_spaced};
 use lesson::{Move, goals};
 use protocol::{Frame, Input, Verdict};
@@ -29,7 +30,7 @@ pub enum Progress {
     Wrong(String),
     /// Its solution is running.
     Running,
-    /// The solution has run, and the cluster needs time. With what is missing.
+    /// The solution or the reader's own answer has run, and the cluster needs time. With what is missing.
     Waiting(String),
 }
 
@@ -98,6 +99,13 @@ pub(super) struct Attempt {
     /// Whether the console has shown all that the step asks of it, and what it lacks if it has been compared.
     is_output_accepted: bool,
     mismatch: Option<String>,
+    /// The world time from which on the lines of a replayed session belong to the step.
+    resumed_from: Option<u64>,
+    /// What the judge has found in the reader's own commands, and the reply to them.
+    judgment: Judgment,
+    reply: Option<Reply>,
+    /// Whether the latest check began after the latest activity.
+    is_verdict_fresh: bool,
 }
 
 impl Attempt {
@@ -109,6 +117,22 @@ impl Attempt {
     /// The same, from the move with this index.
     pub fn continuing(index: usize, at: u64) -> Self {
         Self { solution: Solution::Due { index, at }, ..Self::default() }
+    }
+
+    /// One that the reader has begun at this time, before the session was replayed.
+    pub fn resumed(from: u64) -> Self {
+        Self { resumed_from: Some(from), ..Self::default() }
+    }
+
+    /// Lets the reader's own answer take the place of the solution if it only waits for the cluster. Returns whether
+    /// it does.
+    pub fn adopt_answer(&mut self, now: u64) -> bool {
+        let only_waits = self.is_untried() && matches!(self.reply, Some(Reply::Waiting(_)));
+        if only_waits {
+            self.solution = Solution::Ended { at: now };
+            self.notice_activity(now);
+        }
+        only_waits
     }
 
     pub fn is_untried(&self) -> bool {
@@ -148,7 +172,13 @@ impl Attempt {
     }
 
     pub fn is_solved(&self, task: &Task, text: &Text) -> bool {
-        !self.is_running() && !self.lacks_output(task, text) && (task.check.is_none() || self.is_reached)
+        let is_open = self.is_running() || self.is_refused() || self.lacks_output(task, text);
+        !is_open && (task.check.is_none() || self.is_reached)
+    }
+
+    /// The solution itself is never refused, whatever has come before it.
+    fn is_refused(&self) -> bool {
+        self.is_untried() && self.judgment.is_refused
     }
 
     fn lacks_output(&self, task: &Task, text: &Text) -> bool {
@@ -158,7 +188,12 @@ impl Attempt {
     pub fn progress(&self) -> Progress {
         match self.solution {
             Solution::Untried if self.asked_check == AskedCheck::Pending => Progress::Waiting(String::new()),
-            Solution::Untried => Progress::Open(self.objection.clone()),
+            Solution::Untried => match self.reply.clone() {
+                None => Progress::Open(self.objection.clone()),
+                Some(Reply::Open(missing)) => Progress::Open(missing),
+                Some(Reply::Wrong(reply)) => Progress::Wrong(reply),
+                Some(Reply::Waiting(missing)) => Progress::Waiting(missing),
+            },
             Solution::Due { .. } | Solution::Running { .. } | Solution::Ordered(_) => Progress::Running,
             Solution::Ended { .. } => Progress::Waiting(self.objection.clone()),
         }
@@ -202,18 +237,58 @@ impl Attempt {
                         }
                     }
                 }
-                if !self.lacks_output(task, text) {
+                if self.is_untried() && text.is_proved() && (has_news || news.has_lines) {
+                    self.judge(step, transcript);
+                }
+                if !self.lacks_output(task, text) && !self.is_refused() {
                     effects.extend(self.check_if_due(task, frame.now));
                 }
             }
         }
+
+        if self.is_untried() && text.is_proved() {
+            self.update_reply(step, transcript.now);
+        }
         effects
+    }
+
+    /// Compares the reader's own commands with the solution.
+    fn judge(&mut self, step: Step<'_>, transcript: &Transcript) {
+        let replayed = &transcript.replayed_lines;
+        let first_own = replayed.iter().position(|line| self.resumed_from.is_some_and(|from| line.started_at >= from));
+
+        let mut entries = vec![judge::Entry { lines: &replayed[first_own.unwrap_or(replayed.len())..], output: None }];
+        for entry in &transcript.entries {
+            entries.push(judge::Entry { lines: &entry.lines, output: Some(&entry.output) });
+        }
+
+        let judgment = Judgment::of(step.task, &entries, !self.lacks_output(step.task, step.text));
+        self.is_output_accepted |= judgment.has_other_format;
+        // The cluster has to reach the goal again with the corrected answer.
+        self.is_reached &= !judgment.is_refused;
+        if judgment != self.judgment {
+            self.judgment = judgment;
+            self.notice_activity(transcript.now);
+        }
+    }
+
+    /// A try that differs from the solution may still reach the goal, so its reply waits for the check.
+    fn update_reply(&mut self, step: Step<'_>, now: u64) {
+        let is_checked = step.task.check.is_some() && !self.is_refused() && !self.lacks_output(step.task, step.text);
+        if is_checked && (!self.is_verdict_fresh || self.is_reached) {
+            return;
+        }
+
+        let has_last_check_ended = !is_checked || !self.is_checking && self.next_check(step.task).is_none();
+        let is_late = has_last_check_ended && self.active_at.is_some_and(|at| now >= at + step.task.timeout);
+        self.reply = Some(self.judgment.reply(&self.objection, is_late));
     }
 
     /// The cluster may have changed, so a check is due.
     pub fn notice_activity(&mut self, now: u64) {
         self.active_at = Some(now);
         self.checked_at = None;
+        self.is_verdict_fresh = false;
     }
 
     fn take_verdict(&mut self, verdict: &Verdict) {
@@ -221,7 +296,8 @@ impl Attempt {
             return;
         }
 
-        self.is_reached = verdict.reached;
+        self.is_reached = verdict.reached && !self.is_refused();
+        self.is_verdict_fresh = self.checked_at.is_some();
         self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
         if self.asked_check == AskedCheck::Pending {
             self.asked_check = AskedCheck::Answered;

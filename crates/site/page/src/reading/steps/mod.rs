@@ -231,8 +231,11 @@ impl Steps {
 
         let last_input_at = session.log.last().map(|logged| logged.at);
         let last_tick_at = session.finished_steps().map(|(at, _)| at).max();
-        self.turn =
-            Turn { has_earlier_work: last_input_at.is_some() && last_input_at >= last_tick_at, ..Turn::default() };
+        self.turn = Turn {
+            attempt: Attempt::resumed(last_tick_at.unwrap_or(0)),
+            has_earlier_work: last_input_at.is_some() && last_input_at >= last_tick_at,
+            ..Turn::default()
+        };
     }
 
     /// Whether the cluster of the text is open and ready, and is not about to be replaced.
@@ -280,6 +283,13 @@ impl Steps {
         if let Some(note) = self.text.missing_cluster(session) {
             self.replaced_seed = Some(session.seed);
             effects.push(Effect::OpenNote(note.clone()));
+        }
+
+        // A Ctrl-C on the way to a right answer is no trouble.
+        if request == Request::Solve && self.turn.attempt.adopt_answer(self.transcript.now) {
+            for entry in &mut self.transcript.entries {
+                entry.is_interrupted = false;
+            }
         }
 
         let solving = Plan { target: self.current, solves_target: true, may_restart: false };

@@ -145,7 +145,7 @@ impl Steps {
                 StepState::Current(Progress::Running)
             }
             _ if is_done => StepState::Done,
-            (Progress::Open(_), Some(outage)) => StepState::Current(Progress::Open(outage.sentence())),
+            (_, Some(outage)) if attempt.is_untried() => StepState::Current(Progress::Open(outage.sentence())),
             (progress, _) => StepState::Current(progress),
         }
     }

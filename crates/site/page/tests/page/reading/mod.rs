@@ -5,6 +5,7 @@ mod console;
 mod lab_steps;
 mod levels;
 mod overview;
+mod replies;
 mod sloppy;
 mod steps;
 mod undo;

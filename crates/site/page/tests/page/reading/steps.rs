@@ -34,7 +34,10 @@ fn reader() -> Reader {
 fn any_command_that_reaches_the_goal_ticks_a_step() {
     let mut reader = reader();
     reader.enter("etcdctl put color red");
-    assert_eq!(reader.states(), [Current(Progress::Open("No key.".into())), Later, Later]);
+    assert_eq!(
+        reader.states(),
+        [Current(Progress::Wrong("You stored the value `red`, not `blue`.".into())), Later, Later]
+    );
 
     reader.enter("printf blue | etcdctl put color");
     reader.enter("etcdctl get blue");

@@ -1,0 +1,222 @@
+//! A command in a form that does not depend on its spelling.
+
+use super::{etcdctl, kubectl, programs};
+use crate::spotlight::script;
+use protocol::record::RunRecord;
+
+/// Programs that only run the rest of their words.
+const WRAPPERS: &str = "command env nohup sudo time";
+/// Programs that run the rest of their words with more arguments, or several times.
+const REPEATERS: &str = "watch xargs";
+/// The programs whose calls the judge understands.
+const TOOLS: &str = "etcdctl kubectl systemctl";
+/// Commands of a solution that only prepare or wait.
+const PREPARATIONS: &str = "alias cd done export fi for sleep test true unset wait";
+
+/// One request of a command. `kubectl get pods,services` makes two.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Call {
+    pub program: String,
+    /// Its subcommands, such as `member list`.
+    pub verb: String,
+    /// The kind of its object, in lower case and in the singular.
+    pub kind: String,
+    /// Its object, key or unit.
+    pub subject: String,
+    /// The arguments after that.
+    pub operands: Vec<String>,
+    /// By their long names, without hyphens. A switch has an empty value.
+    pub options: Vec<(String, String)>,
+    /// The words after `--`.
+    pub inner: Vec<String>,
+    /// The machine on which it runs. A solution only has one after `ssh`.
+    pub host: String,
+    /// Whether some of its words cannot be read, so that it may mean anything.
+    pub is_unclear: bool,
+}
+
+/// The options of a tool, each list with spaces between the names.
+pub(super) struct Grammar {
+    pub letters: &'static [(char, &'static str)],
+    pub switches: &'static str,
+    pub with_value: &'static str,
+}
+
+impl Call {
+    /// The value of an option; empty for a switch.
+    pub fn option(&self, name: &str) -> Option<&str> {
+        self.options.iter().rfind(|(own, _)| own == name).map(|(_, value)| value.as_str())
+    }
+
+    /// Whether it has an option that is not turned off.
+    pub fn has(&self, name: &str) -> bool {
+        self.option(name).is_some_and(|value| !matches!(value, "false" | "none"))
+    }
+
+    /// The program with its subcommands.
+    pub fn title(&self) -> String {
+        format!("{} {}", self.program, self.verb).trim_end().to_owned()
+    }
+
+    /// Whether it changes nothing.
+    pub fn is_look(&self) -> bool {
+        match self.program.as_str() {
+            "etcdctl" => etcdctl::is_look(self),
+            "kubectl" => kubectl::is_look(self),
+            _ => programs::is_look(self),
+        }
+    }
+
+    pub fn is_of_tool(&self) -> bool {
+        is_among(&self.program, TOOLS)
+    }
+
+    /// Sorts the words after the program into options, operands and the inner command.
+    pub fn read_arguments(&mut self, words: &[String], grammar: &Grammar) {
+        let mut words = words.iter();
+        while let Some(word) = words.next() {
+            if word == "--" {
+                self.inner = words.cloned().collect();
+                return;
+            }
+
+            let open_option = match (word.strip_prefix("--"), word.strip_prefix('-')) {
+                (Some(long), _) => self.read_long_option(long, grammar),
+                (_, Some(letters)) if !letters.is_empty() => self.read_letters(letters, grammar),
+                _ => {
+                    self.operands.push(word.clone());
+                    None
+                }
+            };
+            if let Some(name) = open_option {
+                self.options.push((name, words.next().cloned().unwrap_or_default()));
+            }
+        }
+    }
+
+    /// Returns the name of the option if the next word is its value.
+    fn read_long_option(&mut self, word: &str, grammar: &Grammar) -> Option<String> {
+        if is_among(word, grammar.with_value) {
+            return Some(word.to_owned());
+        }
+
+        let (name, value) = word.split_once('=').unwrap_or((word, ""));
+        self.is_unclear |= name == word && !is_among(name, grammar.switches);
+        self.options.push((name.to_owned(), value.to_owned()));
+        None
+    }
+
+    /// The same for a word such as `-it` or `-owide`.
+    fn read_letters(&mut self, word: &str, grammar: &Grammar) -> Option<String> {
+        let mut letters = word.chars();
+        while let Some(letter) = letters.next() {
+            let Some((_, name)) = grammar.letters.iter().find(|(own, _)| *own == letter) else {
+                self.is_unclear = true;
+                return None;
+            };
+
+            let rest = letters.as_str();
+            if !is_among(name, grammar.with_value) {
+                self.options.push(((*name).to_owned(), String::new()));
+            } else if rest.is_empty() {
+                return Some((*name).to_owned());
+            } else {
+                self.options.push(((*name).to_owned(), rest.trim_start_matches('=').to_owned()));
+                return None;
+            }
+        }
+        None
+    }
+
+    /// Removes the first operand; empty if there is none.
+    pub fn take_operand(&mut self) -> String {
+        if self.operands.is_empty() { String::new() } else { self.operands.remove(0) }
+    }
+
+    /// Takes the verb from the operands. Those in `groups` have a second word.
+    pub fn take_verb(&mut self, groups: &str) {
+        self.verb = self.take_operand();
+        if is_among(&self.verb, groups) && !self.operands.is_empty() {
+            let second = self.take_operand();
+            self.verb = format!("{} {second}", self.verb);
+        }
+    }
+}
+
+/// Whether a list with spaces has a word.
+pub(super) fn is_among(word: &str, list: &str) -> bool {
+    list.split(' ').any(|other| other == word)
+}
+
+/// Whether a word of a solution only gets its value when it runs.
+pub(super) fn is_variable(word: &str) -> bool {
+    word.contains('$')
+}
+
+/// The last part of a path.
+pub(super) fn file_name(path: &str) -> &str {
+    path.trim_end_matches('/').rsplit('/').next().unwrap_or(path)
+}
+
+/// The calls of a command that has run.
+pub(super) fn of_run(run: &RunRecord) -> Vec<Call> {
+    of_words(&run.words, &run.host)
+}
+
+/// The calls of a script, without those that only prepare, wait, or look up a value for another command.
+pub(super) fn of_script(text: &str) -> Vec<Call> {
+    let mut calls = Vec::new();
+    for command in script::commands(text) {
+        let beginning = command.words.iter().take(2).cloned().collect::<Vec<_>>().join(" ");
+        let is_substituted = text.contains(&format!("$({beginning}"));
+
+        for call in of_command(&command) {
+            let waits = matches!(call.title().as_str(), "kubectl wait" | "kubectl rollout status");
+            if !(waits || is_among(&call.program, PREPARATIONS) || is_substituted && call.is_look()) {
+                calls.push(call);
+            }
+        }
+    }
+    calls
+}
+
+fn of_command(command: &script::Command) -> Vec<Call> {
+    let (host, commands) = match &command.words[..] {
+        [ssh, host, remote @ ..] if ssh == "ssh" && !host.starts_with('-') => {
+            (host.rsplit('@').next().unwrap_or(host), script::commands(&remote.join(" ")))
+        }
+        _ if command.program() == "kubectl" && !command.document.is_empty() => {
+            return kubectl::of_manifests(&command.document);
+        }
+        words => return of_words(words, ""),
+    };
+    commands.iter().flat_map(|remote| of_words(&remote.words, host)).collect()
+}
+
+fn of_words(mut words: &[String], host: &str) -> Vec<Call> {
+    let mut is_unclear = false;
+    let (program, arguments) = loop {
+        words = match words {
+            [first, _, rest @ ..] if first == "timeout" => rest,
+            [first, rest @ ..] if is_among(first, WRAPPERS) || first.contains('=') => rest,
+            [first, rest @ ..] if is_among(first, REPEATERS) || first.starts_with('-') => {
+                is_unclear = true;
+                &rest[rest.iter().position(|word| is_among(word, TOOLS)).unwrap_or(rest.len())..]
+            }
+            [program, arguments @ ..] => break (file_name(program), arguments),
+            [] => return Vec::new(),
+        };
+    };
+
+    let program = match program {
+        "k" => "kubectl",
+        "podman" => "docker",
+        other => other,
+    };
+    let call = Call { program: program.to_owned(), host: host.to_owned(), is_unclear, ..Call::default() };
+    match program {
+        "etcdctl" => vec![etcdctl::read(call, arguments)],
+        "kubectl" => kubectl::read(call, arguments),
+        _ => programs::read(call, arguments),
+    }
+}

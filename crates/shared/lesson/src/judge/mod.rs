@@ -1,0 +1,147 @@
+//! Compares what a learner's commands have requested with what the solution requests and the task names.
+//!
+//! The check and the output of a step still decide whether its goal is reached. The judge adds three things: it refuses
+//! an answer that contradicts the task, accepts the solution's request in another format, and says how a try differs.
+//! Refusing a right answer is the worse error, so whatever the judge cannot read counts as a possible way.
+
+mod call;
+mod etcdctl;
+mod fit;
+mod kubectl;
+mod programs;
+mod work;
+
+use crate::step::Task;
+use call::Call;
+use fit::{Brief, Deed, Fit};
+use protocol::record::LineRecord;
+use work::Work;
+
+/// The most lines of an [`Entry`]. A session of `ssh` can have any number.
+const LINES_MAX: usize = 64;
+
+/// What a learner has entered at one prompt.
+#[derive(Clone, Copy, Debug)]
+pub struct Entry<'a> {
+    pub lines: &'a [LineRecord],
+    /// `None` if it is no longer known.
+    pub output: Option<&'a str>,
+}
+
+/// What the judge has found. Without any entries, it is the default.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Judgment {
+    /// Whether the answer contradicts the task, whatever the check and the output say.
+    pub is_refused: bool,
+    /// Whether the solution's requests have printed their result in another format, which counts as its output.
+    pub has_other_format: bool,
+    latest: Try,
+    /// Whether the cluster may reach the goal some time after a right answer.
+    takes_time: bool,
+}
+
+/// The latest command that was meant as an answer. Looking around is none.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+enum Try {
+    #[default]
+    None,
+    /// All requests of the solution are made.
+    Complete,
+    /// It is right as far as it goes, with a sentence about that.
+    Part(String),
+    /// It may be another way.
+    Unclear,
+    /// With a sentence about the difference.
+    Different(String),
+}
+
+/// What to tell a learner whose step is not done. Each has sentences, with code between backticks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Reply {
+    /// It is their turn, and nothing is known to be wrong. The text may be empty.
+    Open(String),
+    /// Their try is refused.
+    Wrong(String),
+    /// Their answer is complete, and the cluster needs time.
+    Waiting(String),
+}
+
+impl Reply {
+    pub fn text(&self) -> &str {
+        let (Self::Open(text) | Self::Wrong(text) | Self::Waiting(text)) = self;
+        text
+    }
+}
+
+impl Judgment {
+    /// Judges the entries since a step began. `has_output` is whether they have printed what it expects, if anything.
+    pub fn of(task: &Task, entries: &[Entry<'_>], has_output: bool) -> Self {
+        let Some(work) = Work::new(task, entries) else { return Self::default() };
+
+        let has_other_format = !has_output && task.is_asked && task.check.is_none() && work.has_other_format();
+        let has_output = has_output || has_other_format;
+        let objection = if task.is_asked { work.objection(has_output) } else { None };
+
+        let is_refused = objection.is_some();
+        let latest = match (work.latest_try(has_output), objection) {
+            (latest @ Try::Different(_), _) | (latest, None) => latest,
+            (_, Some(objection)) => objection,
+        };
+        Self { is_refused, has_other_format, latest, takes_time: work.takes_time() }
+    }
+
+    /// The reply while the step is not done. `missing` is what its check says about the present, if it has run, and
+    /// `is_late` whether the step's time has passed since the latest command.
+    pub fn reply(&self, missing: &str, is_late: bool) -> Reply {
+        let with_missing = |sentence: &str| format!("{sentence} {missing}").trim_end().to_owned();
+        let may_come = self.takes_time && !is_late;
+
+        match &self.latest {
+            Try::None => Reply::Open(missing.to_owned()),
+            Try::Different(sentence) => Reply::Wrong(sentence.clone()),
+            Try::Part(sentence) => Reply::Open(with_missing(sentence)),
+            Try::Complete if may_come => Reply::Waiting(missing.to_owned()),
+            Try::Unclear if may_come => Reply::Open(with_missing("Your command has run.")),
+            _ if missing.is_empty() => Reply::Wrong("That does not complete the step.".to_owned()),
+            // Time will not fix it.
+            _ => Reply::Wrong(missing.replace(" yet.", ".").replace(" yet,", ",").replace(" not yet ", " not ")),
+        }
+    }
+}
+
+/// A sentence on how the requests of a line differ from those of a model answer, for a task with this wording.
+pub fn difference(own: &[LineRecord], model: &[LineRecord], wording: &str) -> Option<String> {
+    let brief = Brief::new(wording, false);
+    let wanted = model.iter().flat_map(|line| &line.runs).flat_map(call::of_run).rfind(Call::is_of_tool)?;
+
+    let fits: Vec<Fit> = own.iter().flat_map(work::deeds).map(|deed| compare(&deed, &wanted, &brief)).collect();
+    let is_made = fits.iter().any(|fit| matches!(fit, Fit::Same | Fit::Possible));
+    fits.iter().rev().find_map(Fit::difference).filter(|_| !is_made).map(str::to_owned)
+}
+
+/// Adds the record of a line in place of its earlier version. The oldest line makes room.
+pub fn add_line(lines: &mut Vec<LineRecord>, line: LineRecord) {
+    match lines.iter_mut().find(|known| known.version.line == line.version.line) {
+        Some(known) => *known = line,
+        None => lines.push(line),
+    }
+    if lines.len() > LINES_MAX {
+        lines.remove(0);
+    }
+}
+
+/// Whether the wording of a task has a value as a whole word.
+pub fn names(wording: &str, value: &str) -> bool {
+    Brief::new(wording, false).names(value)
+}
+
+fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
+    match model.program.as_str() {
+        _ if deed.call.has("help") => Fit::Unrelated,
+        program if program != deed.call.program => programs::compare_across(deed, model),
+        "etcdctl" => etcdctl::compare(deed, model, brief),
+        "kubectl" => kubectl::compare(deed, model, brief),
+        "systemctl" => programs::compare_systemctl(deed, model, brief),
+        _ => programs::compare(deed, model, brief),
+    }
+}

@@ -1,0 +1,88 @@
+//! A step that asks for an answer compares its requests with those of the solution, and replies to every try.
+
+use super::*;
+use StepState::{Current, Done};
+use page::store::kinds::learning::Level;
+
+const KEYS: &str = "```step write
+Store `10` under `stock`, through the member at `127.0.0.1:22379`.
+--- solution
+etcdctl --endpoints=127.0.0.1:22379 put stock 10
+--- check
+etcdctl get stock | grep -q stock || { echo There is no key stock yet.; exit 1; }
+```
+```step read
+Read `stock`.
+--- solution
+etcdctl get stock
+--- output
+stock
+10
+```";
+
+const PODS: &str = "---\ntitle: Sample\nsummary: S.\nsection: A\nworld: kubernetes\n---
+```step create
+Create a Deployment `shop` with three replicas of `nginx`.
+--- solution
+kubectl create deployment shop --image=nginx --replicas=3
+--- check
+kubectl get deployment shop | grep -q ' [1-9]/' || { echo No pod is ready yet.; exit 1; }
+```";
+
+impl Reader {
+    #[track_caller]
+    fn assert_reply(&mut self, line: &str, reply: &str) {
+        self.enter(line);
+        assert_eq!(self.states()[self.status().current], Current(Progress::Wrong(reply.to_owned())), "{line}");
+    }
+}
+
+#[test]
+fn a_try_that_contradicts_the_task_is_refused_although_the_check_passes() {
+    let mut reader = Reader::arrive(Browser::start(), &parse(KEYS));
+    reader.enter("etcdctl get stock; etcdctl member list; etcdctl put --help");
+    assert_eq!(reader.states()[0], Current(Progress::Open("There is no key stock yet.".into())));
+
+    reader.assert_reply("etcdctl put /stock 10", "You used the key `/stock`, not `stock`.");
+    let elsewhere = "Your request went to the member at `127.0.0.1:2379`, not `127.0.0.1:22379`.";
+    reader.assert_reply("etcdctl put stock 10", elsewhere);
+    reader.assert_reply("ls", elsewhere);
+
+    reader.reload();
+    reader.pause(2);
+    assert_eq!(reader.states()[0], Current(Progress::Wrong(elsewhere.into())), "a reload earns no tick");
+
+    reader.enter("export ETCDCTL_ENDPOINTS=http://localhost:22379");
+    reader.assert_reply("etcdctl put stock $((3 * 3))", "You stored the value `9`, not `10`.");
+    reader.enter("etcdctl put stock $((2 * 5))");
+    assert_eq!(reader.states()[0], Done);
+}
+
+#[test]
+fn the_same_request_in_another_format_is_right() {
+    let mut reader = Reader::arrive(Browser::start(), &parse(KEYS));
+    reader.request(Request::Solve);
+
+    reader.assert_reply("etcdctl get stock --keys-only", "You read the right keys, but without their values.");
+    reader.enter("etcdctl get stock --print-value-only");
+    assert_eq!(reader.states(), [Done, Done]);
+}
+
+#[test]
+fn your_own_right_answer_waits_for_the_cluster_and_fast_forwarding_is_no_help() {
+    let mut reader = Reader::arrive(Browser::start(), &lesson::parse_note("sample.md", PODS).unwrap());
+    let other_image = "The Deployment `shop` has the image `httpd`, not `nginx`.";
+    reader.assert_reply("kubectl create deploy shop --image httpd", other_image);
+    reader.pause(15);
+    assert_eq!(reader.states(), [Current(Progress::Wrong(other_image.into()))]);
+
+    reader.enter("kubectl delete deploy shop");
+    reader
+        .assert_reply("kubectl create deploy shop --image nginx:absent", "The Deployment `shop` has 1 replica, not 3.");
+    reader.enter("kubectl scale deploy/shop --replicas 3");
+    assert_eq!(reader.states(), [Current(Progress::Waiting("No pod is ready yet.".into()))]);
+
+    reader.enter("(sleep 20; kubectl set image deploy/shop '*=nginx') &");
+    reader.request(Request::Solve);
+    assert_eq!((reader.states(), reader.status().levels), (vec![Done], vec![Some(Level::Alone)]));
+}
