@@ -1,5 +1,5 @@
 // For authors: the editor, and their own labs, manifests and buttons in a plain page of another origin.
-import { labIsReady, taskBar } from '../support/exercise';
+import { labIsReady, taskBar } from '../support/task';
 import { button, expect, test, violations } from '../support/site';
 import { tar, tarEntry } from '../support/archives';
 import { readFileSync } from 'node:fs';

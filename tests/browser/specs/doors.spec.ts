@@ -1,5 +1,5 @@
 // Each use has a door, and each page decides what stands beside it.
-import { labIsReady } from '../support/exercise';
+import { labIsReady } from '../support/task';
 import { button, door, expect, hold, test } from '../support/site';
 
 test('the first screen has a picture before any code, and few controls', { tag: '@gate' }, async ({ site, page }) => {

@@ -1,5 +1,5 @@
 // Embedded in another site: the cluster without the rest of the page, and a link to the full site with the session.
-import { labIsReady } from '../support/exercise';
+import { labIsReady } from '../support/task';
 import { player } from '../support/player';
 import { button, choose, expect, Site, test } from '../support/site';
 import { createServer, type Server } from 'node:http';

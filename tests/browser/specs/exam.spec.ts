@@ -1,5 +1,5 @@
 // The mock exam: tasks against the clock, each in its own cluster, and a score from their final state.
-import { reply } from '../support/exercise';
+import { reply } from '../support/task';
 import { putSetting } from '../support/lab-values';
 import { button, excess, expect, Site, test, violations } from '../support/site';
 

@@ -1,5 +1,5 @@
 // Incidents: from a symptom to the repair, the cause and the debrief.
-import { reply, taskBar } from '../support/exercise';
+import { reply, taskBar } from '../support/task';
 import { button, expect, practice, test, violations } from '../support/site';
 
 test('an incident shows its symptom, accepts a repair, and explains its cause', { tag: '@gate' }, async ({ site, page }) => {

@@ -1,6 +1,6 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
-import { labIsReady, reply, taskBar } from '../support/exercise';
+import { labIsReady, reply, taskBar } from '../support/task';
 import { drawnValue, putSetting } from '../support/lab-values';
 import { isSampled } from '../support/sample.mjs';
 import { button, clock, excess, expect, newCluster, newMark, practice, setSpeed, Site, test, violations } from '../support/site';

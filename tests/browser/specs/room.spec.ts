@@ -1,5 +1,5 @@
 // The pane in use gets the room, on a small laptop and on a phone.
-import { labIsReady } from '../support/exercise';
+import { labIsReady } from '../support/task';
 import type { Page } from '@playwright/test';
 import { button, expect, type Site, test, violations } from '../support/site';
 

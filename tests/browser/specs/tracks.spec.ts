@@ -1,5 +1,5 @@
 // The learner's path: Learn, a track with its next pages, predictions, and Today. crates/site/page/tests/page/{track,today}.rs have the rules.
-import { labIsReady } from '../support/exercise';
+import { labIsReady } from '../support/task';
 import { putSetting } from '../support/lab-values';
 import { button, door, excess, expect, test, violations } from '../support/site';
 

@@ -206,8 +206,7 @@ impl Content {
         notes.sort_by_key(|note| note.order);
         let mut labs: Vec<&Lab> = self.labs.iter().map(|(_, lab)| lab).collect();
         labs.sort_by_key(|lab| lab.order);
-        let mut all = search::of_tour(&self.tour);
-        all.extend(crate::site::PAGES.iter().map(search::of_page));
+        let mut all: Vec<Passage> = crate::site::PAGES.iter().map(search::of_page).collect();
         all.extend(self.tracks.iter().map(|(_, track)| search::of_track(track)));
         all.extend(notes.into_iter().flat_map(search::of_note));
         all.extend(labs.into_iter().map(search::of_lab));

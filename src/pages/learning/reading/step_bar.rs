@@ -6,14 +6,19 @@ use crate::base::island::{Place, decorate};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
+    route::Route,
+    router::Router,
 };
-use crate::link::{reading::FlowHandle, world_link::NoteFacet};
+use crate::link::{reading::FlowHandle, store, world_link::NoteFacet};
+use crate::pages::learning::course::use_course;
 use crate::views::console::PROMPT;
 use crate::views::hooks::{closest, in_next_frame};
+use crate::views::prose::Prose;
 use crate::views::task_bar::TaskBar;
 use leptos::prelude::*;
 use page::reading::{HelpStage, Judgment, Offer, Prediction, Steps};
 use page::task_bar::TaskState;
+use page::track::History;
 use web_sys::{Element, MouseEvent};
 
 /// The parts of a step that say what to do: its commands, or its text if it asks for them.
@@ -91,6 +96,7 @@ pub fn StepBar(
         }
     };
 
+    let examples = use_examples(step);
     let is_predicting = Memo::new(move |_| situation.read().is_predicting());
     let is_done = Memo::new(move |_| bar.read().state == TaskState::Done);
 
@@ -105,6 +111,7 @@ pub fn StepBar(
                         hidden=move || texts.commands.read().is_empty()
                         inner_html=texts.commands
                     ></div>
+                    <div class="step-task" hidden=is_predicting>{examples}</div>
                     <div aria-live="polite">{move || view! { <OpenHelp step=step() /> }}</div>
                 </Show>
                 {move || is_predicting.get().then(|| view! { <Guess step=step() /> })}
@@ -112,6 +119,32 @@ pub fn StepBar(
             </div>
         </TaskBar>
     }
+}
+
+/// An example of each command that the step asks for and that you have never been shown.
+fn use_examples(
+    step: impl Fn() -> StepHandle + Send + Sync + Copy + 'static,
+) -> impl Fn() -> AnyView + Send + Sync + Copy {
+    let router: Router = expect_context();
+    // An embedded page has no record of learning.
+    let course = (!router.embedded).then(use_course);
+
+    let examples = Memo::new(move |_| {
+        let (Some(course), Route::Note(note)) = (course.and_then(|it| it.get()).flatten(), router.route.get()) else {
+            return Vec::new();
+        };
+        let history = History::read(store::get(), &course);
+        history.examples(&note, &step().id.read_value()).into_iter().cloned().collect()
+    });
+
+    let example = |lesson::syllabus::Example { task, command, .. }| {
+        view! {
+            <p class="step-advice">
+                <strong>"Example: "</strong><Prose text=task />" "<code class="step-example" translate="no">{command}</code>
+            </p>
+        }
+    };
+    move || examples.get().into_iter().map(example).collect_view().into_any()
 }
 
 /// What the bar repeats of a step: the title as a sentence with backticks, and the others as HTML.

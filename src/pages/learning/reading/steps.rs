@@ -106,7 +106,7 @@ fn Step(
     let needs_veil = Memo::new(move |_| situation.read().is_predicting());
 
     mark_situation(place, situation);
-    let is_restored = keep_guess(step, task.id.clone(), reading);
+    let is_restored = keep_guess(step, reading);
     show_values(place, task, reading);
 
     let host = NodeRef::<Div>::new();
@@ -166,6 +166,7 @@ fn class_of(jump: Offer) -> &'static str {
 pub struct StepHandle {
     /// Its position among the steps of the note.
     index: usize,
+    pub id: StoredValue<String>,
     pub place: Place,
     pub question: StoredValue<Option<Question>>,
     /// The positions in the question of its choices as they are shown, and of those that are selected.
@@ -217,7 +218,8 @@ impl StepHandle {
 
         let question = StoredValue::new(step.prediction.clone());
         let order = StoredValue::new(order.unwrap_or_default());
-        Self { index, place, question, order, chosen, has_passed, stages, opened, is_confirming, situation }
+        let id = StoredValue::new(step.task.id.clone());
+        Self { index, id, place, question, order, chosen, has_passed, stages, opened, is_confirming, situation }
     }
 
     /// The stages of help that the reader has opened.
@@ -227,10 +229,9 @@ impl StepHandle {
 
     /// Opens the next stage, if there is one.
     pub fn open_help(self, reading: FlowHandle<Steps>) {
-        if self.opened.get_untracked() < self.stages.read_value().len() {
-            self.opened.update(|opened| *opened += 1);
-            reading.ask(Request::Help(self.index));
-        }
+        let Some(stage) = self.stages.read_value().get(self.opened.get_untracked()).copied() else { return };
+        self.opened.update(|opened| *opened += 1);
+        reading.ask(if stage == HelpStage::Hint { Request::Help(self.index) } else { Request::LookedUp(self.index) });
     }
 
     /// Selects the choice that is shown with this number; `false` if there is none.
@@ -242,7 +243,8 @@ impl StepHandle {
 
 /// Stores the choice of a prediction with the cluster, and brings it back after a reload. Returns whether the step was
 /// already done then, so that its verdict has been counted.
-fn keep_guess(step: StepHandle, id: String, reading: FlowHandle<Steps>) -> RwSignal<bool> {
+fn keep_guess(step: StepHandle, reading: FlowHandle<Steps>) -> RwSignal<bool> {
+    let id = step.id.get_value();
     let world = NoteFacet::from_context();
     let is_ready = Memo::new(move |_| reading.status().read().is_ready);
     let is_restored = RwSignal::new(false);

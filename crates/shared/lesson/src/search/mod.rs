@@ -12,7 +12,7 @@ mod words;
 
 pub use find::{Hit, Library};
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use passages::{of_deck, of_lab, of_note, of_page, of_terms, of_tour, of_track};
+pub(crate) use passages::{of_deck, of_lab, of_note, of_page, of_terms, of_track};
 pub use words::is_slip;
 pub use words::keywords;
 

@@ -7,7 +7,6 @@ use crate::glossary::Glossary;
 use crate::lab::Lab;
 use crate::note::Note;
 use crate::text::{block_text, inline_text, plain_text};
-use crate::tour::Tour;
 
 fn passage(page: &str, title: &str, anchor: &str, heading: &str, text: String) -> Passage {
     let [title, anchor, heading] = [title, anchor, heading].map(str::to_owned);
@@ -41,14 +40,6 @@ pub(crate) fn of_lab(lab: &Lab) -> Passage {
     let text = [&lab.summary, "\n", &plain_text(&lab.situation), "\n", &plain_text(&lab.goal)].concat();
     let text = crate::exam::Values::of_lab(&lab.placeholders, None).fill(&text);
     passage(&format!("labs/{}", lab.slug), &lab.title, "", "", text)
-}
-
-pub(crate) fn of_tour(tour: &Tour) -> Vec<Passage> {
-    let intro = passage("tour", &tour.title, "", "", format!("{}\n{}", tour.summary, plain_text(&tour.intro)));
-    let step = |(number, step): (usize, &crate::Step)| {
-        passage("tour", &tour.title, &format!("step-{number}"), &step.title, plain_text(&step.body))
-    };
-    std::iter::once(intro).chain((1..).zip(&tour.steps).map(step)).collect()
 }
 
 pub(crate) fn of_page(page: &crate::site::Page) -> Passage {

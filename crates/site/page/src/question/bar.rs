@@ -51,7 +51,10 @@ impl Asking {
             _ if !self.takes_answer() => bar.state = TaskState::Waiting,
             _ => {
                 bar.help = self.help(setting);
-                bar.next = Some(Button::new("Check my answer", Action::Check));
+                // A trial judges all answers at its end.
+                if setting != Setting::Trial {
+                    bar.next = Some(Button::new("Check my answer", Action::Check));
+                }
             }
         }
 
