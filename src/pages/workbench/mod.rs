@@ -78,6 +78,8 @@ pub fn Workbench() -> impl IntoView {
             class:essay=move || layout.is_essay()
             class:architecture=move || layout.is_architecture()
             class:has-task=layout.has_task
+            class:task-below=move || layout.has_task.get() && !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console)
+            class:lesson=move || layout.is_lesson()
             class:answering=move || layout.is_answering()
             class:no-tabs=move || layout.hides(|tools| tools.tabs)
             class:no-timeline=move || layout.hides(|tools| tools.timeline)

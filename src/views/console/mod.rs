@@ -217,6 +217,7 @@ pub fn Console(
     let running = Memo::new(move |_| {
         world.prompt.with(|prompt| prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running))
     });
+    let is_busy = move || running.get() || world.queued.get() > 0;
     let playing = Memo::new(move |_| world.clock.get().playing);
 
     let open = world.terminals.open;
@@ -228,11 +229,11 @@ pub fn Console(
             on:keydown=move |event: KeyboardEvent| keys.down_beside_prompt(&event)
             on:dblclick=|event: MouseEvent| _ = selection::extend_to_name(&event)
         >
-            <div class="pane-bar" class:has-tabs=move || { open.with(Vec::len) > 1 }>
+            <div class="pane-bar" class:is-busy=is_busy class:has-tabs=move || { open.with(Vec::len) > 1 }>
                 <h2 class="pane-title visually-hidden">"Console"</h2>
                 <Piece><TerminalTabs /></Piece>
                 <InBackground view=split::lazy_split_button />
-                <span class="running" class:on={move || running.get() || world.queued.get() > 0} aria-live="off">
+                <span class="running" class:on=is_busy aria-live="off">
                     {move || match (running.get(), world.queued.get()) {
                         (false, 0) => String::new(),
                         (false, _) if world.waits.with(String::is_empty) => "waiting".to_owned(),

@@ -102,7 +102,7 @@ pub fn StepBar(
 
     view! {
         <TaskBar bar on_press on_line>
-            <div class="step-brief" on:click=insert>
+            <div class="step-brief" class:predicts=is_predicting on:click=insert>
                 <Show when=move || !is_done.get()>
                     <div class="step-task" hidden=is_predicting inner_html=texts.brief></div>
                     <div
