@@ -69,7 +69,7 @@ fn place(
 ) -> AnyView {
     let slot = use_context::<TaskPlace>().filter(|_| placement != Placement::Here);
     let Some(slot) = slot else {
-        return draw(bar, on_press, on_pick, Signal::stored(true), None, children);
+        return draw(bar, on_press, on_pick, None, None, children);
     };
 
     let take_line = Callback::new(move |line: String| {
@@ -82,8 +82,9 @@ fn place(
     let is_in_front = slot.claim(placement == Placement::InFront, take_line);
     close_keyboard_for_verdict(bar);
 
-    let answer = view! { <AnswerButton bar /> }.into_any();
-    view! { <Mount at=slot.place()>{draw(bar, on_press, on_pick, is_in_front, Some(answer), children)}</Mount> }
+    // A scene or a question has its own prompt in the text.
+    let answer = (placement == Placement::Workbench).then(|| view! { <AnswerButton bar /> }.into_any());
+    view! { <Mount at=slot.place()>{draw(bar, on_press, on_pick, Some(is_in_front), answer, children)}</Mount> }
         .into_any()
 }
 
@@ -91,7 +92,8 @@ fn draw(
     bar: Memo<Bar<()>>,
     on_press: Callback<String>,
     on_pick: Option<Callback<String>>,
-    is_shown: Signal<bool>,
+    // Whether it is in front of the others above the console; `None` if it is not there.
+    is_in_front: Option<Signal<bool>>,
     answer: Option<AnyView>,
     children: Option<Children>,
 ) -> AnyView {
@@ -101,6 +103,9 @@ fn draw(
     let help = Memo::new(move |_| bar.read().help.clone());
     let next = Memo::new(move |_| bar.read().next.clone());
 
+    // The drills at the end of a note stand beside the bar of its steps.
+    let is_second =
+        is_in_front.is_none() && use_context::<TaskPlace>().is_some_and(|place| untrack(|| place.is_taken()));
     let root = NodeRef::<html::Section>::new();
     keep_focus(root, move || bar.track());
 
@@ -129,10 +134,10 @@ fn draw(
     view! {
         <section
             class="task-bar"
-            aria-label="Your task"
+            aria-label=if is_second { "Task in the text" } else { "Your task" }
             tabindex="-1"
             data-state=move || state.get().name()
-            hidden=move || !is_shown.get()
+            hidden=move || is_in_front.is_some_and(|it| !it.get())
             node_ref=root
             on:mousedown=leave_focus_in_prompt
         >

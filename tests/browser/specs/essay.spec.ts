@@ -61,6 +61,9 @@ test('the whole essay can be done from the prompt', async ({ site, page }) => {
 
   const count = await page.locator('.note-step').count();
   for (let number = 1; number <= count; number += 1) {
+    // A question on the way takes the panes once the text rests, and you can pass it.
+    await page.waitForTimeout(1_000);
+    if (await taskButton(page, 'Skip').isVisible()) await taskButton(page, 'Skip').press('Enter');
     await expect(bar).toContainText(`Step ${number} of ${count}`);
     await expect(bar).toBeInViewport({ ratio: 1 });
     if (await bar.getByText('Predict:').isVisible()) await enter('1');
