@@ -139,8 +139,11 @@ impl<'a> Work<'a> {
 
     /// What speaks against a request of the solution that is not made.
     fn objection_about(&self, index: usize) -> Option<Try> {
+        let model = &self.solution[index];
         for one in self.deeds.iter().rev() {
             match &one.fits[index] {
+                // This later try may be another way, and then an earlier mistake no longer matters.
+                Fit::Differs(_) if one.counts && !one.is_planned() && one.deed.call.kind == model.kind => return None,
                 Fit::Same | Fit::Possible if one.is_unsent() && self.brief.is_about_requests => {
                     return Some(Try::Different(failure(one)));
                 }
@@ -149,7 +152,6 @@ impl<'a> Work<'a> {
             }
         }
 
-        let model = &self.solution[index];
         let is_left_out = self.deeds.iter().any(|it| matches!(it.fits[index], Fit::Contradicts(_)));
         (kubectl::is_read(model) && is_left_out && self.brief.is_about_requests).then(|| {
             Try::Part(format!("That is a part of it. The {} objects are missing.", kubectl::kind_name(&model.kind)))
