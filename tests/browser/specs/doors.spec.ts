@@ -1,6 +1,6 @@
 // Each use has a door, and each page decides what stands beside it.
 import { labIsReady } from '../support/task';
-import { button, door, expect, hold, test } from '../support/site';
+import { button, choose, door, expect, hold, test } from '../support/site';
 
 test('the first screen has a picture before any code, and few controls', { tag: '@gate' }, async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
@@ -72,12 +72,16 @@ test('a note opens its view and its cluster, and your work is there when you ret
   await expect(site.input).toBeEditable();
   await door(page, 'Learn').click();
   await page.getByRole('link', { name: 'Quorum and Raft' }).click();
-  await expect(page.getByRole('tab', { name: 'etcd', selected: true })).toBeVisible();
+  await expect(page.getByRole('tabpanel', { name: 'etcd' })).toBeVisible();
   await site.answers();
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
   await (await site.sidebar()).getByRole('link', { name: 'Jobs and CronJobs', exact: true }).click();
-  await expect(page.getByRole('tab', { name: 'Objects', selected: true })).toBeVisible();
   await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('kube-system');
+
+  // A lesson keeps the tabs back until you ask.
+  await expect(page.getByRole('tab', { name: 'Objects' })).toBeHidden();
+  await choose(page, 'Layout', 'All tools');
+  await expect(page.getByRole('tab', { name: 'Objects', selected: true })).toBeVisible();
   await expect(site.cluster).toContainText('Cluster: Jobs and CronJobs');
   await page.goBack();
   await expect(site.cluster).toContainText('Quorum and Raft');

@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { atEachSize } from '../support/scenes';
 import { savePicture } from '../support/player';
-import { button, excess, expect, setSpeed, test, violations } from '../support/site';
+import { button, choose, excess, expect, setSpeed, test, violations } from '../support/site';
 
 const DENY = `echo '{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"deny"},"spec":{"podSelector":{}}}' | kubectl apply -f -`;
 
@@ -131,6 +131,7 @@ test('a live figure shows what its block has created, and nothing else', async (
   await expect(figure.getByRole('button', { name: /^Service web,/ })).toContainText(/\d+ answered/);
   await expect(figure.getByRole('button', { name: /^Pod / })).toHaveCount(2);
   expect(await violations(page, '.live')).toEqual([]);
+  await choose(page, 'Layout', 'All tools');
   await page.getByRole('tab', { name: 'etcd', exact: true }).click();
   await expect(figure).toContainText('pauses');
 });

@@ -16,7 +16,7 @@ impl Lab {
         }
 
         bar.help = help_buttons(self.hint_offer(), Event::Hint, Event::Why);
-        bar.help.push(Button::new("Check", Event::Check));
+        bar.next = Some(Button::new("Check", Event::Check));
 
         match self.feedback() {
             Feedback::Nothing => {}
