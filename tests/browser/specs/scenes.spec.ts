@@ -53,7 +53,7 @@ test('a scene borrows the panes, in which a leader without links loses its write
   await expect(scene).not.toHaveAttribute('data-ticking');
   expect(await site.outputOf('etcdctl get key; echo code $?')).toEqual(['code 0']);
 
-  await page.locator('.prose').getByRole('link', { name: 'Reading consistently', exact: true }).click();
+  await (await site.sidebar()).getByRole('link', { name: 'Reading consistently', exact: true }).click();
   await expect.poll(() => worlds(page).length).toBe(1);
 });
 
