@@ -170,7 +170,8 @@ fn use_texts(step: impl Fn() -> StepHandle + 'static, reading: FlowHandle<Steps>
     };
 
     Effect::new(move || {
-        draw.track();
+        // A memo that nobody reads is never computed, so it would not notify.
+        draw.get();
         let place = step().place;
         copy(place);
         // By the next frame, the step has the values of its draw.

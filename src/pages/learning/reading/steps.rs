@@ -193,7 +193,7 @@ impl StepHandle {
         let stages = StoredValue::new(stages);
         let opened = RwSignal::new(0);
         let new_tries = Memo::new(move |_| reading.status().read().new_tries);
-        Effect::watch(move || new_tries.track(), move |(), _, _| opened.set(0), false);
+        Effect::watch(move || new_tries.get(), move |_, _, _| opened.set(0), false);
 
         let chosen = RwSignal::new(Vec::new());
         let has_passed = RwSignal::new(false);
