@@ -199,8 +199,8 @@ fn traffic_reaches_the_pods_until_a_policy_blocks_it() {
 fn a_view_that_reopens_without_etcd_has_the_last_objects() {
     let mut page = open();
     look(&mut page);
-    page.give(Input::Fault { component: "etcd controlplane".into(), fault: Fault::Kill });
-    page.wait(5 * SECOND);
+    page.run("mv /etc/kubernetes/manifests/etcd.yaml /tmp");
+    page.wait(30 * SECOND);
 
     let view = look(&mut page);
     assert!(view.is_stale);
