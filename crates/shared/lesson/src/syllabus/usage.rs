@@ -71,7 +71,7 @@ impl Usage {
         Self { name, options: options(command), program, words }
     }
 
-    /// Whether it has terms. A solution's `sed` or `grep` only stands in for an editor, or for reading the output.
+    /// Whether it has terms. A solution's `sed` or `grep` only replaces an editor, or reading the output.
     pub fn is_taught(&self) -> bool {
         self.program == "ssh" || PROGRAMS.contains(&self.program.as_str())
     }

@@ -52,7 +52,7 @@ pub enum Event {
     /// Hurries to the end of the command in the console.
     SkipAhead,
     Complete(Line),
-    /// A report of the worker, with the line that is in the prompt by now.
+    /// A report of the worker, with the current line of the prompt.
     Report(FromWorld, Line),
     /// The worker has ended, for this reason.
     Died(String),

@@ -43,7 +43,7 @@ pub enum Event {
     Type(String),
     Interrupt,
     Complete(PromptLine),
-    /// The answer to that, with the line that is in the prompt by now.
+    /// The answer to that, with the current line of the prompt.
     Completed(Candidates, PromptLine),
     /// Shows the next stage of help.
     Hint,
