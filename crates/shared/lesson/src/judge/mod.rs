@@ -8,8 +8,11 @@ mod call;
 mod etcdctl;
 mod fit;
 mod kubectl;
+mod looks;
 mod programs;
 mod work;
+
+pub use looks::only_looks;
 
 use crate::step::Task;
 use call::Call;
