@@ -105,11 +105,12 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     })
 }
 
-/// Scrolls the view, and nothing around it, until a section is right below the buttons.
+/// Scrolls the view, and nothing around it, until a section is at its top, or below the buttons if they are shown.
 fn scroll_to(id: &str) -> Option<()> {
     let section = document().get_element_by_id(id)?;
     let pane = section.closest(".inside").ok()??;
     let buttons = dom::query(&pane, ".etcd-sections")?.get_bounding_client_rect();
-    pane.scroll_by_with_x_and_y(0.0, section.get_bounding_client_rect().top() - buttons.bottom());
+    let top = pane.get_bounding_client_rect().top().max(buttons.bottom());
+    pane.scroll_by_with_x_and_y(0.0, section.get_bounding_client_rect().top() - top);
     Some(())
 }
