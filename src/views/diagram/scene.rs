@@ -1,4 +1,4 @@
-//! Determines when the diagram shows a change: not before the messages that caused it have arrived on the diagram.
+//! Draws each scene of the cluster when its [`Backlog`] says that it is due.
 
 use super::{
     camera::Operator,
@@ -10,42 +10,17 @@ use super::{
 use crate::base::{dom, layout::Layout};
 use crate::link::world_link::{DiagramFacet, Known, Scene};
 use leptos::prelude::*;
+use picture::diagram::backlog::{Backlog, is_crowded, is_worth_playing};
 use picture::diagram::{Ground, Plan, Planner, Sight};
 use picture::press::Fold;
 use protocol::objects::{ObjectsView, Packed};
-use protocol::{Flow, Frame, Part, WireKind, WireMessage};
+use protocol::{Flow, Frame, Part};
 use std::cell::{Cell, RefCell};
-use std::collections::VecDeque;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The most waiting scenes; older ones are skipped.
-const WAITING: usize = 60;
-/// With more pods than this, the diagram rests for so many milliseconds between two scenes.
-const CROWDED: (usize, i32) = (60, 400);
-/// For how many microseconds after a change a command may read without counting as a look at the result.
-const SAME_BREATH: u64 = 250_000;
-/// The most world time by which the diagram trails the cluster, in microseconds. A skip exceeds it.
-const DELAY_MAX: u64 = 10_000_000;
-/// For how many milliseconds a request of `etcdctl` starts again when the layout changes.
-const ETCD_REQUEST_FRESH: f64 = 3_000.0;
-
-/// The first request of your latest command for etcd. The store then opens and changes the layout, so the request is only
-/// shown once its arrow is drawn.
-struct EtcdRequest {
-    message: WireMessage,
-    /// In milliseconds since the page was opened.
-    first_shown_at: Option<f64>,
-    is_due: bool,
-}
-
-/// A scene whose messages are still on their way.
-struct Waiting {
-    /// In milliseconds since the page was opened.
-    due: f64,
-    world_time: u64,
-    scene: Scene,
-}
+/// For how many milliseconds a crowded diagram rests between two scenes.
+const REST: i32 = 400;
 
 /// The diagram, with the scenes that wait for their messages; a handle.
 #[derive(Clone)]
@@ -64,17 +39,14 @@ pub struct Stage {
     objects: Rc<RefCell<(Arc<Packed<ObjectsView>>, ObjectsView)>>,
     /// The marks in the document, and the pods and Services for which they were set.
     marked: Rc<RefCell<Option<(Marks, Known)>>>,
-    waiting: Rc<RefCell<VecDeque<Waiting>>>,
+    backlog: Rc<RefCell<Backlog>>,
     is_timed: Rc<Cell<bool>>,
     /// Whether a crowded scene waits to be drawn.
     is_resting: Rc<Cell<bool>>,
     /// Whether the diagram is on the screen. If not, nothing is drawn.
     pub is_seen: Rc<Cell<bool>>,
-    /// The command of the learner's latest change, and its world time.
-    changed: Rc<Cell<(u64, u64)>>,
     /// Whether it will be redrawn in the browser's next frame.
     is_stale: Rc<Cell<bool>>,
-    etcd_request: Rc<RefCell<Option<EtcdRequest>>>,
 }
 
 impl Stage {
@@ -91,20 +63,18 @@ impl Stage {
             planner: Rc::default(),
             objects: Rc::default(),
             marked: Rc::default(),
-            waiting: Rc::default(),
+            backlog: Rc::default(),
             is_timed: Rc::default(),
             is_resting: Rc::default(),
             is_seen: Rc::default(),
-            changed: Rc::default(),
             is_stale: Rc::default(),
-            etcd_request: Rc::default(),
         }
     }
 
     /// Leaves nothing to do for the timers that are still running.
     pub fn end(&self) {
         self.is_seen.set(false);
-        self.waiting.borrow_mut().clear();
+        self.backlog.borrow_mut().clear();
         self.packets.clear();
         self.drawing.take();
     }
@@ -175,25 +145,16 @@ impl Stage {
 
     /// Looks for a new request of `etcdctl`, also while the diagram is hidden.
     pub fn note_etcd_request(&self, frame: &Frame) {
-        let known = self.etcd_request.borrow().as_ref().map(|request| request.message.root);
-        let is_new = |message: &&WireMessage| {
-            let is_for_etcd = message.from == Part::Learner && message.to.member().is_some();
-            is_for_etcd && !message.gist.words.is_empty() && Some(message.root) != known
-        };
-
-        if let Some(message) = frame.wire.iter().find(is_new).cloned() {
-            self.etcd_request.replace(Some(EtcdRequest { message, first_shown_at: None, is_due: true }));
+        if self.backlog.borrow_mut().note_etcd_request(frame) {
             self.redraw();
         }
     }
 
     fn play_etcd_request(&self, drawing: &Drawing) {
         if untrack(|| self.operator.called_member()).is_some()
-            && let Some(request) = self.etcd_request.borrow_mut().as_mut()
-            && std::mem::take(&mut request.is_due)
-            && dom::now() < *request.first_shown_at.get_or_insert_with(dom::now) + ETCD_REQUEST_FRESH
+            && let Some(request) = self.backlog.borrow_mut().take_etcd_request(dom::now())
         {
-            self.packets.play(&drawing.picture, &drawing.packets, std::slice::from_ref(&request.message));
+            self.packets.play(&drawing.picture, &drawing.packets, &[request]);
         }
     }
 
@@ -201,9 +162,7 @@ impl Stage {
     pub fn rebuild(&self, root: &web_sys::Element, packets: &web_sys::Element, ground: Ground) {
         let focused = self.drawing.borrow().as_ref().and_then(Drawing::focused);
         self.packets.clear();
-        if let Some(request) = self.etcd_request.borrow_mut().as_mut() {
-            request.is_due = true;
-        }
+        self.backlog.borrow_mut().repeat_etcd_request();
         self.marked.replace(None);
         self.planner.replace(Some(Planner::new(ground)));
         let picture = self.with_plan(|plan, _| plan.picture.clone());
@@ -221,23 +180,14 @@ impl Stage {
 
     /// Shows a scene as soon as all current messages have arrived.
     pub fn follow(&self, scene: Scene) {
-        let lag = self.packets.lag();
-        let mut waiting = self.waiting.borrow_mut();
-        if lag <= 0.0 && waiting.is_empty() {
-            drop(waiting);
-            return self.advance(scene);
-        }
-        if waiting.len() == WAITING {
-            waiting.pop_front();
-        }
-        waiting.push_back(Waiting { due: dom::now() + lag, world_time: self.world.clock.get_untracked().now, scene });
-        drop(waiting);
+        let due = dom::now() + self.packets.lag();
+        self.backlog.borrow_mut().add(scene, self.world.clock.get_untracked().now, due);
         self.wait();
     }
 
     /// Shows a scene in the next frame, and drops all waiting scenes and messages.
     pub fn cut_to(&self, scene: Scene) {
-        self.waiting.borrow_mut().clear();
+        self.backlog.borrow_mut().clear();
         self.report_delay();
         *self.shown.borrow_mut() = scene;
         self.redraw();
@@ -245,13 +195,13 @@ impl Stage {
 
     /// Shows the next scene of a running cluster.
     fn advance(&self, scene: Scene) {
-        let is_crowded = scene.known.pods.len() > CROWDED.0;
+        let is_crowded = is_crowded(&scene);
         *self.shown.borrow_mut() = scene;
         if !is_crowded {
             self.redraw();
         } else if !self.is_resting.replace(true) {
             let stage = self.clone();
-            dom::after(CROWDED.1, move || {
+            dom::after(REST, move || {
                 stage.is_resting.set(false);
                 stage.redraw();
             });
@@ -263,26 +213,14 @@ impl Stage {
         let Some(drawing) = &*self.drawing.borrow() else { return };
         // A slow clock shows everything.
         let is_busy = !drawing.picture.rooms.is_empty() && frame.playing && frame.speed > protocol::SLOW;
-        // Among many pods, a single message of a component explains nothing.
-        let is_crowded = self.shown.borrow().known.pods.len() > CROWDED.0;
-        let requests = || frame.wire.iter().filter(|of| of.from == Part::Learner && of.kind == WireKind::Request);
-        // The routine would distract from the way of `etcdctl`.
-        let is_distracting = self.operator.called_member().is_some() && frame.wire.iter().all(|of| of.root == 0);
-        if !(is_busy && (is_crowded || is_distracting)) || requests().next().is_some() {
+        if !is_busy || is_worth_playing(frame, &self.shown.borrow(), self.operator.called_member().is_some()) {
             self.packets.add_sampled(&drawing.picture, &drawing.packets, &frame.wire, is_busy);
         }
-        if let Some(change) = requests().rfind(|request| request.gist.is_change) {
-            self.changed.set((change.root, change.sent_at));
-        }
-        // Once the console may have printed the result of a change, the diagram must not show the time before it.
-        let (command, at) = self.changed.get();
-        let is_late = frame.now > at + SAME_BREATH;
-        let has_told =
-            frame.console.iter().any(|chunk| chunk.stream.is_output() && (is_late || chunk.command != command));
-        let is_far_behind = self.waiting.borrow().front().is_some_and(|next| frame.now > next.world_time + DELAY_MAX);
-        if is_busy && (has_told || is_far_behind) && !self.waiting.borrow().is_empty() {
+
+        let is_overtaken = self.backlog.borrow_mut().is_overtaken_by(frame);
+        if is_busy && is_overtaken {
             self.packets.release();
-            self.waiting.borrow_mut().clear();
+            self.backlog.borrow_mut().clear();
             self.report_delay();
             self.advance(self.live());
         }
@@ -303,13 +241,8 @@ impl Stage {
     /// Shows the scenes that are due, and schedules the rest.
     fn wait(&self) {
         let now = dom::now();
-        let mut due = None;
-        let mut waiting = self.waiting.borrow_mut();
-        while waiting.front().is_some_and(|next| next.due <= now) {
-            due = waiting.pop_front().map(|next| next.scene);
-        }
-        let next = waiting.front().map(|next| next.due - now);
-        drop(waiting);
+        let due = self.backlog.borrow_mut().take_due(now);
+        let next = self.backlog.borrow().next_due().map(|due| due - now);
         self.report_delay();
         if let Some(scene) = due {
             self.advance(scene);
@@ -327,7 +260,7 @@ impl Stage {
 
     /// Keeps the timeline from running ahead of the picture.
     fn report_delay(&self) {
-        let since = self.waiting.borrow().front().map(|next| next.world_time);
+        let since = self.backlog.borrow().undrawn_since();
         if self.world.history.undrawn_since.get_untracked() != since {
             self.world.history.undrawn_since.set(since);
         }

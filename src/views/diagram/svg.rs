@@ -20,9 +20,10 @@ use crate::link::world_link::{DiagramFacet, Scene};
 use crate::views::hooks::{closest, in_next_frame};
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
+use picture::diagram::{Beginning, Ground};
+use picture::objects::summary::verdict;
 use picture::press::{self, Control};
-use picture::{diagram::Ground, etcd, objects::summary::verdict};
-use protocol::{Flow, Frame, MemberView, Part, Power, Program};
+use protocol::{Flow, Frame, MemberView};
 use std::rc::Rc;
 use web_sys::{Element, Event, FocusEvent, KeyboardEvent, MouseEvent, PointerEvent};
 
@@ -180,53 +181,18 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
     let ground = Memo::new(move |_| {
         // A new world begins with a new phase.
         world.phase.track();
-        let (size, nodes) = (size.get()?, world.nodes());
+        let size = size.get()?;
         let size = if world.playback.is_presented.get() { super::layout::seen_from_afar(size) } else { size };
-        Some(Ground { size, nodes, clusters: clusters(world), started: started(world), assembled: assembled(world) })
+
+        let is_essay = world.prepared_for().is_some_and(|name| name == lesson::site::ESSAY);
+        let beginning = Beginning { nodes: world.nodes(), member_count: world.members_at_first(), is_essay };
+        Some(Ground::new(size, beginning, &world.members.read(), &world.kubernetes.read()))
     });
     Effect::new(move |_| {
         if let (Some(root), Some(motion), Some(ground)) = (root.get(), motion.get(), ground.get()) {
             stage.rebuild(&root, &motion, ground);
         }
     });
-}
-
-/// The components that have run on plain machines, each with the index of its machine.
-fn started(world: DiagramFacet) -> Vec<(u32, Part)> {
-    let Some(nodes) = world.nodes().filter(|nodes| nodes.is_plain()) else { return Vec::new() };
-    let mut all: Vec<_> =
-        world.members.with(|members| members.iter().map(|member| (member.machine, member.part())).collect());
-    world.kubernetes.with(|known| {
-        all.extend(known.components.iter().filter_map(|of| Some((nodes.index(of.part.node()?)?, of.part.clone()))))
-    });
-    all
-}
-
-/// The components that the reader of the essay has started; `None` in any other cluster, where a missing one is a fault.
-fn assembled(world: DiagramFacet) -> Option<Vec<Part>> {
-    world.prepared_for().filter(|name| name == lesson::site::ESSAY)?;
-    let mut parts: Vec<Part> =
-        world.kubernetes.with(|known| known.components.iter().map(|view| view.part.clone()).collect());
-
-    // Unlike other processes, a member is reported before it has run.
-    let has_client = parts.contains(&Program::ApiServer.all());
-    world.members.with(|members| {
-        parts
-            .extend(members.iter().filter(|member| has_client || member.power != Power::Stopped).map(MemberView::part));
-    });
-    Some(parts)
-}
-
-/// The names of the members of each etcd cluster. Before the world has reported any, they follow from their expected number.
-fn clusters(world: DiagramFacet) -> Vec<Vec<String>> {
-    world.members.with(|members| match (world.nodes(), world.members_at_first()) {
-        // Only the layout for etcd alone has frames for clusters.
-        (Some(_), _) if !members.is_empty() => vec![members.iter().map(|member| member.name.clone()).collect()],
-        (None, _) if !members.is_empty() => etcd::clusters(members),
-        (Some(nodes), count) => vec![(0..u32::from(count)).map(|node| nodes.name(node)).collect()],
-        (None, 1) => vec![vec!["etcd".to_owned()]],
-        (None, count) => vec![(0..count).map(|member| format!("etcd-{member}")).collect()],
-    })
 }
 
 /// Shows the current state of the cluster, or the step of a replay.

@@ -1,15 +1,18 @@
 //! The whole diagram of a moment: it shares the height of the pane between components, pods and objects.
 
+pub mod backlog;
+mod ground;
 pub mod keys;
 pub mod pointing;
 mod sight;
 #[cfg(test)]
 mod tests;
 
+pub use ground::{Beginning, Ground};
 pub use sight::Sight;
 
 use crate::component::is_meant;
-use crate::layout::{Density, EDGE, Picture, Point, Wants};
+use crate::layout::{Density, EDGE, Picture, Wants};
 use crate::objects::band::{Band, Budget};
 use crate::objects::choice::{self, Choice};
 use crate::pods::{Census, Contents, Filling, Homes, ONE_ROW, is_own};
@@ -27,21 +30,6 @@ const EASE: f32 = 52.0;
 const PODS_MAX: (f32, f32) = (100.0, 140.0);
 /// The height that a crowd of workers gets beyond its least, if no object needs that.
 const CROWD: f32 = 50.0;
-
-/// What rarely changes in a diagram.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Ground {
-    /// The available size in CSS pixels.
-    pub size: Point,
-    /// `None` in a world with only etcd.
-    pub nodes: Option<Nodes>,
-    /// The names of the etcd members: see [`etcd::clusters`].
-    pub clusters: Vec<Vec<String>>,
-    /// On plain machines: the components that have run, each with the index of its machine.
-    pub started: Vec<(u32, Part)>,
-    /// In the essay: the components that the reader has started. Elsewhere, a missing one is a fault.
-    pub assembled: Option<Vec<Part>>,
-}
 
 /// Everything in its place.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,6 +1,6 @@
 use super::*;
 use crate::labels::crosses;
-use crate::layout::{Look, Rect, tests::ROOMS};
+use crate::layout::{Look, Point, Rect, tests::ROOMS};
 use crate::objects::band::Form;
 use crate::poster::{first_scene, healthy_card, healthy_deployment, running_pod};
 use crate::routes::End;
