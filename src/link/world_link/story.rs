@@ -2,7 +2,8 @@
 
 use super::{Notice, Scene, WorldLink};
 use leptos::prelude::*;
-use protocol::{Frame, Part, Story, ToWorld, WireMessage};
+use page::follow::Commands;
+use protocol::{Frame, Story, ToWorld, WireMessage};
 
 /// A step on the diagram: its initial state, the moving messages, and the resulting state.
 #[derive(Clone, Debug, PartialEq)]
@@ -16,7 +17,7 @@ pub struct Shot {
 #[derive(Clone, Copy)]
 pub struct Playback {
     /// The latest command that is worth a replay, with its text.
-    pub latest: RwSignal<Option<(u64, String)>>,
+    pub latest: Memo<Option<(u64, String)>>,
     pub story: RwSignal<Option<Story>>,
     /// The index of its visible step.
     pub at: RwSignal<usize>,
@@ -31,16 +32,14 @@ pub struct Playback {
     pub held_at: RwSignal<Option<u64>>,
     /// The command whose trace is shown if it has no story.
     fallback: RwSignal<Option<(u64, String)>>,
-    /// Whether that command has changed something.
-    has_changed: RwSignal<bool>,
-    /// The latest commands, even if they did not reach the cluster.
-    given: RwSignal<Vec<(u64, String)>>,
+    commands: RwSignal<Commands>,
 }
 
 impl Playback {
     pub fn new() -> Self {
+        let commands = RwSignal::<Commands>::default();
         Self {
-            latest: RwSignal::new(None),
+            latest: Memo::new(move |_| commands.read().to_follow()),
             story: RwSignal::new(None),
             at: RwSignal::new(0),
             shows_insides: RwSignal::new(true),
@@ -49,8 +48,7 @@ impl Playback {
             told_since: RwSignal::new(None),
             held_at: RwSignal::new(None),
             fallback: RwSignal::new(None),
-            has_changed: RwSignal::new(false),
-            given: RwSignal::default(),
+            commands,
         }
     }
 
@@ -63,49 +61,17 @@ impl Playback {
 
     /// The number of the latest command. Reactive.
     pub fn last_command(self) -> Option<u64> {
-        self.given.with(|given| given.last().map(|(id, _)| *id))
+        self.commands.read().last()
     }
 
     pub(super) fn forget(self) {
         self.end();
-        self.latest.set(None);
-        self.has_changed.set(false);
-        self.given.set(Vec::new());
+        self.commands.set(Commands::default());
     }
 
-    /// Records the latest command that has reached the cluster. Looking at the result of a change with `kubectl` does
-    /// not replace that change, whose story is the better one.
     pub(super) fn observe(self, frame: &Frame) {
-        for command in &frame.commands {
-            self.given.update(|given| {
-                if given.last().is_none_or(|(id, _)| *id < command.id) {
-                    given.drain(..given.len().saturating_sub(COMMANDS));
-                    given.push((command.id, command.text.trim().to_owned()));
-                }
-            });
-        }
-        for message in frame.wire.iter().filter(|message| message.from == Part::Learner) {
-            let known = self.latest.with_untracked(|latest| latest.as_ref().map_or(0, |(id, _)| *id));
-            let is_change = message.gist.is_change;
-            if message.root == known && is_change {
-                self.has_changed.set(true);
-            } else if message.root > known
-                && let Some((id, text)) = self.given.get_untracked().into_iter().find(|(id, _)| *id == message.root)
-                && (is_change || !self.has_changed.get_untracked() || !only_looks(&text))
-            {
-                self.has_changed.set(is_change);
-                self.latest.set(Some((id, text)));
-            }
-        }
+        self.commands.maybe_update(|commands| commands.observe(frame));
     }
-}
-
-/// The number of earlier commands whose text is kept.
-const COMMANDS: usize = 8;
-
-/// Whether a command that has changed nothing only reads objects.
-fn only_looks(command: &str) -> bool {
-    matches!(command.split_once(' '), Some(("kubectl" | "k", _))) && !command.contains(" exec ")
 }
 
 impl WorldLink {

@@ -3,7 +3,7 @@
 use crate::cluster::{Known, Scene};
 use lesson::spotlight::Spotlight;
 use protocol::decisions::{Focus, ObjectName};
-use protocol::{Part, PodState, Program, Story, StoryStep};
+use protocol::{Frame, Part, PodState, Program, Story, StoryStep};
 
 /// A decision on the way of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,4 +91,63 @@ fn service(step: &StoryStep) -> Option<ObjectName> {
         Part::Service { namespace, name } => Some(ObjectName::new(namespace, name)),
         _ => None,
     })
+}
+
+/// The number of earlier commands whose text is kept.
+const GIVEN_MAX: usize = 8;
+
+/// The latest commands, each with its number and its text.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Commands {
+    /// Oldest first, even if they did not reach the cluster.
+    given: Vec<(u64, String)>,
+    to_follow: Option<(u64, String)>,
+    /// Whether that one has changed something.
+    has_changed: bool,
+}
+
+impl Commands {
+    /// The number of the latest command.
+    pub fn last(&self) -> Option<u64> {
+        self.given.last().map(|(id, _)| *id)
+    }
+
+    /// The latest command that has reached the cluster. Looking at the result of a change with `kubectl` does not
+    /// replace that change, whose story is the better one.
+    pub fn to_follow(&self) -> Option<(u64, String)> {
+        self.to_follow.clone()
+    }
+
+    /// Takes a frame, and returns whether [`Self::last`] or [`Self::to_follow`] has changed.
+    pub fn observe(&mut self, frame: &Frame) -> bool {
+        let mut has_news = false;
+        for command in &frame.commands {
+            if self.last() < Some(command.id) {
+                self.given.drain(..self.given.len().saturating_sub(GIVEN_MAX));
+                self.given.push((command.id, command.text.trim().to_owned()));
+                has_news = true;
+            }
+        }
+
+        for message in frame.wire.iter().filter(|message| message.from == Part::Learner) {
+            let known = self.to_follow.as_ref().map_or(0, |(id, _)| *id);
+            let is_change = message.gist.is_change;
+            if message.root == known {
+                self.has_changed |= is_change;
+            } else if message.root > known
+                && let Some((id, text)) = self.given.iter().find(|(id, _)| *id == message.root)
+                && (is_change || !self.has_changed || !only_reads_objects(text))
+            {
+                self.has_changed = is_change;
+                self.to_follow = Some((*id, text.clone()));
+                has_news = true;
+            }
+        }
+        has_news
+    }
+}
+
+/// Whether a command that has changed nothing only reads objects.
+fn only_reads_objects(command: &str) -> bool {
+    matches!(command.split_once(' '), Some(("kubectl" | "k", _))) && !command.contains(" exec ")
 }

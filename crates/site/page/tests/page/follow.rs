@@ -28,3 +28,24 @@ fn a_command_passes_the_components_that_decide() {
     let of_request = actors(&mut worker, 3, "kubectl exec solo -- curl -sI mirror");
     assert!(of_request.ends_with("coredns kube-proxy"), "{of_request}");
 }
+
+#[test]
+fn a_look_at_the_result_does_not_replace_the_change_to_follow() {
+    let mut worker = Worker::open(Session::fresh(3, Setup::Serving(Nodes::FEW)));
+    worker.until(|message| matches!(message, FromWorld::Ready));
+    worker.tick();
+
+    let mut commands = page::follow::Commands::default();
+    let mut followed_after = |line: &str| {
+        for message in worker.enter(line) {
+            if let FromWorld::Frame(frame) = message {
+                commands.observe(&frame);
+            }
+        }
+        commands.to_follow().map(|(number, _)| number)
+    };
+
+    let lines =
+        ["pwd", "kubectl get pods", "kubectl run solo --image=nginx", "kubectl get pods", "kubectl delete pod solo"];
+    assert_eq!(lines.map(&mut followed_after), [None, Some(2), Some(3), Some(3), Some(5)]);
+}
