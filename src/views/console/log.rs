@@ -7,7 +7,7 @@ use crate::base::{
 use leptos::prelude::*;
 use page::console::operations::{LINE_LIMIT, Op, clipped, ops};
 use page::console::prose::{is_prose, pieces};
-use page::console::text::{LastColumn, cells, is_echo_of, is_progress, is_ruled};
+use page::console::text::{LastColumn, cells, is_echo_of, is_interrupt, is_progress, is_ruled};
 use page::time::duration;
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;
@@ -41,13 +41,20 @@ pub enum Action {
     Report(String),
 }
 
-/// A change to the element with the lines.
-type Addition = Box<dyn FnOnce(&Element)>;
+/// A row with typed text. Its text includes the prompt.
+pub struct TypedRow {
+    pub element: Element,
+    pub text: String,
+}
+
+/// A change to the element with the lines. It also gets the typed rows, oldest first.
+type Addition = Box<dyn FnOnce(&Element, &[TypedRow])>;
 
 struct Sheet {
     root: Element,
-    /// The incomplete last line, with its number of characters.
-    open: Option<(Element, usize)>,
+    /// The incomplete last line, with its text.
+    open: Option<(Element, String)>,
+    typed: VecDeque<TypedRow>,
     waiting: VecDeque<(Stream, Op)>,
     asked_for_frame: bool,
     /// The echoed line of each command, which contains its button.
@@ -78,6 +85,7 @@ impl Log {
         Self(Rc::new(RefCell::new(Sheet {
             root,
             open: None,
+            typed: VecDeque::new(),
             waiting: VecDeque::new(),
             asked_for_frame: false,
             places: BTreeMap::new(),
@@ -236,8 +244,7 @@ impl Sheet {
         let rows = || std::iter::successors(self.root.last_element_child(), Element::previous_element_sibling);
         let is_tip = |row: &Element| row.matches(".tip-card, .tip-repeat") == Ok(true) && row.client_height() > 0;
         let tip = rows().take_while(is_tip).last()?;
-        let command =
-            rows().find(|row| row.has_attribute("data-typed") && row.text_content().as_deref() != Some("^C"))?;
+        let command = self.typed.back()?.element.clone();
         let flow = self.root.closest(".flow").ok()??;
 
         // A tall command would cover its tip.
@@ -256,6 +263,7 @@ impl Sheet {
     fn clear(&mut self) {
         self.root.set_text_content(None);
         self.open = None;
+        self.typed.clear();
         self.places.clear();
         self.buttons.clear();
         self.echoes.clear();
@@ -266,6 +274,7 @@ impl Sheet {
         while let Some(last) = self.root.last_element_child().filter(|last| !last.class_list().contains("echo")) {
             last.remove();
         }
+        while self.typed.pop_back_if(|row| !row.element.is_connected()).is_some() {}
         self.open = None;
     }
 
@@ -289,7 +298,7 @@ impl Sheet {
                 self.hold_answer(id);
             }
             for add in std::mem::take(&mut self.additions) {
-                add(&self.root);
+                add(&self.root, self.typed.make_contiguous());
                 self.keep_command_above_tip();
                 // An unfinished line stays at the end, such as the prompt inside `ssh`.
                 if let Some((line, _)) = &self.open {
@@ -299,6 +308,7 @@ impl Sheet {
         }
         self.forget_old_lines();
         while self.buttons.pop_front_if(|(button, _)| !button.is_connected()).is_some() {}
+        while self.typed.pop_front_if(|row| !row.element.is_connected()).is_some() {}
         self.tell_begun();
     }
 
@@ -313,8 +323,8 @@ impl Sheet {
 
     /// Updates the incomplete line, after which the user can type.
     fn tell_begun(&mut self) {
-        let now = self.open.as_ref().map(|(line, _)| line.clone()).filter(|line| !line.class_list().contains("echo"));
-        let text = now.as_ref().and_then(|line| line.text_content()).unwrap_or_default();
+        let (now, text) = self.open.clone().filter(|(line, _)| !line.class_list().contains("echo")).unzip();
+        let text = text.unwrap_or_default();
         if self.begins != now {
             let set = |line: &Option<Element>, class: &str| {
                 if let Some(line) = line {
@@ -335,9 +345,9 @@ impl Sheet {
             Op::Clear => self.clear(),
             Op::Redraw => self.clear_output(),
             Op::Return => {
-                if let Some((line, length)) = &mut self.open {
+                if let Some((line, written)) = &mut self.open {
                     line.set_text_content(None);
-                    *length = 0;
+                    written.clear();
                 }
             }
             Op::NewLine => {
@@ -382,13 +392,14 @@ impl Sheet {
             }
             self.echoes.push_back((line.clone(), String::new()));
         }
-        self.open = Some((line, 0));
+        self.open = Some((line, String::new()));
     }
 
     fn append(&mut self, stream: Stream, text: &str) {
-        let Some((line, length)) = &mut self.open else { return };
-        let (shown, missing) = clipped(text, LINE_LIMIT.saturating_sub(*length));
-        let is_in_table = stream != Stream::Echo && *length == 0 && is_ruled(shown);
+        let Some((line, written)) = &mut self.open else { return };
+        let (shown, missing) = clipped(text, LINE_LIMIT.saturating_sub(written.chars().count()));
+        let is_in_table = stream != Stream::Echo && written.is_empty() && is_ruled(shown);
+        written.push_str(shown);
         if is_in_table {
             move_into_table(&self.root, line);
         }
@@ -397,13 +408,14 @@ impl Sheet {
             dom::set(line, "data-prose", "");
         }
         // Inside `ssh`, the prompt is output, so a line with typed text need not have the class `echo`.
-        if stream == Stream::Echo {
+        if stream == Stream::Echo && !is_interrupt(shown) {
             dom::set(line, "data-typed", "");
+            self.typed.pop_back_if(|row| row.element == *line);
+            self.typed.push_back(TypedRow { element: line.clone(), text: written.clone() });
             if let Some(earlier) = self.pinned.take() {
                 let _ = earlier.remove_attribute(PINNED);
             }
         }
-        *length += shown.chars().count();
         if stream == Stream::Echo
             && let Some((of, echoed)) = self.echoes.back_mut()
             && of == line

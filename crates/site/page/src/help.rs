@@ -107,8 +107,6 @@ pub fn place(rows: &[String], found: &LineTips) -> Option<Placement> {
         line_start += line.len();
     }
 
-    // The terminal shows Ctrl-C as a row, and a program's last words follow it.
-    placement.next_row += usize::from(rows.get(placement.next_row).is_some_and(|row| row == "^C"));
     Some(placement)
 }
 
@@ -171,10 +169,10 @@ mod tests {
 
     #[test]
     fn a_word_on_a_continued_line_is_marked_in_its_row() {
-        let rows = ["→ get \\", ">   –f ä", "^C"];
+        let rows = ["→ get \\", ">   –f ä"];
 
-        assert_eq!(placed(&rows, "get \\\n  –f ä\n", 0, 8..12), Some((3, Some("–f".into()))));
-        assert_eq!(placed(&rows, "get \\\n  –f ä\n", 0, 9..99), Some((3, None)), "inside a character");
+        assert_eq!(placed(&rows, "get \\\n  –f ä\n", 0, 8..12), Some((2, Some("–f".into()))));
+        assert_eq!(placed(&rows, "get \\\n  –f ä\n", 0, 9..99), Some((2, None)), "inside a character");
     }
 
     #[test]

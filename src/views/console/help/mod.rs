@@ -64,7 +64,7 @@ fn Help() -> impl IntoView {
         let Some((log, prompt)) = output.of(terminal).zip(prompt.get_untracked()) else { return };
         let line = page::help::line_to_explain(prompt.value(), world.past_lines(terminal));
 
-        log.after_output(Box::new(move |root| {
+        log.after_output(Box::new(move |root, _| {
             let card = cards.insert(root, None, || view! { <PromptCard line tips on_close=close /> });
             std::mem::replace(&mut *open_card.write_value(), card).inspect(Element::remove);
         }));

@@ -9,7 +9,10 @@ use crate::base::{
 };
 use crate::link::world_link::{ConsoleFacet, Narrator};
 use crate::link::{reading::NoteDiscretion, store};
-use crate::views::console::{Output, log::add_words};
+use crate::views::console::{
+    Output,
+    log::{TypedRow, add_words},
+};
 use crate::views::help::TipCard;
 use leptos::{either::Either, prelude::*};
 use lesson::spotlight::{Spotlight, View};
@@ -69,7 +72,7 @@ impl Tips {
     /// Fills the prompt with the correction of the last line, if it has one.
     pub fn take_command(self) {
         let Some(log) = self.output.of(self.world.terminals.active.get_untracked()) else { return };
-        let last = dom::all(&log.root(), "[data-typed], .tip-command").into_iter().rfind(|row| typed_text(row) != "^C");
+        let last = dom::all(&log.root(), "[data-typed], .tip-command").pop();
 
         let placed = self.placed.read_value();
         let tip = last.and_then(|last| placed.iter().find(|(card, _)| card.contains(Some(&last))));
@@ -80,18 +83,17 @@ impl Tips {
 
     pub fn show(self, found: LineTips) {
         if let Some(log) = self.output.of(found.terminal).filter(|_| self.are_on.get_untracked()) {
-            log.after_output(Box::new(move |root| self.insert(root, &found)));
+            log.after_output(Box::new(move |root, rows| self.insert(root, rows, &found)));
         }
     }
 
-    fn insert(self, root: &Element, found: &LineTips) {
-        let rows = dom::all(root, "[data-typed]");
-        let texts: Vec<String> = rows.iter().map(typed_text).collect();
+    fn insert(self, root: &Element, rows: &[TypedRow], found: &LineTips) {
+        let texts: Vec<String> = rows.iter().map(|row| row.text.clone()).collect();
         let Some(placement) = place(&texts, found) else { return };
-        let next_row = rows.get(placement.next_row);
+        let next_row = rows.get(placement.next_row).map(|row| &row.element);
 
         if let Some((row, bytes)) = placement.mark {
-            underline(&rows[row], &texts[row], bytes);
+            underline(&rows[row].element, &texts[row], bytes);
         }
 
         // A full-screen program covers the log.
@@ -129,7 +131,7 @@ impl Tips {
         let placed = self.placed.read_value();
 
         std::iter::successors(last, Element::previous_element_sibling)
-            .take_while(|row| !row.has_attribute("data-typed") || typed_text(row) == "^C")
+            .take_while(|row| !row.has_attribute("data-typed"))
             .find(|row| placed.iter().any(|(card, other)| card == row && other.text == tip.text))
     }
 }
@@ -188,15 +190,6 @@ pub fn TipSwitch(tips: Tips) -> impl IntoView {
             {move || if tips.are_on.get() { "Turn tips off" } else { "Turn tips on" }}
         </button>
     }
-}
-
-/// The prompt and the input in a row, without the exit code and the button after them.
-fn typed_text(row: &Element) -> String {
-    let mut text = row.text_content().unwrap_or_default();
-    let controls = dom::query(row, ".ended").and_then(|controls| controls.text_content());
-
-    text.truncate(text.len() - controls.map_or(0, |controls| controls.len()));
-    text
 }
 
 fn underline(row: &Element, text: &str, bytes: Range<usize>) {

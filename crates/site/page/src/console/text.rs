@@ -13,6 +13,11 @@ pub fn is_ruled(line: &str) -> bool {
     is_rule || is_row || line.starts_with(['┌', '├', '└', '│']) && line.ends_with(['┐', '┤', '┘', '│'])
 }
 
+/// Whether an echo only stands for Ctrl-C. It begins no command, and a program's last words follow it.
+pub fn is_interrupt(echo: &str) -> bool {
+    echo == "^C"
+}
+
 /// Whether a line on standard error only reports progress: a log line of the level `info`, or a step of an image's pull.
 pub fn is_progress(line: &str) -> bool {
     const BEGINNINGS: [&str; 7] = [
