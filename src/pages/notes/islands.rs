@@ -18,7 +18,10 @@ pub struct LabIslands(pub fn(Text) -> AnyView);
 
 #[component]
 pub fn Islands(text: Text) -> impl IntoView {
-    let runs = Run::all_in(text);
+    // The data of a lab does not have the values of its session.
+    let mut runs = Run::all_in(text);
+    runs.retain(|run| run.place.find("[data-value]").is_none());
+
     let label = if text.data().is_overview() { "Run" } else { "Run in console" };
     let run_buttons = runs.iter().enumerate().map(|(index, run)| {
         view! { <RunButtons run=run.clone() label is_first=index == 0 /> }

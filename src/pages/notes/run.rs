@@ -12,7 +12,7 @@ use crate::link::{
 };
 use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*};
-use lesson::data::RunWorld;
+use lesson::data::{RunBlock, RunWorld};
 use page::note::{Advice, CREATE_WEB, Lack, OpenCluster, has_web, setup_of};
 
 const CLEAN_UP: &str = ".clean-up";
@@ -27,7 +27,9 @@ pub fn RunButtons(
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
     let Run { place, block, button, gate } = run;
-    let needed = block.world;
+    let RunBlock { script, clean_up, world: needed, .. } = block;
+    let script = StoredValue::new(script);
+    let clean_up = StoredValue::new(clean_up);
 
     // `None` until there is a reason to look at the cluster.
     let advice = RwSignal::new(None::<Advice>);
@@ -45,7 +47,7 @@ pub fn RunButtons(
     let start = Callback::new(move |()| {
         is_waiting.set(needed != RunWorld::Etcd);
         layout.reveal_result();
-        run_as_shown(world, place);
+        world.run_block(script.get_value(), clean_up.get_value());
         // The result may have taken some of the space.
         in_next_frame(move || dom::keep_in_sight(&place.element()));
     });
@@ -83,18 +85,20 @@ pub fn RunButtons(
                 <Hint advice=Memo::new(move |_| advice.get().unwrap_or_default()) is_waiting refusals accept />
             </Show>
         </Mount>
-        <CleanUpButton block=place />
+        <CleanUpButton block=place script=Signal::derive(move || clean_up.get_value()) />
     }
 }
 
-/// The buttons of a run block without data, such as one in a hint. It runs in the cluster that is open.
+/// The buttons of a run block without data, such as one in a hint. It runs in the cluster that is open, and as it is
+/// shown, because the page has filled in the values of the session.
 #[component]
 pub fn PlainRunButtons(block: Place) -> impl IntoView {
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
+    let clean_up = Signal::derive(move || block.find(CLEAN_UP).map(commands));
     let run = move |_| {
         layout.reveal_result();
-        run_as_shown(world, block);
+        world.run_block(commands(block), clean_up.get_untracked());
     };
 
     view! {
@@ -103,13 +107,8 @@ pub fn PlainRunButtons(block: Place) -> impl IntoView {
             <CopyButton block />
             <ExplainButton block />
         </Mount>
-        <CleanUpButton block />
+        <CleanUpButton block script=clean_up />
     }
-}
-
-/// In a lab, the commands on the page have the values of the session, which the build does not know.
-fn run_as_shown(world: NoteFacet, block: Place) {
-    world.run_block(commands(block), block.find(CLEAN_UP).map(commands));
 }
 
 /// Says what a block lacks or waits for.
@@ -154,14 +153,16 @@ fn Hint(
 
 /// Nothing if the block has no clean-up.
 #[component]
-fn CleanUpButton(block: Place) -> impl IntoView {
+fn CleanUpButton(block: Place, script: Signal<Option<String>>) -> impl IntoView {
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
 
     block.find(CLEAN_UP).map(|at| {
         let clean_up = move |_| {
-            layout.reveal_result();
-            world.run(commands(at));
+            if let Some(script) = script.get_untracked() {
+                layout.reveal_result();
+                world.run(script);
+            }
         };
         view! {
             <Mount at>
