@@ -81,3 +81,39 @@ where
         });
     });
 }
+
+/// A derived value that you can override until it is derived again; a handle that can be copied.
+pub struct Overridable<T: Send + Sync + 'static>(Memo<ArcRwSignal<T>>);
+
+// A derived one would ask for a value that can be copied.
+impl<T: Send + Sync> Clone for Overridable<T> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<T: Send + Sync> Copy for Overridable<T> {}
+
+impl<T: Clone + Send + Sync> Overridable<T> {
+    pub fn new(derive: impl Fn() -> T + Send + Sync + 'static) -> Self {
+        Self(Memo::new_with_compare(move |_| ArcRwSignal::new(derive()), |_, _| true))
+    }
+
+    pub fn get(self) -> T {
+        self.0.get().get()
+    }
+
+    pub fn set(self, value: T) {
+        self.0.get_untracked().set(value);
+    }
+}
+
+impl<T: Clone + Default + Send + Sync> Overridable<T> {
+    /// One that has its default whenever `source` has changed.
+    pub fn until<S>(source: impl Fn() -> S + Send + Sync + 'static) -> Self {
+        Self::new(move || {
+            source();
+            T::default()
+        })
+    }
+}

@@ -5,7 +5,7 @@ use crate::link::{
     catalog::{Catalog, Loaded},
     progress::{Progress, Trail},
 };
-use crate::views::hooks::in_next_frame;
+use crate::views::hooks::{Overridable, in_next_frame};
 use leptos::{either::EitherOf3, html, prelude::*};
 use lesson::Index;
 
@@ -25,11 +25,7 @@ pub fn NotesNav() -> impl IntoView {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
 
-    let open = RwSignal::new(false);
-    Effect::new(move |_| {
-        router.route.track();
-        open.set(false);
-    });
+    let open = Overridable::<bool>::until(move || router.route.get());
 
     let listed = Memo::new(move |_| {
         let route = router.route.get();
@@ -74,7 +70,7 @@ pub fn NotesNav() -> impl IntoView {
         <nav
             node_ref=nav
             class="notes-nav"
-            class:open=open
+            class:open=move || open.get()
             aria-label=label
             hidden=move || listed.get() == Listed::Nothing
         >
@@ -83,7 +79,7 @@ pub fn NotesNav() -> impl IntoView {
                 class="notes-nav-toggle"
                 aria-expanded=move || open.get().to_string()
                 aria-controls="notes-list"
-                on:click=move |_| open.update(|open| *open = !*open)
+                on:click=move |_| open.set(!open.get())
             >
                 "Contents"
             </button>

@@ -2,6 +2,7 @@
 
 use super::actions::Shelf;
 use super::row::Row;
+use crate::views::hooks::Overridable;
 use leptos::prelude::*;
 use page::shelf::{self, Group, Item, Listing};
 use page::words::count;
@@ -57,10 +58,9 @@ pub fn Selection(shelf: Shelf, listing: Memo<Listing>) -> impl IntoView {
     });
 
     // The question is about one selection, so any change withdraws it.
-    let is_asking = RwSignal::new(false);
-    Effect::watch(move || selected.track(), move |_, _, _| is_asking.set(false), false);
+    let is_asking = Overridable::<bool>::until(move || selected.get());
 
-    let toggle = move |_| is_asking.update(|is_asking| *is_asking = !*is_asking);
+    let toggle = move |_| is_asking.set(!is_asking.get());
     let delete = move |_| {
         let ids = selected.get_untracked().into_iter().map(|item| item.entry.id).collect();
         shelf.focus_heading();

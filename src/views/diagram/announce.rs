@@ -18,11 +18,10 @@ pub fn Workloads() -> impl IntoView {
     // With omitted pods, the numbers would be wrong.
     let now =
         Memo::new(move |_| world.kubernetes.with(|known| if known.more == 0 { settled(known) } else { Vec::new() }));
-    let (words, mut before) = (RwSignal::new(String::new()), now.get_untracked());
-    Effect::new(move |_| {
+    let news = Memo::new(move |last: Option<&(Vec<String>, Option<String>)>| {
         let now = now.get();
-        words.set(now.iter().find(|words| !before.contains(words)).cloned().unwrap_or_default());
-        before = now;
+        let words = last.and_then(|(before, _)| now.iter().find(|words| !before.contains(words)).cloned());
+        (now, words)
     });
-    view! { <p class="visually-hidden" aria-live="polite">{move || words.get()}</p> }
+    view! { <p class="visually-hidden" aria-live="polite">{move || news.get().1}</p> }
 }

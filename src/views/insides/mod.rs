@@ -73,7 +73,7 @@ fn Insides() -> impl IntoView {
     keep_focus(host, move || {
         inside.report.track();
         inside.target.track();
-        inside.controller.track();
+        inside.controller.get();
         situation.track();
     });
 
@@ -166,9 +166,9 @@ fn Introduction(
                 <SmallMap acting=Signal::derive(move || Some(part.get())) on_open=open />
             </Show>
             <div class="in-words">
-                <div class="in-about" aria-live="polite"><About part has_kubernetes controller=inside.controller /></div>
+                <div class="in-about" aria-live="polite"><About part has_kubernetes controller=Signal::derive(move || inside.controller.get()) /></div>
                 // A fault hits the whole process, not the controller that is introduced.
-                <Show when=move || inside.controller.read().is_some() fallback=move || view! { <Faults inside situation /> }>
+                <Show when=move || inside.controller.get().is_some() fallback=move || view! { <Faults inside situation /> }>
                     <button type="button" class="button small" on:click=move |_| inside.controller.set(None)>
                         "All controllers"
                     </button>

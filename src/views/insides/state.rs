@@ -2,6 +2,7 @@
 
 use crate::base::layout::{Layout, Pane};
 use crate::link::world_link::InsidesFacet;
+use crate::views::hooks::Overridable;
 use leptos::prelude::*;
 use picture::insides::slide::{Choice, Slide, shown_report};
 use protocol::ToWorld;
@@ -18,9 +19,9 @@ pub struct Inside {
     /// Whether an example may take the place of the latest decision.
     pub allows_example: RwSignal<bool>,
     /// The id of the decision that you have selected, until the component makes another.
-    pub selection: RwSignal<Option<String>>,
+    pub selection: Overridable<Option<String>>,
     /// The name of the controller that you have chosen, which stays while others act.
-    pub controller: RwSignal<Option<String>>,
+    pub controller: Overridable<Option<String>>,
     pub target: RwSignal<Option<Target>>,
 }
 
@@ -44,15 +45,10 @@ impl Inside {
         });
 
         // The last report stays until the next arrives, so that a control keeps the focus when it chooses another node.
-        let received = RwSignal::new(None::<Report>);
-        Effect::new(move |_| {
+        let received = Memo::new(move |last: Option<&Option<Report>>| {
             let target = target.get();
-            let Some(reports) = world.inside.decisions.with(|packed| packed.as_ref()?.open()) else {
-                return received.set(None);
-            };
-            if let Some(report) = reports.into_iter().find(|report| Some(&report.target) == target.as_ref()) {
-                received.set(Some(report));
-            }
+            let reports = world.inside.decisions.with(|packed| packed.as_ref()?.open())?;
+            reports.into_iter().find(|report| Some(&report.target) == target.as_ref()).or_else(|| last?.clone())
         });
         let report = Memo::new(move |_| {
             let component = target.get()?.component;
@@ -62,15 +58,12 @@ impl Inside {
         let allows_example = RwSignal::new(true);
         let shown = Memo::new(move |_| Some(shown_report(report.read().as_ref()?, allows_example.get()).clone()));
 
-        let selection = RwSignal::new(None);
         let latest = Memo::new(move |_| {
             let choice = Choice { allows_example: allows_example.get(), ..Choice::default() };
             Slide::new(report.read().as_ref(), choice).shown
         });
-        Effect::new(move |_| latest.with(|_| selection.set(None)));
-
-        let controller = RwSignal::new(None);
-        Effect::watch(move || target.track(), move |_, _, _| controller.set(None), false);
+        let selection = Overridable::until(move || latest.get());
+        let controller = Overridable::until(move || target.get());
 
         Self { report, shown, allows_example, selection, controller, target }
     }

@@ -22,12 +22,7 @@ const NOTE_MS: u64 = 4_000;
 #[component]
 pub fn Timeline() -> impl IntoView {
     let world = TimelineFacet::from_context();
-    let has_begun = RwSignal::new(false);
-    Effect::new(move |_| {
-        if !has_begun.get_untracked() && world.phase.get() == Phase::Ready {
-            has_begun.set(true);
-        }
-    });
+    let has_begun = Memo::new(move |had_begun| had_begun == Some(&true) || world.phase.get() == Phase::Ready);
     view! {
         <div
             class="timeline"

@@ -10,7 +10,7 @@ use crate::base::island::{Mount, Place};
 use crate::base::{dom, layout::Layout};
 use crate::link::reading::{FlowHandle, use_steps};
 use crate::link::world_link::NoteFacet;
-use crate::views::hooks::{keep_focus, use_is_in_view};
+use crate::views::hooks::{Overridable, keep_focus, use_is_in_view};
 use leptos::{html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
 use lesson::data::{Question, StepData};
 use lesson::step::Task;
@@ -176,7 +176,7 @@ pub struct StepHandle {
     pub has_passed: RwSignal<bool>,
     stages: StoredValue<Vec<HelpStage>>,
     /// How many of those stages are open.
-    opened: RwSignal<usize>,
+    opened: Overridable<usize>,
     is_confirming: RwSignal<bool>,
     pub situation: Memo<Situation>,
 }
@@ -191,9 +191,8 @@ impl StepHandle {
         let mut stages = vec![HelpStage::Hint, HelpStage::Gaps, HelpStage::Answer];
         stages.retain(|stage| place.find(help_selector(*stage)).is_some());
         let stages = StoredValue::new(stages);
-        let opened = RwSignal::new(0);
         let new_tries = Memo::new(move |_| reading.status().read().new_tries);
-        Effect::watch(move || new_tries.get(), move |_, _, _| opened.set(0), false);
+        let opened = Overridable::<usize>::until(move || new_tries.get());
 
         let chosen = RwSignal::new(Vec::new());
         let has_passed = RwSignal::new(false);
@@ -229,8 +228,9 @@ impl StepHandle {
 
     /// Opens the next stage, if there is one.
     pub fn open_help(self, reading: FlowHandle<Steps>) {
-        let Some(stage) = self.stages.read_value().get(self.opened.get_untracked()).copied() else { return };
-        self.opened.update(|opened| *opened += 1);
+        let opened = untrack(|| self.opened.get());
+        let Some(stage) = self.stages.read_value().get(opened).copied() else { return };
+        self.opened.set(opened + 1);
         reading.ask(if stage == HelpStage::Hint { Request::Help(self.index) } else { Request::LookedUp(self.index) });
     }
 

@@ -5,6 +5,7 @@ use super::{LEVELS, href};
 use crate::base::{dom, route::INCIDENT, router::Router};
 use crate::link::{store, world_link::PracticeFacet};
 use crate::pages::learning::count;
+use crate::views::hooks::Overridable;
 use leptos::{html::H1, prelude::*};
 use lesson::incident::{AREAS, Incident, Stock, Ticket};
 use page::incident::Record;
@@ -27,8 +28,7 @@ pub fn Offer(
         router.visits.track();
         AREAS.into_iter().find(|area| router.parameter(Parameter::Area).as_deref() == Some(area))
     };
-    let area = RwSignal::new(asked_area());
-    Effect::new(move || area.set(asked_area()));
+    let area = Overridable::new(asked_area);
 
     let taken = move || {
         let ticket = Ticket::parse(world.taken_incident()?.strip_prefix(INCIDENT)?)?;
@@ -119,7 +119,7 @@ fn about_day(record: &Record, today: &Ticket) -> String {
 
 /// A new incident for each level that the area has enough faults for.
 #[component]
-fn Levels(stock: Arc<Stock>, record: Arc<Record>, #[prop(into)] area: Signal<Option<&'static str>>) -> impl IntoView {
+fn Levels(stock: Arc<Stock>, record: Arc<Record>, area: Overridable<Option<&'static str>>) -> impl IntoView {
     let card = move |(level, (title, faults)): (usize, (&'static str, &str))| {
         let ticket = record.next(&stock, level, area.get(), dom::random_seed())?;
         let about = match record.resolved.iter().filter(|ticket| ticket.level() == level).count() {
@@ -139,7 +139,7 @@ fn Areas(
     /// The names of the faults that you have met.
     met: Vec<String>,
     /// `None` stands for all areas.
-    chosen: RwSignal<Option<&'static str>>,
+    chosen: Overridable<Option<&'static str>>,
 ) -> impl IntoView {
     let choice = |area: Option<&'static str>| {
         let all: Vec<_> = stock.faults.iter().filter(|fault| fault.is_in(area)).collect();

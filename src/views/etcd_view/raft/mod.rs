@@ -7,7 +7,7 @@ use crate::base::dom;
 use crate::base::layout::{ClusterView, Layout};
 use crate::base::paint::{el, use_painter};
 use crate::link::world_link::EtcdFacet;
-use crate::views::player::SaveMenu;
+use crate::views::{hooks::Overridable, player::SaveMenu};
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
 use members::Members;
@@ -93,8 +93,7 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
     // A narrow /etcd has room for one picture. Stories are about the members, and your own commands about the keys.
     let is_told =
         Memo::new(move |_| layout.pressed.with(Option::is_some) || world.playback.story.with(Option::is_some));
-    let prefers_members = RwSignal::new(false);
-    Effect::new(move || prefers_members.set(is_told.get()));
+    let prefers_members = Overridable::new(move || is_told.get());
     let choice = move |label: &'static str, is_members: bool| {
         let is_pressed = move || (prefers_members.get() == is_members).to_string();
         view! {
@@ -126,7 +125,7 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
             class="etcd-pictures"
             class:has-keys=has_keys
             class:prefers-keys=prefers_keys
-            class:prefers-members=prefers_members
+            class:prefers-members=move || prefers_members.get()
             node_ref=pictures
         >
             <div class="etcd-switch" role="group" aria-label="Picture">
