@@ -2,8 +2,9 @@
 
 use crate::base::router::Router;
 use crate::link::store;
-use leptos::{either::Either, prelude::*};
-use page::help::{self, Span};
+use crate::views::prose::Prose;
+use leptos::prelude::*;
+use page::help;
 use page::route::Route;
 use protocol::help::{Place, Role, Tip, Word};
 use protocol::{Step, Why};
@@ -62,7 +63,7 @@ pub fn TipCard(
 
     view! {
         <div class="tip-card" role="note" aria-label="Tip">
-            <p class="tip-text"><strong class="tip-label">"Tip "</strong><span>{with_code(&tip.text)}</span></p>
+            <p class="tip-text"><strong class="tip-label">"Tip "</strong><span><Prose text=tip.text /></span></p>
             {excerpt}
             {tip.explanation.map(|why| view! { <Chain why /> })}
             {correction}
@@ -77,12 +78,12 @@ pub fn TipCard(
 fn Chain(why: Why) -> impl IntoView {
     let step = |step: Step| {
         let command = step.command.map(|command| view! { <code translate="no">{command}</code> });
-        view! { <li><span>{with_code(&step.text)}</span>{command}</li> }
+        view! { <li><span><Prose text=step.text /></span>{command}</li> }
     };
 
     view! {
         <details class="tip-chain">
-            <summary><span>{with_code(&why.question)}</span></summary>
+            <summary><span><Prose text=why.question /></span></summary>
             <ol>{why.steps.into_iter().map(step).collect_view()}</ol>
         </details>
     }
@@ -95,7 +96,7 @@ pub fn WordByWord(words: Vec<Word>) -> impl IntoView {
         view! {
             <div class=class_of(word.role)>
                 <dt translate="no">{word.text.clone()}</dt>
-                <dd>{with_code(&word.meaning)}</dd>
+                <dd><Prose text=word.meaning.clone() /></dd>
             </div>
         }
     };
@@ -114,13 +115,4 @@ fn class_of(role: Role) -> &'static str {
         Role::Shell => "gloss-shell",
         Role::Unknown => "gloss-unknown",
     }
-}
-
-/// A sentence whose code is in backticks.
-pub fn with_code(text: &str) -> impl IntoView + use<> {
-    let piece = |span| match span {
-        Span::Prose(text) => Either::Left(text.to_owned()),
-        Span::Code(text) => Either::Right(view! { <code translate="no">{text.to_owned()}</code> }),
-    };
-    help::spans(text).into_iter().map(piece).collect_view()
 }

@@ -26,3 +26,13 @@ pub fn Prose(
     };
     spans(&text).into_iter().map(span).collect_view()
 }
+
+/// The reverse, for a sentence that the build has written: the text of a node and of those after it.
+pub fn sentence_from(first: Option<web_sys::Node>) -> String {
+    let mut sentence = String::new();
+    for node in std::iter::successors(first, web_sys::Node::next_sibling) {
+        let quote = if node.node_name() == "CODE" { "`" } else { "" };
+        sentence += &format!("{quote}{}{quote}", node.text_content().unwrap_or_default());
+    }
+    sentence.trim().to_owned()
+}

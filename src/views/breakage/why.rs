@@ -2,7 +2,7 @@
 
 use crate::base::dialog::Dialog;
 use crate::link::world_link::BreakageFacet;
-use crate::views::{causes::AfterCauses, help::with_code};
+use crate::views::{causes::AfterCauses, prose::Prose};
 use leptos::prelude::*;
 use protocol::{Step, Subject, ToWorld};
 
@@ -18,7 +18,7 @@ pub fn Answer(subject: Subject, asked: RwSignal<Option<Subject>>) -> impl IntoVi
     let steps = Memo::new(move |_| why.get().map(|why| why.steps));
 
     let step = |step: Step| {
-        view! { <li><p>{with_code(&step.text)}</p>{step.command.map(|command| view! { <code>{command}</code> })}</li> }
+        view! { <li><p><Prose text=step.text /></p>{step.command.map(|command| view! { <code>{command}</code> })}</li> }
     };
 
     view! {
