@@ -1,7 +1,7 @@
 //! Tabs: for the panes on a phone, and for panes with several views.
 
 use super::{Layout, Pane};
-use crate::base::dom;
+use crate::base::{dom, route::Route};
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
@@ -26,7 +26,12 @@ impl<T> Tab<T> {
 pub fn PaneTabs() -> impl IntoView {
     let layout: Layout = expect_context();
     let tab = move |pane: Pane| {
-        let label = if pane == Pane::Notes && layout.is_playground() { "Editor" } else { pane.label() };
+        let label = match (pane, &*layout.router.route.read()) {
+            (Pane::Notes, Route::Playground) => "Editor",
+            // The exam has a button for the notes.
+            (Pane::Notes, Route::Exam) => "Task",
+            _ => pane.label(),
+        };
         Tab { value: pane, panel: pane.id(), label }
     };
     let tabs = Signal::derive(move || Pane::ALL.map(tab).to_vec());
