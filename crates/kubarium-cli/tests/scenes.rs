@@ -132,6 +132,23 @@ fn the_bar_tells_a_step_on_the_way_from_a_mistake_and_keeps_the_tick() {
 }
 
 #[test]
+fn undo_takes_back_the_latest_choice_with_its_control() {
+    let mut rehearsal = open(COUNTER);
+    for choice in [COUNT, Choice { control: 1, position: 3 }] {
+        rehearsal.send(Event::Choose(choice));
+        rehearsal.rest().unwrap();
+    }
+
+    rehearsal.send(Event::Undo);
+    rehearsal.rest().unwrap();
+    assert_eq!(rehearsal.stage.positions, [0, 0]);
+
+    rehearsal.send(Event::Type("etcdctl get '' --prefix --keys-only | xargs".into()));
+    rehearsal.rest().unwrap();
+    assert_eq!(transcript(&rehearsal).last().unwrap(), "count");
+}
+
+#[test]
 fn its_console_takes_your_lines_and_survives_an_editor_and_a_program_that_never_ends() {
     let mut rehearsal = open(COUNTER);
     for line in ["vi notes", "sleep 1000"] {

@@ -3,7 +3,7 @@
 use super::link::SceneLink;
 use crate::base::{dom, flow::FlowLink, router::Router};
 use crate::link::world_link::NoteFacet;
-use crate::views::{lending::Borrower, task_bar::TaskBar};
+use crate::views::{lending::Borrower, prose::sentence_from, task_bar::TaskBar};
 use leptos::prelude::*;
 use page::scene::{Action, Event, Pace, Stage, wording};
 use page::session;
@@ -11,7 +11,7 @@ use page::session;
 #[component]
 pub fn SceneBar(link: SceneLink, borrower: Borrower, position: String) -> impl IntoView {
     let figure = borrower.place;
-    let goal = goal_of(&figure.element());
+    let goal = sentence_from(figure.find(".scene-task > b").and_then(|label| label.element().next_sibling()));
     let has_more_text = figure.element().next_element_sibling().is_some();
     let bar = link.select(move |stage| {
         let mut bar = stage.bar(&goal, &position);
@@ -21,6 +21,7 @@ pub fn SceneBar(link: SceneLink, borrower: Borrower, position: String) -> impl I
     let hint = link.select(Stage::hint);
 
     let on_press = Callback::new(move |action| match action {
+        Action::Undo => link.send(Event::Undo),
         Action::SkipAhead => link.send(Event::SkipAhead),
         Action::Hint => link.send(Event::Hint),
         Action::Restart => link.send(Event::Restart),
@@ -38,19 +39,6 @@ pub fn SceneBar(link: SceneLink, borrower: Borrower, position: String) -> impl I
             }
         }))
     }
-}
-
-/// The words of the goal that the build has written, with code between backticks.
-fn goal_of(figure: &web_sys::Element) -> String {
-    let mut words = String::new();
-    let mut next = dom::query(figure, ".scene-task > b").and_then(|label| label.next_sibling());
-
-    while let Some(node) = next {
-        let quote = if node.node_name() == "CODE" { "`" } else { "" };
-        words += &format!("{quote}{}{quote}", node.text_content().unwrap_or_default());
-        next = node.next_sibling();
-    }
-    words.trim().to_owned()
 }
 
 #[component]

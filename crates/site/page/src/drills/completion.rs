@@ -13,7 +13,7 @@ pub struct Candidates {
     pub words: Vec<String>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Completion {
     latest_id: u64,
     asked: Option<Line>,

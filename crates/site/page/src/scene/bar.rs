@@ -10,6 +10,7 @@ const GOAL_MAX: usize = 120;
 /// What a button of a scene's bar asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
+    Undo,
     SkipAhead,
     Hint,
     Restart,
@@ -28,6 +29,9 @@ impl Stage {
         let (state, reply) = self.reply();
 
         let mut help = Vec::new();
+        if state == TaskState::Wrong && self.before.is_some() {
+            help.push(Button::new("Undo", Action::Undo));
+        }
         if state == TaskState::Waiting && self.pace() != Pace::Starting {
             help.push(Button::new("Skip ahead", Action::SkipAhead));
         }

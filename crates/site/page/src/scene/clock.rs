@@ -25,6 +25,7 @@ pub enum Pace {
     Paused,
 }
 
+#[derive(Clone)]
 pub(super) struct Clock {
     speed: u64,
     within: u64,

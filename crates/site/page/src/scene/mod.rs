@@ -51,6 +51,8 @@ pub enum Event {
     SkipAhead,
     /// Pauses the clock, resumes it, or lets a scene at rest run on.
     ToggleClock,
+    /// Takes back the latest choice or line.
+    Undo,
     Restart,
     Report(usize, FromWorld),
     /// A worker has ended, for this reason.
@@ -71,13 +73,14 @@ pub enum Effect {
 }
 
 /// A scene as the reader has left it.
+#[derive(Clone)]
 pub struct Stage {
     pub scene: Arc<Scene>,
     /// One for each side.
     pub runs: Vec<Run>,
     /// For each control, the index of its position.
     pub positions: Vec<usize>,
-    /// How often it has started again.
+    /// How often it has started again or gone back.
     pub restarts: u32,
     /// Whether you have ever reached the goal, also on an earlier visit.
     pub is_ticked: bool,
@@ -90,6 +93,8 @@ pub struct Stage {
     /// The lines before those of the latest control.
     earlier: Vec<Line>,
     completion: Completion,
+    /// The scene before your latest choice or line. Its clusters are asleep.
+    before: Option<Box<Self>>,
     has_turn: bool,
     is_seen: bool,
     is_paused: bool,
@@ -108,6 +113,7 @@ impl Stage {
             choices: Vec::new(),
             earlier: Vec::new(),
             completion: Completion::default(),
+            before: None,
             has_turn: false,
             is_seen: false,
             is_paused: false,
@@ -140,12 +146,12 @@ impl Stage {
             }
             Event::ToggleClock if self.can_run_on() => self.runs.iter_mut().for_each(Run::wake),
             Event::ToggleClock => self.is_paused = !self.is_paused,
-            Event::Restart => {
-                effects.extend((0..self.runs.len()).map(Effect::End));
-                let Self { has_turn, is_seen, restarts, is_ticked, hints, .. } = *self;
-                let fresh = Self::new(Arc::clone(&self.scene));
-                *self = Self { has_turn, is_seen, restarts: restarts + 1, is_ticked, hints, ..fresh };
+            Event::Undo => {
+                if let Some(before) = self.before.take() {
+                    self.return_to(*before, &mut effects);
+                }
             }
+            Event::Restart => self.return_to(Self::new(Arc::clone(&self.scene)), &mut effects),
             Event::Report(side, report) => self.runs[side].receive(report),
             Event::Died(side, reason) => self.runs[side].fail(reason),
         }
@@ -163,6 +169,27 @@ impl Stage {
         effects
     }
 
+    /// Replaces the clusters and the controls. What you have achieved and the help that you have had stay.
+    fn return_to(&mut self, earlier: Self, effects: &mut Vec<Effect>) {
+        effects.extend((0..self.runs.len()).map(Effect::End));
+        let Self { has_turn, is_seen, restarts, is_ticked, hints, .. } = *self;
+        *self = Self { has_turn, is_seen, restarts: restarts + 1, is_ticked, hints, is_paused: false, ..earlier };
+    }
+
+    /// Acts that you queue while a command runs are undone together with it.
+    fn remember(&mut self) {
+        if self.runs.iter().any(Run::is_busy) {
+            return;
+        }
+
+        self.before = None;
+        let mut before = self.clone();
+        for run in &mut before.runs {
+            run.fall_asleep();
+        }
+        self.before = Some(Box::new(before));
+    }
+
     fn choose(&mut self, Choice { control: index, position }: Choice) {
         let control = &self.scene.controls[index];
         if control.kind != ControlKind::Button && self.positions[index] == position {
@@ -170,12 +197,14 @@ impl Stage {
         }
 
         let acts = control.positions[position].acts.clone();
+        self.remember();
         self.positions[index] = position;
         self.choices.push(Choice { control: index, position });
         self.enqueue(Some(index), &acts);
     }
 
     fn act(&mut self, act: Act) {
+        self.remember();
         self.choices.clear();
         self.enqueue(None, &[act]);
     }

@@ -27,7 +27,7 @@ pub struct Line {
     pub text: String,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Transcript {
     pub lines: Vec<Line>,
     /// Whether the last line has no line break yet.

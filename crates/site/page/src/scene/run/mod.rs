@@ -35,6 +35,7 @@ pub enum Phase {
 type Order = (Option<usize>, Act);
 
 /// The script in the terminal.
+#[derive(Clone)]
 struct Typed {
     order: Order,
     at: u64,
@@ -44,6 +45,7 @@ struct Typed {
     is_logged: bool,
 }
 
+#[derive(Clone)]
 pub struct Run {
     scene: Arc<Scene>,
     side: usize,
@@ -246,7 +248,7 @@ impl Run {
         self.outbox.drain(..).map(|message| Effect::Send(self.side, message)).collect()
     }
 
-    fn fall_asleep(&mut self) {
+    pub(super) fn fall_asleep(&mut self) {
         if let Some(typed) = self.typed.take_if(|typed| !typed.is_logged) {
             self.transcript.lines.pop();
             self.queue.push_front(typed.order);

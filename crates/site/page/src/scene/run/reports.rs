@@ -97,8 +97,11 @@ impl Run {
         }
 
         if let Some(typed) = &self.typed {
-            let own = frame.console.iter().filter(|chunk| chunk.command > typed.after_command);
-            own.for_each(|chunk| self.transcript.add_output(chunk));
+            // What a full-screen program draws makes no sense as lines.
+            if !frame.prompts.iter().any(|prompt| prompt.takes_keys) {
+                let own = frame.console.iter().filter(|chunk| chunk.command > typed.after_command);
+                own.for_each(|chunk| self.transcript.add_output(chunk));
+            }
 
             let mut own = frame.commands.iter().filter(|command| command.id > typed.after_command);
             self.has_failed |= own.any(|command| matches!(command.state, CommandState::Ended { code: 1.., .. }));
