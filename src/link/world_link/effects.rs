@@ -46,6 +46,7 @@ impl WorldLink {
         show(self.has_prompt, &core.has_prompt());
         show(self.is_decided, &core.is_decided());
         show(self.queued, &core.queued());
+        show(self.typed_ahead, &core.typed_ahead());
         show(self.waits, &core.waits_for().unwrap_or_default());
 
         let state = core.state();
@@ -55,6 +56,7 @@ impl WorldLink {
         show(self.last_panic, &state.last_panic);
         show(self.is_elsewhere, &state.is_elsewhere);
         show(self.restored, &state.restored);
+        show(self.clears, &state.clears);
         show(self.fetching, &state.is_fetching);
         show(self.can_answer, &state.can_answer);
         show(self.terminals.open, &state.terminals.open);

@@ -4,7 +4,8 @@ use super::{Core, Notice, ReadingFacet, WorldLink};
 use crate::link::session;
 use crate::link::store::{Draft, Entry};
 use leptos::prelude::*;
-use page::{cluster::Need, reading, route::Route};
+use page::cluster::{Deed, Need};
+use page::{reading, route::Route};
 use protocol::{EtcdRelease, Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
 
 impl ReadingFacet {
@@ -61,6 +62,22 @@ impl WorldLink {
 
     pub fn submit(self, text: String) {
         self.act(|core| core.submit(text));
+    }
+
+    pub fn enter(self, line: String, is_answer: bool) {
+        self.act(|core| core.enter(line, is_answer));
+    }
+
+    pub fn type_ahead(self, line: String) {
+        self.act(|core| core.type_ahead(line));
+    }
+
+    pub fn submit_for_story(self, line: String) {
+        self.act(|core| core.submit_for_story(line));
+    }
+
+    pub fn has_typed(self, latest: usize) -> bool {
+        self.core().has_typed(latest)
     }
 
     pub fn run(self, script: String) {
@@ -124,12 +141,20 @@ impl WorldLink {
         self.act(|core| core.rewind(input));
     }
 
-    pub fn undo(self, input: usize) {
-        self.act(|core| core.undo(input));
+    /// Takes the cluster back, and leaves the command at the prompt for you to correct.
+    pub fn undo(self, deed: Deed) {
+        self.act(|core| core.undo(deed.input));
+        if deed.line.is_some() {
+            self.draft.set(deed.line);
+        }
     }
 
-    pub fn latest_deed(self) -> Option<page::cluster::Deed> {
+    pub fn latest_deed(self) -> Option<Deed> {
         self.core().latest_deed()
+    }
+
+    pub fn latest_change(self) -> Option<Deed> {
+        self.core().latest_change()
     }
 
     pub fn guess(self, step: &str) -> Option<usize> {

@@ -148,6 +148,8 @@ facets! {
         terminals: Terminals,
         completion: Signal<Option<Completion>>,
         queued: Signal<usize>,
+        typed_ahead: Signal<Vec<String>>,
+        clears: Signal<u32>,
         waits: Signal<String>,
         name: Signal<String>,
         fetching: Signal<bool>,

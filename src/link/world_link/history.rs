@@ -23,8 +23,6 @@ pub struct History {
     pub carried: RwSignal<Vec<WireMessage>>,
     /// The world time of the oldest change that the diagram holds back until its messages have arrived.
     pub undrawn_since: RwSignal<Option<u64>>,
-    /// The commands that the stories of the front page have given.
-    pub told: RwSignal<Vec<String>>,
     /// Whether the worker has the code with which pods answer requests.
     pub(super) can_serve: RwSignal<bool>,
     /// Whether the front page has started traffic in this world.

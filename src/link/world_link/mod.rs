@@ -120,8 +120,11 @@ pub struct Shared {
     terminals: Terminals,
     followed: RwSignal<Followed>,
     completion: RwSignal<Option<Completion>>,
-    /// The number of scripts from notes that wait for the prompt.
+    /// The number of scripts and lines that wait for the prompt, and those that you have typed.
     queued: RwSignal<usize>,
+    typed_ahead: RwSignal<Vec<String>>,
+    /// Grows whenever the console has to hide its output so far.
+    clears: RwSignal<u32>,
     /// Describes what else they wait for; empty if there is nothing.
     waits: RwSignal<String>,
     inside: InsideSignals,
@@ -181,6 +184,8 @@ impl WorldLink {
             followed: RwSignal::new(Followed::Nothing),
             completion: RwSignal::new(None),
             queued: RwSignal::new(0),
+            typed_ahead: RwSignal::default(),
+            clears: RwSignal::default(),
             waits: RwSignal::default(),
             inside: InsideSignals::new(),
             playback: Playback::new(),

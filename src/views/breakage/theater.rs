@@ -74,10 +74,7 @@ impl Theater for PageTheater {
     }
 
     fn has_typed(&self, latest: usize) -> bool {
-        let inputs = self.world.inputs().into_iter().rev();
-        let lines =
-            inputs.filter_map(|logged| if let Input::Submit { text, .. } = logged.input { Some(text) } else { None });
-        self.world.history.told.with_untracked(|told| lines.take(latest).any(|line| !told.contains(&line)))
+        self.world.has_typed(latest)
     }
 
     fn card(&self) -> Card {
@@ -102,10 +99,7 @@ impl Theater for PageTheater {
             Effect::CutLink(one, other) => world.send(&ToWorld::Input(Input::Link { one, other, is_cut: true })),
             Effect::SendVisitors => world.send_visitors(true),
             Effect::OpenTerminal => world.open_terminal(),
-            Effect::Submit(line) => {
-                world.history.told.update(|told| told.push(line.clone()));
-                world.submit(line);
-            }
+            Effect::Submit(line) => world.submit_for_story(line),
             Effect::Enqueue(line) => world.enqueue(line),
         }
     }

@@ -31,13 +31,14 @@ pub fn InputLine() -> impl IntoView {
         }
     });
     let failed = Memo::new(move |_| matches!(world.phase.get(), Phase::Failed { .. }));
-    let has_early_input =
-        move || keys.early_lines.read().as_ref().is_some_and(|lines| !lines.is_empty() || world.queued.get() > 0);
+    let waiting = Memo::new(move |_| [world.typed_ahead.get(), keys.early_lines.get().unwrap_or_default()].concat());
+    let has_early_input = move || !waiting.read().is_empty();
     let placeholder = move || match (ready.get(), world.prompt.get().map(|prompt| prompt.state)) {
         (false, _) if failed.get() => "The cluster is not running",
         (false, _) if has_early_input() => "What you entered runs when the cluster is ready",
         (false, _) if !world.has_prompt.get() => "The page is loading…",
         (false, _) => "The cluster is being started…",
+        (true, _) if has_early_input() => "Ctrl-C drops what is waiting",
         // A shell on another node has shown its own prompt.
         (true, Some(PromptState::Running))
             if prompt.with(|own| own.contains('@') && own.trim_end().ends_with(['#', '$'])) =>
@@ -66,7 +67,13 @@ pub fn InputLine() -> impl IntoView {
         }
     };
 
+    let waiting_line = |line: String| view! { <p><span>"Waiting: "</span><code translate="no">{line}</code></p> };
+
     view! {
+        <div class="typed-ahead" aria-live="polite">
+            {move || waiting.get().into_iter().map(waiting_line).collect_view()}
+            <p hidden=move || !has_early_input()>{world.waits}</p>
+        </div>
         <div class="console-line" translate="no">
             <span class="prompt" aria-hidden="true">{move || prompt.get()}</span>
             <textarea

@@ -147,7 +147,7 @@ impl Keys {
     /// The queue belongs to a cluster, so the lines wait for that one even if the learner turns to another task.
     fn queue_early_lines(self) {
         let lines = self.early_lines.write().as_mut().map(std::mem::take);
-        lines.into_iter().flatten().for_each(|line| self.world.run(line));
+        lines.into_iter().flatten().for_each(|line| self.world.type_ahead(line));
     }
 
     /// Switches to another terminal, with its history and unsent text.
@@ -417,7 +417,7 @@ impl Keys {
             self.show(&next);
         }
         match entered {
-            Ok(text) => self.world.submit(text),
+            Ok(text) => self.world.enter(text, !untrack(|| self.output.begun()).is_empty()),
             Err(why) => self.output.say(&why),
         }
     }

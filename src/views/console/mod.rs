@@ -133,6 +133,12 @@ impl Output {
         }
     }
 
+    /// Empties the logs of all terminals.
+    fn forget(self) {
+        self.early.update_value(Vec::clear);
+        self.logs.with_value(|logs| logs.iter().for_each(|(_, log)| log.reset()));
+    }
+
     fn closed(self, open: &[TerminalId]) {
         self.logs.update_value(|logs| logs.retain(|(of, _)| open.contains(of)));
         self.drawn.update_value(|all| all.retain(|drawn| open.contains(&drawn.terminal)));
@@ -185,10 +191,10 @@ pub fn Console(
         }
     });
     world.on_reset(move || {
-        output.early.update_value(Vec::clear);
         output.drawn.get_value().into_iter().for_each(ScreenOutput::reset);
-        output.logs.with_value(|logs| logs.iter().for_each(|(_, log)| log.reset()));
+        output.forget();
     });
+    Effect::watch(move || world.clears.get(), move |_, _, _| output.forget(), false);
     Effect::new(move |_| output.closed(&world.terminals.open.get()));
 
     mention_alias(world, output);

@@ -41,6 +41,18 @@ test('a write stops at each copy, and Follow stays in the picture', { tag: '@gat
   await expect(page.locator('.raft-ring .is-step').first()).toBeVisible();
 });
 
+test('a command that you type during a story waits in sight, and then runs', async ({ site, page }) => {
+  await site.ready('etcd');
+  await page.getByRole('button', { name: /^Write a key/ }).click();
+  await expect(page.getByRole('list', { name: 'The newest log entries' })).toContainText('on no disk yet');
+
+  await site.run('etcdctl put mine $((6 * 7)); etcdctl get mine');
+  await expect(page.locator('.typed-ahead')).toContainText(/etcdctl put mine.*after the command of the story/);
+  await playToEnd(player(page, 'Write a key'));
+  await expect(site.log).toContainText(/mine\s*42/);
+  await expect(page.locator('.typed-ahead')).toHaveText('');
+});
+
 test('in a lab with only etcd, Follow shows the members, and then the keys again', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });

@@ -271,6 +271,23 @@ test('the command hint shows the next hint in the console, but not the commands'
   await expect(site.input).toBeFocused();
 });
 
+test('Undo in a lab passes over a look, and leaves the mistake at the prompt', async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.open('labs/first-steps');
+  await labIsReady(page);
+  const picture = await page.locator('#pane-cluster').boundingBox();
+  await site.run('etcdctl put pay/currency EUR');
+  await expect(site.log).toContainText('OK');
+  await site.outputOf('etcdctl get pay/currency');
+  expect(await page.locator('#pane-cluster').boundingBox()).toEqual(picture);
+
+  await button(page, 'Undo').click();
+  await expect(site.input).toHaveValue('etcdctl put pay/currency EUR');
+  await labIsReady(page);
+  await expect(button(page, 'Undo')).toBeHidden();
+  expect(await site.outputOf('etcdctl get pay/currency')).toEqual([]);
+});
+
 test('a lab offers the way back from a dead end', async ({ site, page }) => {
   await site.open('labs/compaction');
   await labIsReady(page);

@@ -63,6 +63,7 @@ test('a closing task has help in stages, and is done alone with other values', a
   await taskButton(page, 'Do it again with other values').click();
   await expect(task).toContainText('Store the key plum');
   await expect(task).not.toContainText('The subcommand writes.');
+  await expect(site.log).not.toContainText('fig ripe');
   await site.outputOf('etcdctl put plum ripe');
   await expect(task).toContainText('You did it alone.');
 });
@@ -102,6 +103,7 @@ test('a command that you enter while the cluster starts runs afterward', async (
 
   await site.input.pressSequentially('echo $((6 * 7))\n');
   await expect(site.input).toHaveAttribute('placeholder', /runs when the cluster is ready/);
+  await expect(page.locator('.typed-ahead')).toContainText('echo $((6 * 7))');
   release();
   await expect(site.log).toContainText(/^42$|\)42/m, { timeout: 60_000 });
 });

@@ -13,7 +13,7 @@ use crate::link::{reading::FlowHandle, store, world_link::NoteFacet};
 use crate::pages::learning::course::use_course;
 use crate::views::console::PROMPT;
 use crate::views::hooks::{closest, in_next_frame};
-use crate::views::prose::Prose;
+use crate::views::prose::{Prose, sentence_from};
 use crate::views::task_bar::TaskBar;
 use leptos::prelude::*;
 use page::reading::{HelpStage, Judgment, Offer, Prediction, Steps};
@@ -61,7 +61,11 @@ pub fn StepBar(
     let on_press = Callback::new(move |offer: Offer| {
         let (step, index) = untrack(|| (step(), index.get()));
         match offer {
-            Offer::Undo => undo(world, to_undo.get_untracked()),
+            Offer::Undo => {
+                if let Some(deed) = to_undo.get_untracked() {
+                    world.undo(deed);
+                }
+            }
             Offer::Help(_) => step.open_help(reading),
             Offer::PassPrediction => step.has_passed.set(true),
             Offer::Next | Offer::ReadOn => {
@@ -161,7 +165,9 @@ fn use_texts(step: impl Fn() -> StepHandle + 'static, reading: FlowHandle<Steps>
     let copy = move |place: Place| {
         let element = place.element();
         let html = |selector| dom::all(&element, selector).iter().map(Element::outer_html).collect();
-        texts.title.set(dom::query(&element, ".step-title").map(|title| sentence_of(&title)).unwrap_or_default());
+        texts.title.set(
+            dom::query(&element, ".step-title").map(|title| sentence_from(title.first_child())).unwrap_or_default(),
+        );
 
         // Beside its commands, the text of a step only explains them.
         let commands: String = html(COMMANDS);
@@ -178,18 +184,6 @@ fn use_texts(step: impl Fn() -> StepHandle + 'static, reading: FlowHandle<Steps>
         in_next_frame(move || copy(place));
     });
     texts
-}
-
-/// The text of an element, with its code between backticks.
-fn sentence_of(element: &Element) -> String {
-    let mut sentence = String::new();
-    let mut child = element.first_child();
-    while let Some(node) = child {
-        let quote = if node.node_name() == "CODE" { "`" } else { "" };
-        sentence += &format!("{quote}{}{quote}", node.text_content().unwrap_or_default());
-        child = node.next_sibling();
-    }
-    sentence
 }
 
 /// The hint, and the last of the other stages that you have opened.
@@ -238,15 +232,6 @@ fn Outcome(step: StepHandle) -> impl IntoView {
     let prediction = Prediction::new(step.question.get_value()?);
     let judgment: Memo<Judgment> = Memo::new(move |_| prediction.judgment(&step.chosen.read(), true));
     Some(view! { <Verdict judgment /> })
-}
-
-/// Takes the cluster back, and leaves the command at the prompt for you to correct.
-fn undo(world: NoteFacet, deed: Option<page::cluster::Deed>) {
-    let Some(deed) = deed else { return };
-    world.undo(deed.input);
-    if deed.line.is_some() {
-        world.draft.set(deed.line);
-    }
 }
 
 /// Scrolls to the beginning of what follows a step, which is its result if it has one.

@@ -103,6 +103,7 @@ impl FlowLink for CaseLink {
                 world.leave_lab();
             }
             Effect::Check(script) => world.check(script),
+            Effect::Undo(deed) => world.undo(deed),
             Effect::AskForPostmortem => world.send(&ToWorld::Debrief(String::new())),
             Effect::Run(command) => {
                 self.layout.reveal_result();

@@ -213,7 +213,7 @@ impl FlowLink for LabLink {
             }
             Effect::AskForDebrief => self.ask_for_debrief(),
             Effect::AskWhy(ladder) => self.ask_why(ladder),
-            Effect::Rewind(input) => self.world.undo(input),
+            Effect::Undo(deed) => self.world.undo(deed),
             Effect::RecordProgress { is_solved } => self.progress.note(&self.slug(), is_solved),
             Effect::RecordMerit(merit) => {
                 Record::change(store::get(), |record| merit.apply(record, &self.slug(), dom::today()));

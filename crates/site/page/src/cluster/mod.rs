@@ -21,6 +21,7 @@ mod queue;
 mod recovery;
 pub mod saving;
 mod state;
+mod story;
 mod terminals;
 mod undo;
 pub mod wording;
@@ -89,7 +90,9 @@ pub struct Cluster<'store, B> {
     runs: u64,
     /// The id of the only check whose verdict still counts.
     latest_check: u64,
-    queue: VecDeque<String>,
+    queue: VecDeque<queue::Queued>,
+    /// The lines that stories have entered on this page.
+    story_lines: Vec<String>,
     held: Vec<handover::Held>,
     parked: Vec<navigation::Parked>,
     saving: saving::Saving,
@@ -108,6 +111,8 @@ struct Run {
     /// How far the world or its replay has come, in microseconds of world time.
     now: u64,
     clock: input::ClockMode,
+    /// The world time at which a person would have typed the next line of the queue.
+    typed_until: u64,
     /// What is known of a Kubernetes cluster until it is set up.
     starting: Option<Known>,
     captures: disks::Captures,
@@ -133,6 +138,7 @@ impl<'store, B: Browser> Cluster<'store, B> {
             runs: 0,
             latest_check: 0,
             queue: VecDeque::new(),
+            story_lines: Vec::new(),
             held: Vec::new(),
             parked: Vec::new(),
             saving: saving::Saving::default(),

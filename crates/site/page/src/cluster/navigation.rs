@@ -30,7 +30,7 @@ pub struct Page {
 pub struct Parked {
     id: String,
     held: Vec<Held>,
-    queue: VecDeque<String>,
+    queue: VecDeque<super::queue::Queued>,
 }
 
 impl Page {

@@ -116,6 +116,11 @@ impl<B: Browser> Cluster<'_, B> {
         self.store_soon();
     }
 
+    /// Has the console hide its output so far.
+    pub(crate) fn clear_console(&mut self) {
+        self.state.clears += 1;
+    }
+
     /// See [`Browser::today`].
     pub(crate) fn today(&self) -> u32 {
         self.store.browser().today()
@@ -131,7 +136,7 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Whether a script waits for the prompt.
     pub(crate) fn is_queued(&self, script: &str) -> bool {
-        self.queue.iter().any(|queued| queued == script)
+        self.queue.iter().any(|queued| queued.text == script)
     }
 
     fn has_leftovers(&self, script: &str, clean_up: &str) -> bool {
@@ -139,7 +144,8 @@ impl<B: Browser> Cluster<'_, B> {
         let typed = inputs.filter_map(|input| if let Input::Submit { text, .. } = input { Some(text) } else { None });
 
         // Earlier releases have submitted a clean-up together with the script.
-        let latest = typed.chain(&self.queue).rfind(|text| text.ends_with(script) || *text == clean_up);
+        let queued = self.queue.iter().map(|queued| &queued.text);
+        let latest = typed.chain(queued).rfind(|text| text.ends_with(script) || *text == clean_up);
         latest.is_some_and(|text| text != clean_up)
     }
 }

@@ -1,6 +1,6 @@
-//! Queues scripts from notes: until the foreground program has ended and, in a new Kubernetes cluster, until its nodes
-//! and pods are ready. In the first second, `kubectl get nodes` would report that there are none, which is correct but
-//! teaches nothing.
+//! Queues scripts from notes, and lines that you type too early: until the foreground program has ended and, in a new
+//! Kubernetes cluster, until its nodes and pods are ready. In the first second, `kubectl get nodes` would report that
+//! there are none, which is correct but teaches nothing.
 
 use super::{Cluster, wording};
 use crate::store::Browser;
@@ -14,6 +14,16 @@ const LIMIT: usize = 200;
 /// to wait.
 const NEW_UNTIL: u64 = 30 * SECOND;
 
+/// The world time between two typed commands in a note. A step expects the time that a person takes to type the next.
+const TYPING_TIME: u64 = 2 * SECOND;
+
+/// What waits for the prompt.
+pub(super) struct Queued {
+    pub text: String,
+    /// Whether it comes from the prompt rather than from a button.
+    is_typed: bool,
+}
+
 impl<B: Browser> Cluster<'_, B> {
     /// Runs a script from the page: at once if the prompt is free, otherwise after the running program.
     pub fn run(&mut self, script: String) {
@@ -24,21 +34,53 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Like [`Self::run`], whichever page is shown. With it, a page that the learner leaves undoes what it has done.
     pub fn enqueue(&mut self, script: String) {
+        self.add_to_queue(Queued { text: script, is_typed: false });
+    }
+
+    /// Takes a line from the prompt. It waits for your earlier lines and for the command of a story, unless it
+    /// `is_answer` to a question of the running program.
+    pub fn enter(&mut self, line: String, is_answer: bool) {
+        let has_earlier_lines = self.queue.iter().any(|queued| queued.is_typed);
+        let has_to_wait = has_earlier_lines || self.runs_story_command();
+
+        if has_to_wait && !is_answer && !line.is_empty() {
+            self.type_ahead(line);
+        } else {
+            self.submit(line);
+        }
+    }
+
+    /// Queues a line that you have entered before the page had its cluster.
+    pub fn type_ahead(&mut self, line: String) {
+        if self.has_prompt() {
+            self.add_to_queue(Queued { text: line, is_typed: true });
+        }
+    }
+
+    fn add_to_queue(&mut self, queued: Queued) {
         if self.queue.len() < LIMIT {
-            self.queue.push_back(script);
+            self.queue.push_back(queued);
         }
         self.resume_clock();
         self.run_queued();
     }
 
-    /// The number of scripts that wait.
+    /// The number of scripts and lines that wait.
     pub fn queued(&self) -> usize {
         self.queue.len()
+    }
+
+    /// Those of them that you have typed, oldest first.
+    pub fn typed_ahead(&self) -> Vec<String> {
+        self.queue.iter().filter(|queued| queued.is_typed).map(|queued| queued.text.clone()).collect()
     }
 
     /// A sentence about what they wait for besides the prompt.
     pub fn waits_for(&self) -> Option<String> {
         self.queue.front()?;
+        if self.runs_story_command() {
+            return Some("Runs after the command of the story. Go on with the story to let that end.".to_owned());
+        }
         self.lacks().as_deref().map(wording::waits_for)
     }
 
@@ -55,17 +97,26 @@ impl<B: Browser> Cluster<'_, B> {
         self.run.starting = None;
 
         let terminal = self.state.terminals.active;
-        if self.is_submitting(terminal) {
+        let Some(prompt) = self.state.terminals.prompt.as_ref().map(|prompt| prompt.state) else { return };
+        let Some(is_typed) = self.queue.front().map(|next| next.is_typed) else { return };
+
+        if prompt == PromptState::Running || self.is_submitting(terminal) {
+            self.run.typed_until = self.run.now + TYPING_TIME;
             return;
         }
 
-        // If the shell has ended, the next line starts a new one.
-        if let Some(prompt) = &mut self.state.terminals.prompt
-            && matches!(prompt.state, PromptState::Ready | PromptState::Closed)
-            && let Some(text) = self.queue.pop_front()
-        {
+        let is_due = match prompt {
+            PromptState::Continuation => is_typed,
+            _ => !is_typed || self.note().is_none() || self.run.now >= self.run.typed_until,
+        };
+        if is_due && let Some(Queued { text, .. }) = self.queue.pop_front() {
             // The prompt counts as busy until the worker reports otherwise, so that two scripts never run at once.
-            prompt.state = PromptState::Running;
+            if let Some(shown) = &mut self.state.terminals.prompt
+                && prompt != PromptState::Continuation
+            {
+                shown.state = PromptState::Running;
+            }
+            self.run.typed_until = self.run.now + TYPING_TIME;
             self.give(Input::Submit { terminal, text });
         }
     }

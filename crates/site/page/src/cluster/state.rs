@@ -16,6 +16,8 @@ pub struct State {
     pub is_elsewhere: bool,
     /// Incremented when a session has been read from the store.
     pub restored: u32,
+    /// Grows whenever the console has to hide its output so far.
+    pub clears: u32,
     pub terminals: Terminals,
     /// Whether the world waits for the code of a program to load.
     pub is_fetching: bool,

@@ -1,50 +1,73 @@
 //! Takes back the command or the button with which you have made a mistake.
 
-use super::Cluster;
+use super::{Cluster, is_automatic};
 use crate::store::{Browser, Remark};
-use protocol::Input;
+use lesson::judge::only_looks;
+use protocol::{Input, Logged};
 
 /// Something that you have done to the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Deed {
     /// Its index in the log of inputs.
     pub input: usize,
-    /// The line that you entered; `None` for a button of the diagram.
+    /// The first line of the command, or the words on the button.
+    pub label: String,
+    /// What you have entered; `None` for a button of the diagram.
     pub line: Option<String>,
+}
+
+impl Deed {
+    /// The input with this index, if it is a command or a button.
+    pub fn of(input: usize, logged: &Logged) -> Option<Self> {
+        let (label, line) = match &logged.input {
+            Input::Submit { text, .. } => (text.trim().lines().next()?.to_owned(), Some(text.clone())),
+            Input::Fault { component, fault } => (lesson::Move::press_words(component, *fault), None),
+            _ => return None,
+        };
+        Some(Self { input, label, line })
+    }
+
+    /// Whether it may have changed anything.
+    pub fn is_change(&self) -> bool {
+        !self.line.as_deref().is_some_and(only_looks)
+    }
 }
 
 impl<B: Browser> Cluster<'_, B> {
     /// Your latest command or button, unless a step has been finished since.
     pub fn latest_deed(&self) -> Option<Deed> {
+        self.latest_deeds().next()
+    }
+
+    /// The same, without the commands with which you have only looked around.
+    pub fn latest_change(&self) -> Option<Deed> {
+        self.latest_deeds().find(Deed::is_change)
+    }
+
+    fn latest_deeds(&self) -> impl Iterator<Item = Deed> {
         let session = self.session();
         let last_tick_at = session.finished_steps().map(|(at, _)| at).max();
 
-        for (input, logged) in session.log.iter().enumerate().rev() {
-            if last_tick_at.is_some_and(|at| logged.at < at) {
-                break;
-            }
-            match &logged.input {
-                Input::Submit { text, .. } if !text.trim().is_empty() => {
-                    return Some(Deed { input, line: Some(text.clone()) });
-                }
-                Input::Fault { .. } => return Some(Deed { input, line: None }),
-                _ => {}
-            }
-        }
-        None
+        let inputs = session.log.iter().enumerate().rev();
+        let since_tick = inputs.take_while(move |(_, logged)| last_tick_at.is_none_or(|at| logged.at >= at));
+        since_tick.filter_map(|(input, logged)| Deed::of(input, logged))
     }
 
     /// Goes back to just before the input with this index. Unlike [`Self::rewind`], it lets the clock run on, and only
-    /// keeps a copy if more than that input would be lost.
+    /// keeps a copy if more work than that input would be lost.
     pub fn undo(&mut self, input: usize) {
         let Some(at) = self.session().log.get(input).map(|logged| logged.at) else { return };
         if !self.keeper.may_write() {
             return self.go_back(input, at);
         }
 
-        if input + 1 < self.session().log.len() {
+        let is_work = |(index, logged): (usize, &Logged)| {
+            !is_automatic(&logged.input) && Deed::of(index, logged).is_none_or(|deed| deed.is_change())
+        };
+        if self.session().log.iter().enumerate().skip(input + 1).any(is_work) {
             self.put_copy_aside(Remark::BeforeGoingBack);
         }
+
         let mut earlier = self.session().clone();
         earlier.cut(input, at);
         self.keeper.replace(earlier);

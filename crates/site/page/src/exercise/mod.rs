@@ -10,7 +10,7 @@ pub(crate) use hints::help_buttons;
 pub use hints::{HintOffer, Hints, Ladder};
 pub use typed_hint::{asks_for_hint, hint_reply, opens_hint};
 
-use crate::cluster::Phase;
+use crate::cluster::{Deed, Phase};
 use crate::task_bar::{Bar, Button, TaskState};
 
 /// What an exercise knows about the open cluster.
@@ -33,6 +33,8 @@ pub struct Snapshot {
     pub is_elsewhere: bool,
     /// Whether it is a task of an unfinished mock exam, which no other exercise replaces by itself.
     pub is_in_exam: bool,
+    /// What Undo takes back.
+    pub latest_change: Option<Deed>,
 }
 
 /// The state of an exercise's cluster.

@@ -25,6 +25,9 @@ impl Case {
         match self.stage() {
             Stage::Repairing => {
                 bar.help = help_buttons(self.hint_offer(), Event::Hint, Event::Why);
+                if self.attempt.latest_change.is_some() {
+                    bar.help.insert(0, Button::new("Undo", Event::Undo));
+                }
                 bar.next = Some(check);
             }
             Stage::GivenUp => {

@@ -5,6 +5,7 @@ mod record;
 
 pub use record::{Record, Repair};
 
+use crate::cluster::Deed;
 use crate::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
 use crate::store::kinds::incidents::Outcome;
 use calendar::micros::SECOND;
@@ -29,6 +30,7 @@ pub enum Event {
     /// Open the incident's cluster, or start over if it is open.
     Start,
     Check,
+    Undo,
     Hint,
     Why,
     GiveUp,
@@ -51,6 +53,8 @@ pub enum Effect {
     Leave,
     /// Run this script in a fork.
     Check(String),
+    /// Go back to before this.
+    Undo(Deed),
     AskForPostmortem,
     /// Enter this command at the console.
     Run(String),
@@ -95,6 +99,7 @@ struct Attempt {
     repaired_at: Option<u64>,
     /// The length of the log when Check was pressed, until the learner does something.
     checked_at: Option<usize>,
+    latest_change: Option<Deed>,
     selected: Vec<usize>,
     has_wrong_count: bool,
     is_named: bool,
@@ -198,9 +203,12 @@ impl Case {
         if self.status != Status::Ready {
             self.attempt = Attempt::default();
             self.hints.set_marks(Vec::new());
-        } else if self.attempt.verdict.is_none() {
+        } else {
+            self.attempt.latest_change.clone_from(&cluster.latest_change);
             // The first verdict is the symptom.
-            self.request(Request::Goal, cluster, &mut effects);
+            if self.attempt.verdict.is_none() {
+                self.request(Request::Goal, cluster, &mut effects);
+            }
         }
 
         self.attempt.checked_at.take_if(|length| *length != log.len());
@@ -230,6 +238,7 @@ impl Case {
                 self.attempt.checked_at = Some(log.len());
                 self.request(Request::Goal, cluster, &mut effects);
             }
+            Event::Undo => effects.extend(self.attempt.latest_change.clone().map(Effect::Undo)),
             Event::Hint => self.request(Request::Hint, cluster, &mut effects),
             Event::Why => self.request(Request::Why, cluster, &mut effects),
             _ if self.stage() != Stage::Naming => {}

@@ -16,6 +16,9 @@ impl Lab {
         }
 
         bar.help = help_buttons(self.hint_offer(), Event::Hint, Event::Why);
+        if self.to_undo().is_some() {
+            bar.help.insert(0, Button::new("Undo", Event::Undo));
+        }
         bar.next = Some(Button::new("Check", Event::Check));
 
         match self.feedback() {
@@ -37,9 +40,6 @@ impl Lab {
                 };
                 bar.state = TaskState::Wrong;
                 bar.reply = format!("You cannot reach the goal from here. {reason} {advice}");
-                if way_back.is_some() {
-                    bar.help.insert(0, Button::new("Undo", Event::GoBack));
-                }
             }
             Feedback::Solved(text) => {
                 let label = if self.attempt.has_shown_explanation { "Next" } else { "See why it works" };

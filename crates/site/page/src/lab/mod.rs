@@ -3,6 +3,7 @@
 mod bar;
 pub mod in_steps;
 
+use crate::cluster::Deed;
 use crate::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
 use crate::store::kinds::learning::{Level, Miss, Record};
 use lesson::goals;
@@ -44,7 +45,7 @@ pub enum Event {
     Hint,
     Why,
     SolutionOpened,
-    GoBack,
+    Undo,
     /// The way on from a solved lab: first to its explanation, and then to the next page.
     Next,
     Leave,
@@ -67,8 +68,8 @@ pub enum Effect {
     AskForDebrief,
     /// Run the `why` command of the ladder at this position, or the general one.
     AskWhy(Option<usize>),
-    /// Go back to before the input at this position in the log.
-    Rewind(usize),
+    /// Go back to before this.
+    Undo(Deed),
     RecordProgress {
         is_solved: bool,
     },
@@ -109,21 +110,12 @@ pub enum Feedback {
     Nothing,
     Checking,
     NotYet(String),
-    /// Without a way back, the learner has to start over.
+    /// The way back leads to before what has probably put the goal out of reach. Without one, you have to start over.
     DeadEnd {
         reason: String,
-        way_back: Option<WayBack>,
+        way_back: Option<Deed>,
     },
     Solved(String),
-}
-
-/// The input that has probably put the goal out of reach.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct WayBack {
-    /// Its position in the log.
-    pub input: usize,
-    /// The first line of the command, or the words on the button.
-    pub label: String,
 }
 
 /// What is known about the running world. It ends with that world.
@@ -145,7 +137,8 @@ struct Attempt {
     awaits_why: bool,
     /// The length of the log at the last check that found no dead end.
     harmless_inputs: Option<usize>,
-    way_back: Option<WayBack>,
+    way_back: Option<Deed>,
+    latest_change: Option<Deed>,
     /// Whether the page has seen the work before its end. Opening a solved session again earns nothing.
     was_unsolved: bool,
 }
@@ -191,6 +184,14 @@ impl Lab {
 
     fn is_dead_end(&self) -> bool {
         self.attempt.verdict.as_ref().is_some_and(goals::is_dead_end)
+    }
+
+    /// Only you know whether a command was a mistake, so you can take back any change until the lab is solved.
+    fn to_undo(&self) -> Option<&Deed> {
+        if self.exam_session.is_some() || self.is_solved() {
+            return None;
+        }
+        self.attempt.way_back.as_ref().or(self.attempt.latest_change.as_ref())
     }
 
     /// The hints, and the marks of the goal's items.
@@ -245,11 +246,14 @@ impl Lab {
             self.attempt = Attempt::default();
             self.hints.set_marks(Vec::new());
         }
-        if matches!(event, Event::Check | Event::Leave | Event::GoBack) || self.status == Status::Closed {
+        if matches!(event, Event::Check | Event::Leave | Event::Undo) || self.status == Status::Closed {
             self.is_confirming = false;
         }
 
-        self.attempt.was_unsolved |= is_ready && !cluster.is_touched;
+        if is_ready {
+            self.attempt.was_unsolved |= !cluster.is_touched;
+            self.attempt.latest_change.clone_from(&cluster.latest_change);
+        }
 
         let mut effects = Vec::new();
         match event {
@@ -292,7 +296,7 @@ impl Lab {
                 self.attempt.awaits_why = true;
                 self.help_when_current(now, &mut effects);
             }
-            Event::GoBack => effects.extend(self.attempt.way_back.as_ref().map(|way| Effect::Rewind(way.input))),
+            Event::Undo => effects.extend(self.to_undo().cloned().map(Effect::Undo)),
             Event::Next if self.is_solved() => {
                 let has_read = std::mem::replace(&mut self.attempt.has_shown_explanation, true);
                 effects.push(if has_read { Effect::GoOn } else { Effect::ShowExplanation });
@@ -417,16 +421,8 @@ fn asks_why(logged: &Logged) -> bool {
 
 /// The first action since the goal was last within reach. If there is none, an earlier action has had a late effect, or
 /// the page was reloaded. Then it is the last action, and the check in the earlier world can lead further back.
-fn find_way_back(log: &[Logged], harmless_inputs: Option<usize>) -> Option<WayBack> {
-    let action = |(input, logged): (usize, &Logged)| {
-        let label = match &logged.input {
-            Input::Submit { text, .. } => text.trim().lines().next()?.to_owned(),
-            Input::Fault { component, fault } => lesson::Move::press_words(component, *fault),
-            _ => return None,
-        };
-        Some(WayBack { input, label })
-    };
-
+fn find_way_back(log: &[Logged], harmless_inputs: Option<usize>) -> Option<Deed> {
+    let action = |(input, logged)| Deed::of(input, logged);
     let first_unchecked = harmless_inputs.and_then(|count| log.iter().enumerate().skip(count).find_map(action));
     first_unchecked.or_else(|| log.iter().enumerate().rev().find_map(action))
 }

@@ -73,6 +73,8 @@ pub enum Effect {
     },
     /// Press Ctrl-C.
     Interrupt,
+    /// Hide the output so far.
+    ClearConsole,
     Clock(ClockControl),
     /// Give an order to the runner behind the Run buttons of a lab, and send [`Event::Completed`].
     Order(Order),
@@ -111,6 +113,7 @@ impl Effect {
             Self::RunBlock { script, clean_up } => cluster.run_block(script, clean_up),
             Self::Press { component, fault } => cluster.make_move(Input::Fault { component, fault }),
             Self::Interrupt => cluster.interrupt(),
+            Self::ClearConsole => cluster.clear_console(),
             Self::Clock(control) => cluster.control_clock(control),
             Self::Order(order) => return Some(order),
         }

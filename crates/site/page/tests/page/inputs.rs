@@ -127,3 +127,35 @@ fn only_the_latest_check_has_a_verdict() {
     });
     assert_eq!(Vec::from_iter(verdicts), [true]);
 }
+
+#[test]
+fn your_line_waits_for_the_command_of_a_story_and_for_your_earlier_lines() {
+    let tab = Browser::start().ready_tab();
+    tab.act(|core| core.submit_for_story("sleep 3".into()));
+    tab.until(Core::is_touched);
+    tab.step_worker();
+    assert!(!tab.core().has_typed(usize::MAX));
+
+    for line in ["cat <<END", "one", "END", "echo two"] {
+        tab.act(|core| core.enter(line.into(), false));
+    }
+    assert_eq!(tab.core().typed_ahead().len(), 4);
+    assert!(tab.core().waits_for().is_some_and(|sentence| sentence.contains("story")));
+
+    tab.settle();
+    assert_eq!(tab.lines(), ["sleep 3", "cat <<END", "one", "END", "echo two"]);
+    assert_eq!(tab.core().session().ended.len(), 3);
+    assert!(tab.core().has_typed(1));
+}
+
+#[test]
+fn the_answer_to_a_program_does_not_wait() {
+    let tab = Browser::start().load(Route::Console, None);
+    tab.act(|core| core.type_ahead("read -p 'Name: ' name".into()));
+    tab.act(|core| core.type_ahead("echo Hello, $name".into()));
+    tab.until(Core::is_touched);
+
+    tab.act(|core| core.enter("Ada".into(), true));
+    tab.settle();
+    assert!(tab.output().contains("Hello, Ada"), "{}", tab.output());
+}

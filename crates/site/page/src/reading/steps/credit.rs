@@ -230,6 +230,7 @@ impl Steps {
             return self.go_back(session, last, effects);
         }
         self.forget_help(last);
+        self.shows_earlier_try = true;
     }
 
     fn forget_help(&mut self, first: usize) {

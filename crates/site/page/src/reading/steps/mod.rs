@@ -89,6 +89,8 @@ pub struct Steps {
     new_tries: usize,
     /// Whether [`Request::Again`] waits for the cluster.
     is_again_pending: bool,
+    /// Whether the console still shows the solution of an earlier try. A reopened one gets it with the first frame.
+    shows_earlier_try: bool,
     standing: Standing,
     plan: Option<Plan>,
     /// The seed of a cluster that is about to be replaced. The plan is meant for the next one.
@@ -180,6 +182,7 @@ impl Steps {
             tries: Tries::default(),
             new_tries: 0,
             is_again_pending: false,
+            shows_earlier_try: false,
             standing,
             tasks,
             plan: None,
@@ -408,6 +411,9 @@ impl Steps {
             return;
         }
 
+        if std::mem::take(&mut self.shows_earlier_try) {
+            effects.push(Effect::ClearConsole);
+        }
         if !self.is_planned() {
             self.plan = None;
         }

@@ -1,4 +1,4 @@
-use super::{buttons, missing, own_cluster, preparing, reached, ready, typed};
+use super::{buttons, deed, missing, own_cluster, preparing, reached, ready, typed};
 use calendar::micros::SECOND;
 use lesson::incident::{Application, Fault, Stock, System, Ticket};
 use page::exercise::{HintOffer, Snapshot, Status};
@@ -275,4 +275,15 @@ fn a_streak_lasts_until_a_day_is_missed() {
         store.set_record(Kind::Incidents, resolved.into());
         assert_eq!(Record::read(&store).streak(|ago| 20_260_320 - ago as u32), streak, "{resolved}");
     }
+}
+
+#[test]
+fn a_change_can_be_undone_while_you_repair() {
+    let mut page = Page::running(0);
+    assert_eq!(page.send(Event::Undo), []);
+
+    page.cluster.latest_change = Some(deed(4, "kubectl delete service web"));
+    page.send(Event::ClusterChanged);
+    assert_eq!(buttons(&page.case.bar())[0], "Undo");
+    assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(4, "kubectl delete service web"))]);
 }

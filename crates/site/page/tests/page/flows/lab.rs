@@ -1,6 +1,7 @@
-use super::{buttons, failed, missing, own_cluster, preparing, reached, ready, typed};
+use super::{buttons, deed, failed, missing, own_cluster, preparing, reached, ready, typed};
+use page::cluster::Deed;
 use page::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
-use page::lab::{Effect, Event, Feedback, Lab, Merit, WayBack};
+use page::lab::{Effect, Event, Feedback, Lab, Merit};
 use page::store::kinds::learning::{Level, Miss, Record};
 use page::task_bar::{Bar, TaskState};
 use protocol::{Debrief, Fault, Finding, Input, Logged, TerminalId, Verdict};
@@ -61,7 +62,7 @@ impl Page {
         self.answer(verdict)
     }
 
-    fn way_back(&self) -> Option<WayBack> {
+    fn way_back(&self) -> Option<Deed> {
         let Feedback::DeadEnd { reason, way_back } = self.lab.feedback() else { panic!("no dead end") };
         assert_eq!(reason, "It is gone.");
         way_back
@@ -77,7 +78,7 @@ fn a_lab_never_acts_on_another_cluster() {
             Event::Timer,
             Event::Check,
             Event::Why,
-            Event::GoBack,
+            Event::Undo,
             Event::Leave,
             Event::Hint,
             Event::StartOver,
@@ -343,18 +344,33 @@ fn a_dead_end_leads_back_to_the_first_command_since_the_goal_was_in_reach() {
     page.work(&["ls"], missing("1"));
     page.work(&[" ", "\nrm a\nrm b", "ls"], dead_end());
     page.work(&["pwd"], dead_end());
-    assert_eq!(page.way_back(), Some(WayBack { input: 2, label: "rm a".into() }));
+    assert_eq!(page.way_back(), Some(deed(2, "\nrm a\nrm b")));
     let bar = page.bar();
     assert_eq!((bar.state, buttons(&bar)), (TaskState::Wrong, vec!["Undo", "Ask Why?", "Check"]));
     assert!(bar.reply.ends_with("It is gone. Undo goes back to before `rm a`."), "{}", bar.reply);
-    assert_eq!(page.send(bar.help[0].action.clone()), [Effect::Rewind(2)]);
+    assert_eq!(page.send(bar.help[0].action.clone()), [Effect::Undo(deed(2, "\nrm a\nrm b"))]);
 
     page.send(Event::Hint);
     assert_eq!(page.lab.hint_offer(), HintOffer::DeadEnd);
     assert_eq!(page.lab.hints().shown(), [0, 0]);
 
     page.work(&[], missing("1"));
-    assert_eq!(page.send(Event::GoBack), []);
+    assert_eq!(page.send(Event::Undo), []);
+}
+
+#[test]
+fn any_change_can_be_undone_until_the_lab_is_solved_but_not_in_an_exam() {
+    let changed = Snapshot { latest_change: Some(deed(3, "rm a")), ..ready("lab") };
+    let mut page = Page::new(changed.clone());
+    assert_eq!(buttons(&page.bar())[0], "Undo");
+    assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(3, "rm a"))]);
+
+    page.work(&[], reached());
+    assert_eq!(page.send(Event::Undo), []);
+
+    page.lab = Lab::new("lab".into(), Some(changed.session_id.clone()), &changed);
+    page.send(loaded());
+    assert_eq!(page.send(Event::Undo), []);
 }
 
 #[test]
@@ -369,7 +385,7 @@ fn without_such_a_command_it_leads_back_to_the_last_action() {
     page.log.extend([kill, Input::Interrupt { terminal: TerminalId(0) }].map(|input| Logged { at: 0, input }));
     page.work(&[], dead_end());
     page.work(&["pwd"], dead_end());
-    assert_eq!(page.way_back(), Some(WayBack { input: 1, label: "Kill etcd-1".into() }));
+    assert_eq!(page.way_back(), Some(Deed { input: 1, label: "Kill etcd-1".into(), line: None }));
 }
 
 #[test]

@@ -10,7 +10,7 @@ mod scoring;
 mod sweep;
 mod trial;
 
-use page::cluster::{Phase, Stage};
+use page::cluster::{Deed, Phase, Stage};
 use page::exercise::Snapshot;
 use page::task_bar::Bar;
 use protocol::{Input, Logged, TerminalId, Verdict};
@@ -32,6 +32,7 @@ fn ready(exercise: &str) -> Snapshot {
         is_foreign: false,
         is_elsewhere: false,
         is_in_exam: false,
+        latest_change: None,
     }
 }
 
@@ -54,6 +55,11 @@ fn missing(items: &str) -> Verdict {
 
 fn typed(text: &str) -> Logged {
     Logged { at: 0, input: Input::Submit { terminal: TerminalId(0), text: text.into() } }
+}
+
+/// The command at this position of a log.
+fn deed(input: usize, text: &str) -> Deed {
+    Deed::of(input, &typed(text)).expect("it is not blank")
 }
 
 /// The labels of a bar's buttons, in their order.

@@ -75,7 +75,7 @@ impl LabPage {
                 self.send(lab::Event::Judged { verdict, log: self.cluster.session.log.clone() })
             }
             lab::Effect::AskWhy(group) => self.cluster.enter(self.file.hints[group.unwrap()].why.as_ref().unwrap()),
-            lab::Effect::Rewind(input) => {
+            lab::Effect::Undo(page::cluster::Deed { input, .. }) => {
                 let mut earlier = self.cluster.session.clone();
                 earlier.cut(input, earlier.log[input].at);
                 self.cluster = Cluster::open(earlier);
@@ -119,7 +119,7 @@ fn a_member_that_was_removed_too_early_comes_back() {
     let lab::Feedback::DeadEnd { way_back: Some(way_back), .. } = page.lab.feedback() else { panic!("{:?}", page.lab) };
     assert!(way_back.label.contains("member remove"));
 
-    page.send(lab::Event::GoBack);
+    page.send(lab::Event::Undo);
     assert_eq!(page.lab.hint_offer(), HintOffer::First);
     page.enter(&page.commands(0));
     page.enter(&page.commands(1));

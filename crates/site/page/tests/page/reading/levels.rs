@@ -168,6 +168,7 @@ fn the_last_step_begins_again_with_other_values_and_then_in_a_new_cluster() {
     let seed = reader.tab.core().session().seed;
 
     reader.request(Request::Again);
+    assert_eq!(reader.tab.core().state().clears, 1, "the console would show the earlier solution");
     reader.reload();
     reader.enter("etcdctl put fig ripe");
     assert!(matches!(reader.states()[..], [Done, Done, Current(_)]), "{}", reader.situation());

@@ -169,3 +169,18 @@ fn commands_that_hang_can_be_redone_with_and_without_an_interrupt() {
         assert_eq!(reader.states(), [Done]);
     }
 }
+
+#[test]
+fn the_first_commands_of_the_essay_count_if_you_type_them_while_it_starts() {
+    let content = lesson::folder::read("../../../content".as_ref()).unwrap();
+    let (_, essay) = content.notes.iter().find(|(_, note)| lesson::site::ESSAY.ends_with(&note.slug)).unwrap();
+    let steps = &essay.steps()[..4];
+
+    let mut reader = Reader::arrive(Browser::start(), essay);
+    for line in steps.iter().flat_map(|step| step.task.scripts()).flat_map(str::lines) {
+        reader.tab.act(|core| core.type_ahead(line.to_owned()));
+    }
+    reader.until(|reader| reader.tab.core().queued() == 0);
+    reader.pause(10);
+    assert_eq!(reader.status().done[..4], [true; 4], "{}", reader.situation());
+}

@@ -26,14 +26,15 @@ fn undo_takes_back_a_mistake_but_no_finished_step() {
     assert_eq!(reader.tab.core().latest_deed(), None);
 
     reader.enter("etcdctl del color");
-    let deed = reader.tab.core().latest_deed().expect("a command has been entered");
+    reader.enter("etcdctl get color");
+    let deed = reader.tab.core().latest_change().expect("a command has been entered");
     assert_eq!(deed.line.as_deref(), Some("etcdctl del color"));
 
     reader.tab.act(|core| core.undo(deed.input));
     reader.until(|reader| reader.tab.phase() == Phase::Ready);
     assert!(reader.tab.is_playing());
     assert_eq!(reader.tab.lines(), ["etcdctl put color blue"]);
-    assert!(reader.tab.core().aside().is_none(), "one command is not worth a copy");
+    assert!(reader.tab.core().aside().is_none(), "a command and a look are not worth a copy");
 
     reader.pause(1);
     assert_eq!(reader.status().done, [true, false]);
