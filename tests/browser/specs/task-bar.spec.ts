@@ -1,15 +1,105 @@
-// Every kind of exercise has its task, its reply and its buttons in view, and at most one prompt.
+// Every kind of exercise has its task, its reply and its buttons in view in each state, and at most one prompt.
 import type { Page } from '@playwright/test';
+import { putSetting } from '../support/lab-values';
 import { button, excess, expect, test, violations } from '../support/site';
-import { taskBar } from '../support/task';
+import { expectTask, type TaskState, taskBar, taskButton } from '../support/task';
 
-const KINDS = [
-  { kind: 'step', path: 'notes/key-value-store' },
-  { kind: 'scene', path: 'notes/leases-and-locks#scene-choose-a-ttl' },
-  { kind: 'question', path: 'questions#find-member' },
-  { kind: 'drill', path: 'drills#keys/get' },
-  { kind: 'lab', path: 'labs/first-steps' },
-  { kind: 'incident', path: 'incidents#easy-35' },
+const SLOW = 120_000;
+const ENDPOINTS = ['127.0.0.1:2379', '127.0.0.1:22379', '127.0.0.1:32379'];
+
+/** Enters a line at the prompt, which a phone may have to open first. */
+async function enter(page: Page, line: string) {
+  if (await taskButton(page, 'Answer').isVisible()) await taskButton(page, 'Answer').click();
+  const prompt = page.locator('textarea:visible');
+  await prompt.fill(line);
+  await prompt.press('Enter');
+}
+
+async function crashServer(page: Page, ttlPosition: number) {
+  const scene = page.locator('#scene-choose-a-ttl');
+  await scene.getByRole('slider').fill(String(ttlPosition));
+  await scene.getByRole('button', { name: 'Crash the server' }).click();
+}
+
+async function accuseMember(page: Page, health: 'healthy' | 'unhealthy') {
+  await enter(page, `etcdctl --endpoints=${ENDPOINTS.join()} --command-timeout=1s endpoint health`);
+  const line = await page.getByRole('log', { name: 'Output' }).getByText(` is ${health}`).first().textContent();
+  const member = ENDPOINTS.findIndex((endpoint) => line?.includes(endpoint));
+  await page.getByRole('group', { name: 'The picture', exact: true }).getByRole('button', { name: `etcd-${member}` }).click();
+  await taskButton(page, 'Check my answer').click();
+}
+
+interface Kind {
+  kind: string;
+  path: string;
+  start?: string;
+  /** What leads to each further state. A trial and an exam have no verdict before their end. */
+  states?: [TaskState, (page: Page) => Promise<void>][];
+}
+
+const KINDS: Kind[] = [
+  {
+    kind: 'step',
+    path: 'notes/key-value-store',
+    states: [
+      ['wrong', (page) => enter(page, 'etcdctl put /people/ben 19')],
+      ['done', (page) => enter(page, 'etcdctl put people/ben 19')],
+    ],
+  },
+  {
+    kind: 'scene',
+    path: 'notes/leases-and-locks#scene-choose-a-ttl',
+    states: [
+      ['wrong', (page) => crashServer(page, 0)],
+      ['waiting', async (page) => {
+        await crashServer(page, 1);
+        await button(page, 'Pause').click();
+      }],
+      ['done', (page) => button(page, 'Resume').click()],
+    ],
+  },
+  {
+    kind: 'question',
+    path: 'questions#find-member',
+    states: [
+      ['wrong', (page) => accuseMember(page, 'healthy')],
+      ['done', async (page) => {
+        await taskBar(page).getByRole('button', { name: /^Try/ }).click();
+        await expectTask(page, 'open', SLOW);
+        await accuseMember(page, 'unhealthy');
+      }],
+    ],
+  },
+  {
+    kind: 'drill',
+    path: 'drills#keys/get',
+    states: [
+      ['wrong', (page) => enter(page, 'etcdctl put other value')],
+      ['done', async (page) => enter(page, `etcdctl get ${await taskBar(page).locator('.task-title code').textContent()}`)],
+    ],
+  },
+  {
+    kind: 'lab',
+    path: 'labs/first-steps',
+    states: [
+      ['wrong', (page) => taskButton(page, 'Check').click()],
+      ['done', async (page) => enter(page, `${await putSetting(page, 'currency')}; ${await putSetting(page, 'retries')}`)],
+    ],
+  },
+  {
+    kind: 'incident',
+    path: 'incidents#easy-35',
+    states: [
+      ['wrong', (page) => taskButton(page, 'Check').click()],
+      ['done', async (page) => {
+        await enter(page, 'kubectl -n freight scale deployment routes --replicas=2; sleep 10; echo repair""ed');
+        await expect(page.getByRole('log')).toContainText('repaired');
+        await taskButton(page, 'Check').click();
+        await page.getByRole('radio', { name: 'routes is scaled to zero' }).check();
+        await taskButton(page, 'Name the cause').click();
+      }],
+    ],
+  },
   { kind: 'trial', path: 'trials/etcd', start: 'Start the trial' },
   { kind: 'exam', path: 'exam', start: 'Start the exam' },
 ];
@@ -18,31 +108,33 @@ const SCREENS = [
   { name: 'phone', viewport: { width: 390, height: 664 } },
 ];
 
-/** Keeps a picture of each theme in the folder that `SCENES` names, to compare the kinds side by side. */
-async function keepPictures(page: Page, name: string) {
-  if (!process.env.SCENES) return;
-  for (const colorScheme of ['light', 'dark'] as const) {
+/** With `SCENES=FOLDER`, this also keeps a picture of each theme, to compare the kinds side by side. */
+async function expectInView(page: Page, state: TaskState, picture: string) {
+  await expectTask(page, state, SLOW);
+  await expect(taskBar(page).getByRole('button').first()).toBeVisible();
+  for (const colorScheme of process.env.SCENES ? (['light', 'dark'] as const) : []) {
     await page.emulateMedia({ colorScheme });
-    await page.screenshot({ path: `${process.env.SCENES}/${name}-${colorScheme}.png` });
+    await page.screenshot({ path: `${process.env.SCENES}/${picture}-${state}-${colorScheme}.png` });
   }
+
+  await expect(taskBar(page), state).toBeInViewport({ ratio: 1 });
+  expect(await page.locator('textarea:visible').count()).toBeLessThanOrEqual(1);
+  expect(await excess(page)).toBeLessThanOrEqual(0);
+  expect(await violations(page, '.task-bar:not([hidden])')).toEqual([]);
 }
 
 for (const { name, viewport } of SCREENS) {
-  for (const { kind, path, start } of KINDS) {
+  for (const { kind, path, start, states = [] } of KINDS) {
     test(`the bar of each kind is in view: ${kind} on a ${name}`, async ({ site, page }) => {
       await page.setViewportSize(viewport);
       await site.open(path);
       if (start) await button(page, start).click();
+      await expectInView(page, 'open', `${kind}-${name}`);
 
-      const bar = taskBar(page);
-      await expect(bar).toHaveAttribute('data-state', 'open', { timeout: 120_000 });
-      await expect(bar.getByRole('button').first()).toBeVisible();
-      await keepPictures(page, `${kind}-${name}`);
-
-      await expect(bar).toBeInViewport({ ratio: 1 });
-      expect(await page.locator('textarea:visible').count()).toBeLessThanOrEqual(1);
-      expect(await excess(page)).toBeLessThanOrEqual(0);
-      expect(await violations(page, '.task-bar:not([hidden])')).toEqual([]);
+      for (const [state, reach] of states) {
+        await reach(page);
+        await expectInView(page, state, `${kind}-${name}`);
+      }
     });
   }
 }

@@ -1,6 +1,8 @@
 // The task bar, which every kind of exercise has.
 import { expect, type FrameLocator, type Locator, type Page } from '@playwright/test';
 
+export type TaskState = 'open' | 'wrong' | 'waiting' | 'done';
+
 /** The bar that is shown. */
 export function taskBar(page: Page | FrameLocator): Locator {
   return page.getByRole('region', { name: 'Your task' });
@@ -12,7 +14,7 @@ export function taskButton(page: Page | FrameLocator, name: string): Locator {
 }
 
 /** Waits until the task has a state. */
-export async function expectTask(page: Page, state: 'open' | 'wrong' | 'waiting' | 'done', timeout = 60_000) {
+export async function expectTask(page: Page, state: TaskState, timeout = 60_000) {
   await expect(taskBar(page)).toHaveAttribute('data-state', state, { timeout });
 }
 
