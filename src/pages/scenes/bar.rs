@@ -22,6 +22,7 @@ pub fn SceneBar(link: SceneLink, borrower: Borrower, position: String) -> impl I
 
     let on_press = Callback::new(move |action| match action {
         Action::Undo => link.send(Event::Undo),
+        Action::Resume => link.send(Event::ToggleClock),
         Action::SkipAhead => link.send(Event::SkipAhead),
         Action::Hint => link.send(Event::Hint),
         Action::Restart => link.send(Event::Restart),

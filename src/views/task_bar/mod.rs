@@ -174,7 +174,9 @@ fn AnswerButton(bar: Memo<Bar<()>>) -> impl IntoView {
 
     view! {
         <Show when=is_needed>
-            <button type="button" class="button primary" on:click=answer>"Answer"</button>
+            <button type="button" class="button primary" aria-label="Go to the console" on:click=answer>
+                "Console"
+            </button>
         </Show>
     }
 }

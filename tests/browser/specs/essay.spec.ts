@@ -31,7 +31,7 @@ test.describe('on a phone', () => {
 
     await taskButton(page, 'Next').tap();
     await expect(site.log).toBeHidden();
-    await taskButton(page, 'Answer').tap();
+    await taskButton(page, 'Go to the console').tap();
     await expect(site.input).toBeFocused();
 
     // A completion is a word to tap, and so is the command that the step shows.

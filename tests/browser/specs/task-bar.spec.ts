@@ -9,7 +9,8 @@ const ENDPOINTS = ['127.0.0.1:2379', '127.0.0.1:22379', '127.0.0.1:32379'];
 
 /** Enters a line at the prompt, which a phone may have to open first. */
 async function enter(page: Page, line: string) {
-  if (await taskButton(page, 'Answer').isVisible()) await taskButton(page, 'Answer').click();
+  const toConsole = taskButton(page, 'Go to the console');
+  if (await toConsole.isVisible()) await toConsole.click();
   const prompt = page.locator('textarea:visible');
   await prompt.fill(line);
   await prompt.press('Enter');
@@ -55,7 +56,7 @@ const KINDS: Kind[] = [
         await crashServer(page, 1);
         await button(page, 'Pause').click();
       }],
-      ['done', (page) => button(page, 'Resume').click()],
+      ['done', (page) => taskButton(page, 'Let it run').click()],
     ],
   },
   {

@@ -11,6 +11,7 @@ const GOAL_MAX: usize = 120;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     Undo,
+    Resume,
     SkipAhead,
     Hint,
     Restart,
@@ -32,8 +33,11 @@ impl Stage {
         if state == TaskState::Wrong && self.before.is_some() {
             help.push(Button::new("Undo", Action::Undo));
         }
-        if state == TaskState::Waiting && self.pace() != Pace::Starting {
-            help.push(Button::new("Skip ahead", Action::SkipAhead));
+        match (state, self.pace()) {
+            (TaskState::Waiting, Pace::Paused) => help.push(Button::new("Let it run", Action::Resume)),
+            (TaskState::Waiting, Pace::Starting) => {}
+            (TaskState::Waiting, _) => help.push(Button::new("Skip ahead", Action::SkipAhead)),
+            _ => {}
         }
         help.push(Button::new("Start again", Action::Restart));
         if self.scene.goal.is_some() && state != TaskState::Done && self.hints < 2 {
