@@ -35,6 +35,7 @@ pub mod lab_page;
 mod markdown;
 pub mod moved;
 mod note;
+pub mod outdated;
 pub mod output;
 pub mod overview;
 pub mod proof;

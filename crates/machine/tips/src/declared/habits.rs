@@ -1,38 +1,14 @@
-//! Commands and flags from older releases and from other tools. No declaration has them, so they are listed here.
+//! Commands and flags from other tools, and from [older releases](outdated). No declaration has them, so they are listed.
 
 use super::Call;
 use crate::finding::{Finding, is_among, say};
+use lesson::outdated;
 
 /// The release of etcd in which `etcdctl` has lost its commands for files, and `etcdutl` those for version 2.
 const REMOVALS: cobra::Version = cobra::Version(3, 6);
 
 /// The tool, its first words with `|` between alternatives, their replacement if there is one, and the reason.
 const COMMANDS: &[(&str, &str, &str, &str)] = &[
-    ("etcdctl", "set|mk|update", "put", "belongs to version 2 of etcd's API. Version 3 writes a key with `put`."),
-    ("etcdctl", "rm", "del", "belongs to version 2 of etcd's API. Version 3 deletes a key with `del`."),
-    (
-        "etcdctl",
-        "rmdir",
-        "",
-        "belongs to version 2 of etcd's API. Version 3 has no directories: `del --prefix` deletes all keys that begin \
-         with the same text.",
-    ),
-    (
-        "etcdctl",
-        "mkdir|setdir|updatedir",
-        "",
-        "belongs to version 2 of etcd's API. Version 3 has no directories: just `put` a key with slashes in its name.",
-    ),
-    (
-        "etcdctl",
-        "cluster-health",
-        "endpoint health --cluster",
-        "belongs to version 2 of etcd's API. Version 3 has `endpoint health`.",
-    ),
-    ("etcdctl", "backup", "snapshot save", "belongs to version 2 of etcd's API. Version 3 has `snapshot save FILE`."),
-    ("etcdutl", "backup", "", "was removed in etcd 3.6. `etcdctl snapshot save FILE` backs up a running member."),
-    ("etcdutl", "check", "", "was removed in etcd 3.6. Run it with the `etcdutl` of 3.5, before you upgrade."),
-    ("etcdctl", "exec-watch", "watch", "belongs to version 2 of etcd's API. Version 3 has `watch KEY -- COMMAND`."),
     (
         "etcdctl",
         "member|cluster health",
@@ -110,29 +86,10 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
         "config set-context --current --namespace",
         "is not a command. Your default namespace is a setting of the context.",
     ),
-    ("kubeadm", "alpha certs", "certs", "belongs to older releases. `certs` is now a command of its own."),
-    (
-        "kubeadm",
-        "alpha kubeconfig",
-        "kubeconfig",
-        "belongs to older releases. `kubeconfig` is now a command of its own.",
-    ),
-    ("helm", "init", "", "belongs to Helm 2. Later versions need no setup in the cluster."),
 ];
 
 /// The beginning of a command, its flags that do not exist, and what to do instead.
 const FLAGS: &[(&str, &str, &str)] = &[
-    (
-        "etcdctl put",
-        "--ttl",
-        "belongs to version 2 of etcd's API. In version 3, create a lease with `lease grant SECONDS`, and pass its ID \
-         with `--lease`.",
-    ),
-    (
-        "etcdctl put",
-        "--swap-with-value --swap-with-index",
-        "belongs to version 2 of etcd's API. Version 3 compares and writes in a `txn`.",
-    ),
     ("etcdctl get", "--all -a -A", "does not exist. `get \"\" --prefix` reads all keys."),
     (
         "etcdctl put",
@@ -147,25 +104,11 @@ const FLAGS: &[(&str, &str, &str)] = &[
     ),
     ("kubectl run", "-d --detach", "is a flag of Docker. A pod always runs in the background, so leave it out."),
     (
-        "kubectl run",
-        "--replicas",
-        "does not exist here, because `run` creates a single pod. For replicas, use `kubectl create deployment`.",
-    ),
-    (
-        "kubectl run",
-        "--requests --limits --serviceaccount",
-        "was removed from `run`. Write the manifest with `--dry-run=client -o yaml`, and add the field there.",
-    ),
-    (
         "kubectl create deployment",
         "--env --labels -l",
         "only exists for `run`. Create the Deployment first, and then use `kubectl set env` or `kubectl label`.",
     ),
 ];
-
-/// Flags that you can leave out.
-const REMOVED: &[(&str, &str)] =
-    &[("etcdctl", "--no-sync --forever"), ("kubectl", "--short --export --generator --show-all"), ("helm", "--purge")];
 
 /// Flags that mean the same in different tools or releases.
 const SYNONYMS: &[&str] = &[
@@ -201,8 +144,8 @@ fn moved(call: &Call<'_>) -> Option<Finding> {
         _ => return None,
     };
 
-    let args = call.without(&["endpoints", "cacert", "cert", "key", "user", "password"]);
-    call.offer(say!("Since etcd 3.6, `{command}` is a command of `etcdutl`."), args.splice(0..1, &["etcdutl"]))
+    let args = call.without(&outdated::CONNECTION_FLAGS);
+    call.offer(say!("{}", outdated::moved_to_etcdutl(command)), args.splice(0..1, &["etcdutl"]))
 }
 
 pub fn command(call: &Call<'_>) -> Option<Finding> {
@@ -248,33 +191,36 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
         _ => {}
     }
 
-    COMMANDS.iter().filter(|(tool, ..)| *tool == call.tool).find_map(|(_, pattern, replacement, reason)| {
-        let typed = words.get(..pattern.split(' ').count())?;
-        pattern
-            .split(' ')
-            .zip(typed)
-            .all(|(choices, word)| choices.split('|').any(|choice| choice == *word))
-            .then_some(())?;
+    COMMANDS.iter().chain(outdated::COMMANDS).filter(|(tool, ..)| *tool == call.tool).find_map(
+        |(_, pattern, replacement, reason)| {
+            let typed = words.get(..pattern.split(' ').count())?;
+            pattern
+                .split(' ')
+                .zip(typed)
+                .all(|(choices, word)| choices.split('|').any(|choice| choice == *word))
+                .then_some(())?;
 
-        let finding = say!("`{}` {reason}", typed.join(" ")).at(typed.last()?);
-        match *replacement {
-            "" => Some(finding),
-            _ => {
-                call.offer(finding, call.with_positionals(0..typed.len(), &replacement.split(' ').collect::<Vec<_>>()))
+            let finding = say!("`{}` {reason}", typed.join(" ")).at(typed.last()?);
+            match *replacement {
+                "" => Some(finding),
+                _ => call
+                    .offer(finding, call.with_positionals(0..typed.len(), &replacement.split(' ').collect::<Vec<_>>())),
             }
-        }
-    })
+        },
+    )
 }
 
 /// Explains the unknown flag `name` in the argument with this index.
 pub fn flag(call: &Call<'_>, name: &str, index: usize) -> Option<Finding> {
     let title = call.title();
-    if let Some((.., reason)) =
-        FLAGS.iter().find(|(command, names, _)| title.starts_with(command) && is_among(name, names))
+    if let Some((.., reason)) = FLAGS
+        .iter()
+        .chain(outdated::FLAGS)
+        .find(|(command, names, _)| title.starts_with(command) && is_among(name, names))
     {
         return Some(say!("`{name}` {reason}"));
     }
-    if REMOVED.iter().any(|(tool, names)| *tool == call.tool && is_among(name, names)) {
+    if outdated::NEEDLESS_FLAGS.iter().any(|(tool, names)| *tool == call.tool && is_among(name, names)) {
         return call.offer(
             say!("Only older versions of `{}` have `{name}`. Leave it out.", call.tool),
             call.args.splice(index..index + 1, &[]),
