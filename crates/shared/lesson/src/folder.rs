@@ -16,7 +16,8 @@ use crate::incident::{self, Stock};
 use crate::index::Index;
 use crate::lab::{Lab, parse_lab};
 use crate::moved;
-use crate::note::{Note, parse_note};
+use crate::note::Note;
+use crate::plain;
 use crate::question::{Questions, parse_question};
 use crate::search::{self, Passage};
 use crate::tour::{Tour, parse_tour};
@@ -67,7 +68,8 @@ impl fmt::Display for Problem {
 /// All files that cannot be read or parsed.
 pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let mut problems = Vec::new();
-    let mut notes = pages(root, "notes", parse_note, &mut problems);
+    let mut notes = pages(root, "notes", plain::parse_any_note, &mut problems);
+    plain::arrange(&mut notes);
     for table in MOVED {
         // A note that cannot be parsed would also be reported as missing.
         if problems.is_empty() && root.join(table).exists() {

@@ -38,6 +38,8 @@ mod note;
 pub mod outdated;
 pub mod output;
 pub mod overview;
+#[cfg(not(target_family = "wasm"))]
+mod plain;
 pub mod proof;
 pub mod question;
 pub mod releases;
