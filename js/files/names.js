@@ -5,6 +5,9 @@
 /** What Git and macOS keep beside the files. */
 export const CLUTTER = /(^|\/)(\.git|__MACOSX|\.DS_Store|\._[^/]*)(\/|$)/;
 
+/** The names under which the site offers its own files. */
+export const OWN_FILE = /^kubarium-(session|backup|progress)[^/]*\.(txt|gz)$/;
+
 /** The upper half of code page 437, which browsers cannot decode. Code page 850 has the common letters in the same places. */
 const CP437 =
   'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0';

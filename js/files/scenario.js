@@ -6,6 +6,12 @@
 /** More of `index.json` than a lab may have, in bytes. */
 const INDEX_MAX = 300 << 10;
 
+/** The path of the file that describes a scenario. */
+export const INDEX = /^([^/]+\/)?index\.json$/;
+
+/** @param {Bytes} index */
+export const describesScenario = (index) => /"details"[^]*"(steps|intro)"/.test(new TextDecoder().decode(index.subarray(0, INDEX_MAX)));
+
 /**
  * @template {keyof HTMLElementTagNameMap} Tag
  * @param {Element} parent
@@ -20,8 +26,8 @@ const add = (parent, tag, properties) => parent.appendChild(Object.assign(docume
  * @returns {Promise<boolean>}
  */
 export async function openScenario(files) {
-  const [path, index] = [...files].find(([name]) => /^([^/]+\/)?index\.json$/.test(name)) ?? [];
-  if (!path || !index || !/"details"[^]*"(steps|intro)"/.test(new TextDecoder().decode(index.subarray(0, INDEX_MAX)))) return false;
+  const [path, index] = [...files].find(([name]) => INDEX.test(name)) ?? [];
+  if (!path || !index || !describesScenario(index)) return false;
   const folder = path.slice(0, -'index.json'.length);
   const lab = btoa(Array.from(index.subarray(0, INDEX_MAX), (byte) => String.fromCharCode(byte)).join('')).replace(/[+/=]/g, (sign) => ({ '+': '-', '/': '_' })[sign] ?? '');
 

@@ -1,7 +1,8 @@
 // Reads what you drop, choose or fetch, and compresses it for the session (src/views/files/scripts.rs).
 import { ARCHIVE, checkKind, unpack } from './archives.js';
 import { BYTES_MAX, FILES_MAX, TOO_LARGE, TOO_MANY, breathe, collect, gzip } from './bytes.js';
-import { CLUTTER } from './names.js';
+import { CLUTTER, OWN_FILE } from './names.js';
+import { findNotes } from './notes.js';
 import { openScenario } from './scenario.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
@@ -12,8 +13,6 @@ import { openScenario } from './scenario.js';
 const PATIENCE = 20_000;
 /** How many files are opened or read at the same time. */
 const AT_ONCE = 100;
-/** The names under which the site offers its own files. */
-const OWN_FILE = /^kubarium-(session|backup|progress)[^/]*\.(txt|gz)$/;
 
 let running = new AbortController();
 const begin = () => (running = new AbortController()).signal;
@@ -105,7 +104,7 @@ async function open(source) {
  * @param {AbortSignal} signal
  * @param {Progress} progress
  */
-async function gather(sources, signal, progress) {
+async function gather(sources, signal, progress, bytesMax = BYTES_MAX) {
   const [listed, folders] = [/** @type {Source[]} */ ([]), /** @type {FileSystemDirectoryEntry[]} */ ([])];
   /** @param {Source[]} some */
   const list = (some) => {
@@ -126,7 +125,7 @@ async function gather(sources, signal, progress) {
   const found = [];
   let size = 0;
   for await (const one of batched(listed, open, signal)) {
-    if ((size += one.file.size) > BYTES_MAX) throw new Error(TOO_LARGE);
+    if ((size += one.file.size) > bytesMax) throw new Error(TOO_LARGE);
     progress(`Opening file ${found.push(one)} of ${listed.length}…`);
   }
   return found.sort((one, other) => (one.path < other.path ? -1 : 1));
@@ -137,18 +136,46 @@ const unreadable = (path) => () => {
   throw new Error(`the browser cannot read ${path}`);
 };
 
-/** @type {(found: { path: string, file: File }) => Promise<Bytes>} */
+/** @type {(found: { path: string, file: Blob }) => Promise<Bytes>} */
 const read = async ({ path, file }) => new Uint8Array(await file.arrayBuffer().catch(unreadable(path)));
 
 /**
- * Reads files, folders and archives. An archive in a folder stays as it is, because charts contain such. The result is
- * undefined for a scenario that the visitor has opened instead.
- * @param {Source[]} sources
+ * Reads the files that the site keeps as notes; undefined if these are something else.
+ * @param {import('./notes.js').Listed[]} listed
+ * @param {import('./notes.js').SelectNotes} select
+ * @param {AbortSignal} signal
  * @param {Progress} progress
  */
-export async function pack(sources, progress) {
+async function readNotes(listed, select, signal, progress) {
+  const kept = await findNotes(listed, select);
+  if (!kept) return undefined;
+  const notes = [];
+  for await (const note of batched(kept, async (one) => ({ path: one.path, content: await one.read() }), signal)) {
+    progress(`Reading file ${notes.push(note)} of ${kept.length}…`);
+  }
+  return { notes, leftOut: listed.length - kept.length };
+}
+
+/**
+ * Reads files, folders and archives. An archive in a folder stays as it is, because charts contain such. The result is
+ * undefined for a scenario that the visitor has opened instead, and only has `dropped` for notes.
+ * @param {Source[]} sources
+ * @param {Progress} progress
+ * @param {import('./notes.js').SelectNotes} [selectNotes]
+ */
+export async function pack(sources, progress, selectNotes) {
   const signal = begin();
-  const found = await gather(sources, signal, progress);
+  // Notes have limits of their own, and the videos beside them are never read.
+  const found = await gather(sources, signal, progress, Infinity);
+  const hasArchive = found.some(({ path }) => !path.includes('/') && ARCHIVE.test(path));
+  if (selectNotes && !hasArchive) {
+    // A slice costs another call to the browser's main process.
+    const listed = found.map(({ path, file }) => ({ path, size: file.size, read: (length = Infinity) => read({ path, file: length < file.size ? file.slice(0, length) : file }) }));
+    const dropped = await readNotes(listed, selectNotes, signal, progress);
+    if (dropped) return { dropped };
+  }
+  if (found.reduce((sum, { file }) => sum + file.size, 0) > BYTES_MAX) throw new Error(TOO_LARGE);
+
   const [files, parts] = [/** @type {{ path: string, size: number, isExecutable: boolean }[]} */ ([]), /** @type {Bytes[]} */ ([])];
   const paths = new Set();
   let [size, links, count] = [0, 0, 0];
@@ -171,6 +198,11 @@ export async function pack(sources, progress) {
     }
   }
   if (files.length === 0) throw new Error('it contains no files');
+  if (selectNotes && hasArchive) {
+    const listed = files.map((file, at) => ({ ...file, read: async (length = file.size) => parts[at].subarray(0, length) }));
+    const dropped = await readNotes(listed, selectNotes, signal, progress);
+    if (dropped) return { dropped };
+  }
   if (await openScenario(new Map(files.map(({ path }, at) => [path, parts[at]])))) return undefined;
   const hint = files.length === 1 && OWN_FILE.test(files[0].path) ? 'To open it in Kubarium instead, choose Import in Your clusters.' : '';
   const remark = links === 0 ? hint : `${links === 1 ? '1 link is' : `${links} links are`} left out.`;

@@ -9,6 +9,7 @@ mod drills;
 mod header;
 mod learning;
 mod notes;
+mod own_notes;
 mod practice;
 mod questions;
 mod routes;

@@ -4,7 +4,7 @@ use crate::base::{
     lazy::{Lazy, LazyView, wasm_split},
     route::Route,
 };
-use crate::pages::{author, design, learning::NextUp, practice, questions};
+use crate::pages::{author, design, learning::NextUp, own_notes, practice, questions};
 use leptos::prelude::*;
 
 /// What the pane of the notes shows at a route.
@@ -17,6 +17,7 @@ pub fn component_of(route: &Route) -> AnyView {
         }
         Route::Incidents => view! { <Lazy view=practice::incidents::lazy_page /> }.into_any(),
         Route::Questions => view! { <Lazy view=lazy_questions /> }.into_any(),
+        Route::YourNotes => view! { <Lazy view=own_notes::lazy_page /> }.into_any(),
         Route::Design => view! { <Lazy view=design::lazy_page /> }.into_any(),
         // Any other lab is a text.
         Route::Lab(_) => view! { <Lazy view=author::lazy_foreign_lab /> }.into_any(),

@@ -68,6 +68,13 @@ pub fn schedule_downloads() {
         }
     });
 
+    // A page without a cluster only needs the code that takes a drop once there is one.
+    dom::listen(window(), ev::Custom::<web_sys::Event>::new("drop"), move |_| {
+        if untrack(|| layout.is_wide()) {
+            downloads.start_background();
+        }
+    });
+
     after(OFFLINE_DELAY_MS, move || {
         if world.phase.get_untracked() == Phase::Waiting {
             keep_offline(router);

@@ -66,6 +66,7 @@ facets! {
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,
+        highlighted: RwSignal<Vec<Part>>,
         waits: Signal<String>,
         lab: Signal<Option<String>>,
         is_decided: Signal<bool>,

@@ -45,6 +45,7 @@ pub fn Editor() -> impl IntoView {
             <div class="pane-bar">
                 <h1>"Playground"</h1>
                 <h2>"Paste your YAML, and see your application."</h2>
+                <a href="your-notes">"Open your own notes"</a>
                 <a href="etcd">"etcd playground"</a>
             </div>
             <div class="inside" id="playground-files" node_ref=playground>

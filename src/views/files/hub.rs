@@ -1,5 +1,6 @@
 //! What the tab and the console share: the exchange with the world, and the state of transfers.
 
+use crate::base::router::Router;
 use crate::link::world_link::{FilesFacet, Phase};
 use leptos::prelude::*;
 use protocol::files::{FileAnswer, FileNews, FileQuery, Wanted};
@@ -32,6 +33,7 @@ pub struct Address {
 #[derive(Clone, Copy)]
 pub struct Hub {
     pub world: FilesFacet,
+    pub router: Router,
     pub report: RwSignal<Option<Report>>,
     /// What a running transfer is doing.
     pub progress: RwSignal<String>,
@@ -62,6 +64,7 @@ impl Hub {
         let world = FilesFacet::from_context();
         let hub = Self {
             world,
+            router: expect_context(),
             report: RwSignal::default(),
             progress: RwSignal::default(),
             offer: RwSignal::default(),

@@ -1,13 +1,17 @@
 //! Transfers between the visitor's computer and the learner's machine.
 
 use super::hub::{Hub, Report};
+use super::notes;
 use super::scripts::{self, Packed, PackedFile};
+use crate::base::route::Route;
+use crate::link::world_link::Phase;
 use js_sys::Uint8Array;
 use leptos::prelude::*;
 use page::files::{size, split, suggestion};
 use protocol::Input;
 use protocol::files::{FileAnswer, FileQuery, Parcel, ParcelFile};
 use std::pin::Pin;
+use tutorial::notes::intake::Place;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::spawn_local;
 
@@ -35,31 +39,56 @@ impl Hub {
 
     /// Opens the browser's dialog for files or for a folder. With an address, the file is its download.
     pub fn choose(self, is_folder: bool, address: Option<String>) {
+        self.choose_for(is_folder, move |sources| self.receive(sources, address, None));
+    }
+
+    /// The same for the learner's notes.
+    pub fn choose_notes(self, is_folder: bool) {
+        self.choose_for(is_folder, move |sources| self.receive(sources, None, Some(Place::Notes)));
+    }
+
+    fn choose_for(self, is_folder: bool, receive: impl FnOnce(JsValue) + 'static) {
         spawn_local(async move {
             let chosen = async { scripts::result::<JsValue>(scripts::transfer().await?.choose(is_folder)).await };
             match chosen.await {
                 Ok(sources) if sources.is_undefined() => {}
-                Ok(sources) => self.receive(sources, address),
+                Ok(sources) => receive(sources),
                 Err(reason) => self.report.set(Some(Report::Failed(format!("Nothing was added: {reason}.")))),
             }
         });
     }
 
-    /// Adds what was dropped or chosen to the home directory, or makes it the download of an address.
-    pub fn receive(self, sources: JsValue, address: Option<String>) {
+    /// Takes what was dropped. An embedded page has no store for notes.
+    pub fn receive_drop(self, sources: JsValue, address: Option<String>) {
+        let place = if self.router.route.get_untracked() == Route::YourNotes { Place::Notes } else { Place::Elsewhere };
+        self.receive(sources, address, Some(place).filter(|_| !self.router.embedded));
+    }
+
+    /// Adds files to the home directory, or makes one the download of an address. With a place, they may be notes.
+    fn receive(self, sources: JsValue, address: Option<String>, place: Option<Place>) {
         let work: Work = match address {
             Some(address) => Box::pin(self.supply(sources, address)),
-            None => Box::pin(self.add(sources)),
+            None => Box::pin(self.add(sources, place)),
         };
         self.transfer("Nothing was added".to_owned(), work);
     }
 
-    async fn add(self, sources: JsValue) -> Result<Option<Report>, String> {
-        let packed: Packed = scripts::result(scripts::transfer().await?.pack(&sources, &self.reporter())).await?;
+    async fn add(self, sources: JsValue, place: Option<Place>) -> Result<Option<Report>, String> {
+        let select_notes = place.map(notes::selector).unwrap_or_default();
+        let packing = scripts::transfer().await?.pack(&sources, &self.reporter(), &select_notes);
+        let packed: Packed = scripts::result(packing).await?;
         // It was a scenario, which the script has opened.
         if packed.is_undefined() {
             return Ok(None);
         }
+        if let Some(dropped) = packed.dropped() {
+            return self.keep_notes(dropped).await;
+        }
+        if self.world.phase.get_untracked() != Phase::Ready {
+            self.progress.set("Waiting for the cluster…".to_owned());
+            self.world.taken_over().await;
+        }
+
         let file = |file: JsValue| {
             let file: PackedFile = file.unchecked_into();
             ParcelFile { path: file.path(), size: file.size(), is_executable: file.is_executable() }

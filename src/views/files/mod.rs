@@ -5,11 +5,13 @@ mod edits;
 mod hub;
 mod intake;
 mod internet;
+mod notes;
 mod scripts;
 mod transfers;
 mod tree;
 
 pub use hub::Hub;
+pub use transfers::LatestTransfer;
 pub(crate) use transfers::lazy_transfers;
 
 use crate::base::{
@@ -25,7 +27,6 @@ use internet::Addresses;
 use leptos::{html, prelude::*, task::spawn_local_scoped_with_cancellation};
 use lesson::spotlight::View;
 use page::files::{HOME, path_of};
-use transfers::LatestTransfer;
 use tree::{Folders, Tree};
 use wasm_bindgen_futures::spawn_local;
 

@@ -15,7 +15,7 @@ extern "C" {
     #[wasm_bindgen(method)]
     pub fn choose(this: &Transfer, is_folder: bool) -> Promise;
     #[wasm_bindgen(method)]
-    pub fn pack(this: &Transfer, sources: &JsValue, progress: &JsValue) -> Promise;
+    pub fn pack(this: &Transfer, sources: &JsValue, progress: &JsValue, select_notes: &JsValue) -> Promise;
     #[wasm_bindgen(method, js_name = packOne)]
     pub fn pack_one(this: &Transfer, sources: &JsValue, address: &str) -> Promise;
     #[wasm_bindgen(method, js_name = packBytes)]
@@ -35,6 +35,24 @@ extern "C" {
     pub fn gzip(this: &Packed) -> JsValue;
     #[wasm_bindgen(method, getter)]
     pub fn remark(this: &Packed) -> String;
+    #[wasm_bindgen(method, getter)]
+    pub fn dropped(this: &Packed) -> Option<DroppedNotes>;
+
+    /// What [`Transfer::pack`] has found instead, if the files are notes.
+    pub type DroppedNotes;
+    #[wasm_bindgen(method, getter)]
+    pub fn notes(this: &DroppedNotes) -> Array;
+    #[wasm_bindgen(method, getter, js_name = leftOut)]
+    pub fn left_out(this: &DroppedNotes) -> usize;
+
+    /// It only has its content among [`DroppedNotes`].
+    pub type DroppedNote;
+    #[wasm_bindgen(method, getter)]
+    pub fn path(this: &DroppedNote) -> String;
+    #[wasm_bindgen(method, getter)]
+    pub fn size(this: &DroppedNote) -> f64;
+    #[wasm_bindgen(method, getter)]
+    pub fn content(this: &DroppedNote) -> Uint8Array;
 
     pub type PackedFile;
     #[wasm_bindgen(method, getter)]

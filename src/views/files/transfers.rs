@@ -25,7 +25,7 @@ fn Transfers() -> impl IntoView {
     let dropped = scripts::listener(move |pair| {
         let pair: Array = pair.unchecked_into();
         layout.reveal(Pane::Console);
-        hub.receive(pair.get(0), pair.get(1).as_string());
+        hub.receive_drop(pair.get(0), pair.get(1).as_string());
     });
     // Without the script, the buttons of the tab say what is wrong.
     spawn_local(async move { scripts::transfer().await.iter().for_each(|script| script.listen(&over, &dropped)) });
@@ -39,7 +39,7 @@ fn Transfers() -> impl IntoView {
         <Show when=move || is_dragging.get()>
             <Portal>
                 <div class="drop-hint">
-                    "Drop files, a folder or an archive into the home directory. They stay in your browser."
+                    "Drop notes to open them, or other files for the home directory. They stay in your browser."
                 </div>
             </Portal>
         </Show>

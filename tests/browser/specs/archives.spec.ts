@@ -15,7 +15,7 @@ async function drop(page: Page, name: string, ...parts: Buffer[]) {
   const { paths, gzip } = await page.evaluate(async ([script, name, bytes]) => {
     const { pack }: typeof import('../../../js/files/transfer.js') = await import(new URL(script, location.href).href);
     const { files, gzip } = (await pack([new File([new Uint8Array(bytes)], name)], () => {}))!;
-    return { paths: files.map(({ path }) => path), gzip: [...gzip] };
+    return { paths: files!.map(({ path }) => path), gzip: [...gzip!] };
   }, [`${folder}/transfer.js`, name, Array.from(Buffer.concat(parts))] as const);
   return { paths, text: gunzipSync(Buffer.from(gzip)).toString() };
 }

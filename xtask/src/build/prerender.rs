@@ -250,6 +250,8 @@ fn main(base: &str, route: &Route, body: &str, poster: &str) -> String {
              href=\"{base}{list}\">Contents</a></p></nav>"
         );
         ("split", nav)
+    } else if path == lesson::site::YOUR_NOTES.path {
+        ("split", String::new())
     } else {
         ("wide", String::new())
     };

@@ -72,6 +72,9 @@ pub const ETCD: Page = page(
     "etcd playground",
     "Try etcdctl on a simulated etcd cluster in your browser. Kill the leader, watch a Raft election, restore a snapshot.",
 );
+pub const YOUR_NOTES: Page =
+    page("your-notes", "Your notes", "Drop your own Markdown files here, and try their commands on a cluster.")
+        .found_as("Open your own Kubernetes notes beside a cluster");
 /// One for each of the [tools with drills](crate::drill::TOOLS), in their order.
 pub const CHEAT_SHEETS: [Page; 2] = [ETCDCTL_SHEET, KUBECTL_SHEET];
 const ETCDCTL_SHEET: Page = page(
@@ -103,6 +106,7 @@ pub static PAGES: &[Page] = &[
         .found_as("CKA and CKAD mock exam"),
     page("playground", "Playground", "Paste your own YAML into the editor, or drop a chart, and see your application.")
         .found_as("Kubernetes playground"),
+    YOUR_NOTES,
     ETCD,
     ETCDCTL_SHEET,
     KUBECTL_SHEET,

@@ -55,6 +55,8 @@ routes! {
         Practice: "practice",
         /// The editor beside the cluster.
         Playground: "playground",
+        /// The learner's own Markdown, of which the part after `#` names a file.
+        YourNotes: "your-notes",
         /// Every track.
         Tracks: "tracks",
         /// What is due, and the next step. Its former path, `review`, still works.
@@ -124,6 +126,7 @@ impl Route {
                 | Self::Note(_)
                 | Self::Lab(_)
                 | Self::Playground
+                | Self::YourNotes
                 | Self::Cluster
                 | Self::Console
         )
@@ -138,6 +141,7 @@ impl Route {
             Self::Drills if fragment == "etcdctl" => Self::Etcd,
             Self::Tour | Self::Tracks | Self::Track(_) | Self::Today | Self::Notes | Self::Note(_) => Self::Learn,
             Self::Trial(_) => Self::Learn,
+            Self::YourNotes => Self::Playground,
             Self::Drills | Self::Questions | Self::Labs | Self::Lab(_) | Self::Incidents | Self::Exam => Self::Practice,
             route => route,
         }
@@ -189,8 +193,8 @@ pub fn of_page(path: &str, query: &str) -> Route {
     match embedded(path, query) {
         Some("") => Route::Cluster,
         Some(rest) => match Route::parse(rest) {
-            // The editor stores a draft, so other sites cannot show it.
-            Route::Write => Route::NotFound,
+            // These pages need the store, so other sites cannot show them.
+            Route::Write | Route::YourNotes => Route::NotFound,
             Route::Front => Route::Tour,
             Route::Etcd => Route::Cluster,
             route => route,

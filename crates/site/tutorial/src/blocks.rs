@@ -107,6 +107,11 @@ impl Block {
         Self { commands: vec![Command { text, line, addressee: Addressee::OwnShell, shown: None }], ..Self::default() }
     }
 
+    /// Whether it only writes a file.
+    pub fn is_saving(&self) -> bool {
+        matches!(&self.commands[..], [command] if command.addressee == Addressee::OwnShell && scripts::is_writing(&command.text))
+    }
+
     /// Its commands, one below the other.
     pub fn text(&self) -> String {
         self.commands.iter().map(|command| command.text.as_str()).collect::<Vec<_>>().join("\n")
@@ -196,7 +201,7 @@ impl Code<'_> {
         }
         if let Some(Role::Run(block)) = before {
             let is_plain = is_shell(self.info) || PLAIN.contains(&language.as_str());
-            let is_script = script.first().is_some_and(|command| Statement::of(&command.text).is_command());
+            let is_script = begins_with_command(text);
             let asked = block.text().replace([' ', '='], "");
             let is_asked = ["-o", "--output"].iter().any(|flag| asked.contains(&format!("{flag}{language}")));
             let is_output = if is_plain { !is_script } else { is_asked && !asked.contains('>') };
@@ -307,8 +312,11 @@ fn split(text: &str, first_line: usize, style: Style) -> Vec<Command> {
 }
 
 /// Splits a line after its prompt.
-fn prompted(line: &str) -> Option<(Addressee, &str)> {
+pub(crate) fn prompted(line: &str) -> Option<(Addressee, &str)> {
     let line = line.trim_start();
+    if let Some(command) = after_arrow(line) {
+        return Some((Addressee::AnyShell, command));
+    }
     let (at, sign) = line.match_indices(['$', '#', '>']).find(|(at, _)| line[at + 1..].starts_with(' '))?;
     let (prompt, rest) = (&line[..at], &line[at + 2..]);
     let is_word =
@@ -328,8 +336,40 @@ fn prompted(line: &str) -> Option<(Addressee, &str)> {
     Some((addressee, rest))
 }
 
+/// The command after the prompt of oh-my-zsh (`➜  ~ `, `➜  app git:(main) ✗ `), of Starship (`❯ `) or of KodeKloud
+/// (`controlplane ~ ➜  `).
+fn after_arrow(line: &str) -> Option<&str> {
+    if let Some(after) = line.strip_prefix("➜ ") {
+        let (_, mut rest) = first_word(after);
+        // Some people remove the folder, and a folder can have the name of a tool.
+        if Statement::of(after).is_command() && !Statement::of(rest).is_command() && !rest.starts_with("git:(") {
+            return Some(after.trim_start());
+        }
+        for mark in ["git:(", "✗"] {
+            if rest.starts_with(mark) {
+                rest = first_word(rest).1;
+            }
+        }
+        return Some(rest);
+    }
+
+    let (prompt, rest) = ["❯ ", "➜ ", "✖ "].iter().find_map(|sign| line.split_once(sign))?;
+    let place: Vec<&str> = prompt.split_whitespace().collect();
+    match place[..] {
+        [] if line.starts_with('❯') => Some(rest.trim_start()),
+        [_, folder] if folder.starts_with(['~', '/']) => Some(rest.trim_start()),
+        _ => None,
+    }
+}
+
+/// Whether the first line of a block is certainly a command, with or without a prompt.
+pub(crate) fn begins_with_command(text: &str) -> bool {
+    let Some(first) = split(text, 1, Style::Script).into_iter().next() else { return false };
+    Statement::of(prompted(&first.text).map_or(&first.text, |(_, command)| command)).is_command()
+}
+
 /// Whether a line looks like something that programs print, and that nobody would type.
-fn is_output(line: &str) -> bool {
+pub(crate) fn is_output(line: &str) -> bool {
     let line = line.trim();
     let (first, rest) = first_word(line);
     if assigned(first).is_some() || first.contains("()") || line.ends_with(';') || Statement::of(line).uses_client() {
@@ -378,6 +418,9 @@ mod tests {
             ("$ a \\\n> b\nout\n# next\n$ c", "[a \\\nb -> out, c]"),
             ("cat <<E\n$ a\nName: b\nE", "[cat <<E\n$ a\nName: b\nE]"),
             ("127.0.0.1:6379> GET a\n(nil)", "[GET a -> (nil)]"),
+            ("➜  ~ ls -l\nbin\n➜  app git:(main) ✗ pwd", "[ls -l -> bin, pwd]"),
+            ("➜  etcd etcdctl get a\n➜ kubectl get ns", "[etcdctl get a, kubectl get ns]"),
+            ("controlplane ~ ➜  ls\n✖ failed\n❯ pwd", "[ls -> ✖ failed, pwd]"),
             ("/ # ls\nbin", "[ls -> bin]"),
             ("kubectl get ns\nNAME\ndefault", "[kubectl get ns -> NAME\ndefault]"),
             ("{\nls\n}", "[{\nls\n}]"),

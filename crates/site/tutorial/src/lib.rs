@@ -12,6 +12,7 @@ pub mod foreign;
 mod killercoda;
 mod markdown;
 mod names;
+pub mod notes;
 pub mod play;
 mod render;
 pub mod runner;

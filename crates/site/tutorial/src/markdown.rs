@@ -74,8 +74,13 @@ impl Source {
 
 /// The pieces of a text that begins at this line, each with its line. That of a fenced block is the one after its fence.
 pub(crate) fn pieces(text: &str, first_line: usize) -> Vec<(usize, Piece)> {
+    pieces_with(text, first_line, Options::empty())
+}
+
+/// The same with further extensions of Markdown.
+pub(crate) fn pieces_with(text: &str, first_line: usize, more: Options) -> Vec<(usize, Piece)> {
     let source = Source::of(text);
-    let parser = Parser::new_ext(&source.text, Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH);
+    let parser = Parser::new_ext(&source.text, Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH | more);
     let mut events = TextMergeWithOffset::new(parser.into_offset_iter());
     let mut pieces: Vec<(usize, Piece)> = Vec::new();
     while let Some((event, range)) = events.next() {

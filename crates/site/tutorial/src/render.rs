@@ -227,15 +227,24 @@ impl Renderer<'_, '_> {
             return Ok(escape(address));
         }
         let path = resolve(&self.step.file, &address.split(['?', '#']).next().unwrap_or(address).replace("%20", " "))?;
-        let known = PICTURES.iter().find(|(ending, _)| path.to_ascii_lowercase().ends_with(ending));
-        let (_, kind) = known.ok_or_else(|| format!("`{path}` is not a PNG, JPEG, GIF, WebP or SVG file"))?;
-        Ok(format!("data:image/{kind};base64,{}", STANDARD.encode(self.files.bytes(&path)?)))
+        let kind = picture_type(&path).ok_or_else(|| format!("`{path}` is not a PNG, JPEG, GIF, WebP or SVG file"))?;
+        Ok(data_address(kind, &self.files.bytes(&path)?))
     }
+}
+
+/// The media type of a picture, without `image/`; `None` for any other file.
+pub(crate) fn picture_type(path: &str) -> Option<&'static str> {
+    let path = path.to_ascii_lowercase();
+    PICTURES.iter().find(|(ending, _)| path.ends_with(ending)).map(|(_, kind)| *kind)
+}
+
+pub(crate) fn data_address(picture_type: &str, bytes: &[u8]) -> String {
+    format!("data:image/{picture_type};base64,{}", STANDARD.encode(bytes))
 }
 
 const COPY: &str = "<button type=\"button\" class=\"button small copy-button\">Copy</button>";
 
-fn is_on_the_web(address: &str) -> bool {
+pub(crate) fn is_on_the_web(address: &str) -> bool {
     address.starts_with("https://") || address.starts_with("http://")
 }
 

@@ -57,7 +57,13 @@ pub fn writing(path: &str, text: &str) -> String {
     feeding("cat", path, text)
 }
 
-/// The same for any file.
+/// Whether a command comes from [`writing`].
+pub(crate) fn is_writing(command: &str) -> bool {
+    let first = command.lines().next().unwrap_or_default();
+    (first.starts_with("cat > ") || first.starts_with("mkdir -p ")) && first.contains(" <<'EOF")
+}
+
+/// The same as [`writing`] for any file.
 pub(crate) fn writing_bytes(path: &str, bytes: &[u8]) -> String {
     feeding("base64 -d", path, &STANDARD.encode(bytes))
 }

@@ -21,23 +21,61 @@ pub(crate) fn attribute<'a>(tag: &'a str, name: &str) -> Option<&'a str> {
     rest[1..].split(quote).next()
 }
 
-/// Makes HTML harmless. `picture` renders an image from its address and its description.
-pub(crate) fn rewrite(html: &str, picture: &mut dyn FnMut(&str, &str) -> String) -> String {
-    let (mut result, mut rest) = (String::new(), html);
+/// A part of HTML.
+pub(crate) enum Token<'a> {
+    Text(&'a str),
+    /// What is between the angle brackets.
+    Tag(&'a str),
+}
+
+pub(crate) fn tokens(html: &str) -> Vec<Token<'_>> {
+    let (mut tokens, mut rest) = (Vec::new(), html);
     while let Some((text, after)) = rest.split_once('<') {
         let Some((tag, after)) = after.split_once(if after.starts_with("!--") { "-->" } else { ">" }) else { break };
-        result += &escape(&unescape(text));
-        let (slash, bare) = tag.strip_prefix('/').map_or(("", tag), |bare| ("/", bare));
-        let name = bare.split([' ', '\n', '/']).next().unwrap_or_default().to_ascii_lowercase();
-        let is_in = |names: &str| names.split(' ').any(|known| known == name);
-        match attribute(tag, "src").filter(|_| name == "img") {
-            Some(address) => result += &picture(address, attribute(tag, "alt").unwrap_or_default()),
-            None if is_in(KEPT) => result += &format!("<{slash}{name}>"),
-            None if is_in("h1 h2 h3 h4 h5 h6") => result += &format!("<{slash}h2>"),
-            None if is_in(DROPPED) || tag.starts_with("!--") => {}
-            None => result += &escape(&format!("<{tag}>")),
-        }
+        tokens.extend([Token::Text(text), Token::Tag(tag)]);
         rest = after;
     }
-    result + &escape(&unescape(rest))
+
+    tokens.push(Token::Text(rest));
+    tokens.retain(|token| !matches!(token, Token::Text("")));
+    tokens
+}
+
+/// The name of an opening or a closing tag, in lower case.
+pub(crate) fn name(tag: &str) -> String {
+    tag.strip_prefix('/').unwrap_or(tag).split([' ', '\n', '/']).next().unwrap_or_default().to_ascii_lowercase()
+}
+
+/// What remains of a tag, which may be nothing; `None` if it has to be shown as text.
+pub(crate) fn harmless(tag: &str) -> Option<String> {
+    let (slash, name) = (if tag.starts_with('/') { "/" } else { "" }, name(tag));
+    let is_in = |names: &str| names.split(' ').any(|known| known == name);
+
+    if is_in(KEPT) {
+        Some(format!("<{slash}{name}>"))
+    } else if is_in("h1 h2 h3 h4 h5 h6") {
+        Some(format!("<{slash}h2>"))
+    } else {
+        (is_in(DROPPED) || tag.starts_with("!--")).then(String::new)
+    }
+}
+
+/// Whether it is a known tag, in contrast to a placeholder such as `<pod>`.
+pub(crate) fn is_html(tag: &str) -> bool {
+    name(tag) == "img" || harmless(tag).is_some()
+}
+
+/// Makes HTML harmless. `picture` renders an image from its address and its description.
+pub(crate) fn rewrite(html: &str, picture: &mut dyn FnMut(&str, &str) -> String) -> String {
+    let mut result = String::new();
+    for token in tokens(html) {
+        result += &match token {
+            Token::Text(text) => escape(&unescape(text)),
+            Token::Tag(tag) => match attribute(tag, "src").filter(|_| name(tag) == "img") {
+                Some(address) => picture(address, attribute(tag, "alt").unwrap_or_default()),
+                None => harmless(tag).unwrap_or_else(|| escape(&format!("<{tag}>"))),
+            },
+        };
+    }
+    result
 }

@@ -2,7 +2,6 @@
 
 use crate::blocks::{self, Item, Role};
 use crate::markdown::{self, INDENTED, Piece};
-use crate::statement::Statement;
 
 /// The first lines of such blocks: all indented ones, and the fenced ones that begin with a tool of Kubernetes or etcd.
 pub fn unmarked_blocks(text: &str) -> Vec<usize> {
@@ -19,7 +18,7 @@ pub fn unmarked_blocks(text: &str) -> Vec<usize> {
             Item::Code { info, text, line } => {
                 let has_mark = matches!(&pieces[place].1, Piece::Code(code) if code.mark.is_some());
                 let is_ignored = !std::mem::take(&mut is_skipped) && role == Role::Nothing && !has_mark;
-                if is_ignored && (info == INDENTED || info.is_empty() && begins_with_command(text)) {
+                if is_ignored && (info == INDENTED || info.is_empty() && blocks::begins_with_command(text)) {
                     lines.push(*line);
                 }
             }
@@ -27,9 +26,4 @@ pub fn unmarked_blocks(text: &str) -> Vec<usize> {
         }
     }
     lines
-}
-
-fn begins_with_command(text: &str) -> bool {
-    let first = text.lines().find(|line| !line.trim().is_empty() && !line.starts_with('#'));
-    first.is_some_and(|line| Statement::of(line.trim_start_matches("$ ")).is_command())
 }

@@ -80,7 +80,10 @@ fn Running() -> impl IntoView {
     let link = DeskLink::from_context();
     keep_to_the_console();
     Effect::new(move |_| {
-        if matches!(link.router.route.get(), Route::Front | Route::Etcd | Route::Playground | Route::Cluster) {
+        if matches!(
+            link.router.route.get(),
+            Route::Front | Route::Etcd | Route::Playground | Route::YourNotes | Route::Cluster
+        ) {
             link.router.go(&Route::Exam);
         }
     });

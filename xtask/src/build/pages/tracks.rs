@@ -91,7 +91,8 @@ pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String 
          path\">{}</ol><p class=\"shortcuts\"><span>Never used a terminal? <a href=\"{base}tracks/from-zero\">Start \
          with the shell</a></span> <span>Short of time? \
          <a href=\"{base}notes/cluster-architecture\">Read the overview</a>\
-         </span> <span>Some pages are in several tracks, and count in each.</span></p></div></div><h2 class=\"index-title\">Beside the path</h2><ul \
+         </span> <span>Taking another course? <a href=\"{base}your-notes\">Open your own notes</a></span> \
+         <span>Some pages are in several tracks, and count in each.</span></p></div></div><h2 class=\"index-title\">Beside the path</h2><ul \
          class=\"tiles pictured side-roads\">{side_roads}</ul>",
         path(context, content),
     )

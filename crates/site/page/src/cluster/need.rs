@@ -44,6 +44,7 @@ impl Need {
             Route::Front | Route::Tour => Self::Website,
             Route::Etcd => Self::Etcd,
             Route::Playground => Self::Playground,
+            Route::YourNotes => Self::Kubernetes,
             Route::Note(_) | Route::Design => Self::Undecided,
             Route::Lab(name) => Self::Exercise(name.clone()),
             Route::Exam => Self::Task(Series::MockExams),

@@ -1,9 +1,10 @@
 //! The whole store as one file. It is text with a line for each thing: `session ENTRY TEXT` or `value KEY TEXT`, where
 //! all but the key is in base64. It is written and read line by line, so its size has no limit. A line
-//! `disks HEADER BLOB…` belongs to the session in the next line. The site compresses the file with gzip.
+//! `disks HEADER BLOB…` belongs to the session in the next line, and each `picture PATH BYTES` to the next
+//! `notes FORMAT BUNDLE`. The site compresses the file with gzip.
 
 use super::attempts::{Ticks, current_id};
-use super::{Browser, Draft, Entry, Kind, Origin, Records, Snapshot, Store, Written};
+use super::{Browser, Draft, Entry, Kind, Origin, Records, Snapshot, Store, Written, notes};
 use crate::session::{self, FILE_BYTES};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use std::sync::Arc;
@@ -22,6 +23,8 @@ pub const HEAD: &str = "kubarium-backup 1";
 pub struct Report {
     pub sessions: usize,
     pub kinds: Vec<Kind>,
+    /// Whether it includes the learner's own notes.
+    pub has_notes: bool,
     /// A sentence for each thing that went wrong.
     pub troubles: Vec<String>,
 }
@@ -34,6 +37,9 @@ impl Report {
     pub fn words(&self, beginning: &str, nothing: &str) -> String {
         let clusters = crate::words::count(self.sessions as u32, "cluster");
         let mut things = Vec::from_iter((self.sessions > 0).then_some(clusters.as_str()));
+        if self.has_notes {
+            things.push("your notes");
+        }
         for noun in self.kinds.iter().map(|kind| kind.noun()) {
             if !things.contains(&noun) {
                 things.push(noun);
@@ -96,7 +102,9 @@ impl<B: Browser> Store<B> {
         for draft in &unwritten {
             self.export_session(draft, put).await;
         }
-        let entries = self.stored_entries().await.unwrap_or_else(|_| {
+        let entries = self.stored_entries().await;
+        let has_database = entries.is_ok();
+        let entries = entries.unwrap_or_else(|_| {
             report
                 .troubles
                 .push("The browser's database cannot be read, so any clusters in it are missing.".to_owned());
@@ -124,13 +132,30 @@ impl<B: Browser> Store<B> {
                 report.kinds.push(kind);
             }
         }
+
+        // They come last, because an earlier release stops reading after many lines that it does not know.
+        match self.export_notes(put).await {
+            Ok(has_notes) => report.has_notes = has_notes,
+            Err(trouble) if has_database => {
+                report.troubles.push(format!("Your notes are left out: {}.", String::from(trouble)));
+            }
+            Err(_) => {}
+        }
         report
     }
 
     /// Begins an import.
     pub fn import(&self) -> Import<'_, B> {
         self.flush_records();
-        Import { store: self, line: String::new(), lines: 0, disks: None, ticks: Vec::new(), report: Report::default() }
+        Import {
+            store: self,
+            line: String::new(),
+            lines: 0,
+            disks: None,
+            pictures: Vec::new(),
+            ticks: Vec::new(),
+            report: Report::default(),
+        }
     }
 }
 
@@ -142,6 +167,8 @@ pub struct Import<'a, B> {
     lines: usize,
     /// Those in the previous line.
     disks: Option<Arc<Snapshot>>,
+    /// Those since the previous notes, with their paths.
+    pictures: Vec<(String, Vec<u8>)>,
     /// They wait for the end, because the record of learning, which follows the sessions, knows their true levels.
     ticks: Vec<Ticks>,
     report: Report,
@@ -183,10 +210,23 @@ impl<B: Browser> Import<'_, B> {
                 let values = rest.split(' ').map(|value| STANDARD.decode(value).ok()).collect::<Option<_>>()?;
                 self.disks = Some(Arc::new(Snapshot::from_values(values)?));
             }
+            ("picture", _) => self.pictures.push((decoded(name)?, STANDARD.decode(text).ok()?)),
+            ("notes", _) => {
+                let pictures = std::mem::take(&mut self.pictures);
+                self.add_notes(notes::bundle_in(name, text)?, pictures).await;
+            }
             ("session", _) => self.add_session(&Draft { disks, ..session_in(line)? }).await,
             _ => self.report.troubles.push(format!("Line {} needs a later version of this site.", self.lines)),
         }
         Some(())
+    }
+
+    async fn add_notes(&mut self, bundle: notes::Bundle, pictures: Vec<(String, Vec<u8>)>) {
+        let name = bundle.name.clone();
+        match self.store.import_notes(bundle, pictures).await.map_err(String::from) {
+            Ok(is_new) => self.report.has_notes |= is_new,
+            Err(reason) => self.report.troubles.push(format!("“{name}” was not imported: {reason}.")),
+        }
     }
 
     /// # Errors

@@ -1,4 +1,4 @@
-//! Everything that a learner makes: sessions, and the small records in [`kinds`]. No other module touches the browser's
+//! Everything that a learner makes: sessions, their own [`notes`], and the small records in [`kinds`]. No other module touches the browser's
 //! storage, so the export is always complete (docs/internals/store.md).
 //!
 //! [`Store`] only knows a [`Browser`], so its tests run natively. Its `async` functions belong into a part of the site.
@@ -13,6 +13,7 @@ pub mod kinds;
 mod listing;
 pub mod memory;
 mod merge;
+pub mod notes;
 mod outbox;
 mod records;
 mod remark;
@@ -30,7 +31,7 @@ pub use remark::Remark;
 pub use snapshot::Snapshot;
 pub use tables::{Table, Transaction, Trouble};
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// What the tabs of a browser share: values that a page can also write while it closes, and a database.
@@ -83,6 +84,8 @@ pub struct Store<B> {
     unwritten: RefCell<Vec<records::Unwritten>>,
     /// In the order of [`Kind`].
     latest_writes: RefCell<[records::LatestWrite; Kind::ALL.len()]>,
+    /// How often this page has changed the learner's notes.
+    changes_of_notes: Cell<u32>,
 }
 
 impl<B: Browser> Store<B> {
@@ -100,6 +103,7 @@ impl<B: Browser> Store<B> {
             writing: RefCell::default(),
             unwritten: RefCell::default(),
             latest_writes: RefCell::default(),
+            changes_of_notes: Cell::default(),
         }
     }
 

@@ -20,7 +20,7 @@ pub enum Table {
     Texts,
     /// A [`Piece`] for each [`piece_key`].
     Pieces,
-    /// The content for each hash, and the disks of each session (`disk_tables.rs`).
+    /// The content for each hash, the disks of each session (`disk_tables.rs`), and the learner's notes (`notes.rs`).
     Files,
     /// For each hash, the ids of the sessions with that file, and the size of each session's disks.
     Users,

@@ -106,7 +106,7 @@ fn a_report_lists_things_once_and_counts_further_problems() {
         (0, vec![], 3, "Bad. Bad. Bad."),
         (0, vec![], 5, "Bad. Bad. Bad. Further problems: 2."),
     ] {
-        let report = Report { sessions, kinds, troubles: vec!["Bad.".to_owned(); troubles] };
+        let report = Report { sessions, kinds, has_notes: false, troubles: vec!["Bad.".to_owned(); troubles] };
         assert_eq!(report.words("Got", "Nothing."), expected);
     }
 }

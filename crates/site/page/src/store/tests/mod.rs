@@ -1,5 +1,6 @@
 //! The store in a browser that is only memory.
 
+mod notes;
 mod two_tabs;
 
 use super::backup::Report;

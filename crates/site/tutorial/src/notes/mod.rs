@@ -1,0 +1,90 @@
+//! A learner's own notes: any Markdown, with its commands wherever they are written.
+//!
+//! An author's page follows the rules of [`crate::blocks`], because its commands run. Here a command is only put at the
+//! prompt, so the search for commands is wider.
+
+mod address;
+mod commands;
+mod components;
+mod drills;
+pub mod intake;
+mod library;
+mod outdated;
+mod programs;
+mod render;
+mod spans;
+#[cfg(test)]
+mod tests;
+mod title;
+mod words;
+
+pub use address::{Address, heading_id};
+pub use drills::drills_for;
+pub use library::{Contents, Library};
+pub use outdated::Outdated;
+pub use title::title;
+pub use words::placeholder;
+
+use protocol::EtcdRelease;
+
+/// The notes that show what the page does.
+pub const EXAMPLE: &str = include_str!("example.md");
+/// The attribute with which an `<img>` names its file in the [`Library`].
+pub const PICTURE: &str = "data-picture";
+
+/// A file of notes, ready to be shown.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Page {
+    pub title: String,
+    /// The text below the title. A button has the index of its action in the attribute [`crate::scenario::ACTION`].
+    pub html: String,
+    pub actions: Vec<Action>,
+    /// In reading order.
+    pub commands: Vec<Command>,
+    /// The anchors and the words of its sections.
+    pub sections: Vec<(String, String)>,
+}
+
+/// What a button does.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Puts a command at the prompt.
+    Put(String),
+    /// Starts an etcd of this release, and puts the command at its prompt.
+    PutOn(EtcdRelease, String),
+    /// Runs a script that saves or applies a manifest.
+    Run(String),
+}
+
+/// A command in the notes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Command {
+    /// With all its lines, and without its prompt.
+    pub text: String,
+    /// Its first line in the file, from 1.
+    pub line: usize,
+    pub outdated: Option<Outdated>,
+}
+
+impl Page {
+    /// Reads the file with this path. Any text is a page.
+    pub fn read(path: &str, text: &str, library: &Library) -> Self {
+        let text = lesson::unix_text(text);
+        let title = title::split(path, &text);
+        let spans = spans::of_file(path, title.body, title.first_line);
+        Self { title: title.words, ..render::page(path, &spans, library) }
+    }
+
+    /// A sentence about its commands; `None` if it has none.
+    pub fn summary(&self) -> Option<String> {
+        let outdated = self.commands.iter().filter(|command| command.outdated.is_some()).count();
+        Some(match (self.commands.len(), outdated) {
+            (0, _) => return None,
+            (1, 0) => "This page has 1 command.".to_owned(),
+            (1, _) => "This page has 1 command, and it is outdated.".to_owned(),
+            (all, 0) => format!("This page has {all} commands."),
+            (all, 1) => format!("This page has {all} commands, and 1 is outdated."),
+            (all, _) => format!("This page has {all} commands, and {outdated} are outdated."),
+        })
+    }
+}

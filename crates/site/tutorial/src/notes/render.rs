@@ -1,0 +1,418 @@
+//! Turns the parts of a page into HTML. All text is escaped, and all tags come from here, from `tags` and from the
+//! Markdown renderer.
+
+use super::address::{Address, anchor, decoded, heading_id};
+use super::commands::{self, Found};
+use super::spans::{Block, Span};
+use super::{Action, Command, Library, Outdated, PICTURE, Page, components, intake};
+use crate::render::is_on_the_web;
+use crate::scenario::ACTION;
+use crate::scripts;
+use lesson::html::escape;
+use pulldown_cmark::{Event, Tag, TagEnd};
+use std::collections::BTreeMap;
+
+/// The most bytes between `[[` and `]]`.
+const WIKI_LINK_MAX: usize = 300;
+/// The most characters of a flag that stay on one line, which has to fit a phone.
+const FLAG_MAX: usize = 20;
+
+struct Renderer<'a> {
+    path: &'a str,
+    library: &'a Library,
+    page: Page,
+    events: Vec<Event<'static>>,
+    line: usize,
+    /// The tag that ends the open link. Its text has no buttons and no further links.
+    link_end: Option<&'static str>,
+    is_in_heading: bool,
+    /// The levels of the headings above the present place, as they are written.
+    headings: Vec<usize>,
+    /// How many headings have had each anchor.
+    anchors: BTreeMap<String, usize>,
+    /// The components that the present paragraph has named. Only the first mention is a link.
+    named: Vec<&'static str>,
+    /// The remarks on outdated commands, which wait for the end of their line.
+    remarks: Vec<String>,
+}
+
+pub(super) fn page(path: &str, spans: &[(usize, Span)], library: &Library) -> Page {
+    let mut renderer = Renderer {
+        path,
+        library,
+        page: Page::default(),
+        events: Vec::new(),
+        line: 1,
+        link_end: None,
+        is_in_heading: false,
+        headings: Vec::new(),
+        anchors: BTreeMap::new(),
+        named: Vec::new(),
+        remarks: Vec::new(),
+    };
+
+    for (index, (line, span)) in spans.iter().enumerate() {
+        renderer.line = *line;
+        let html = match span {
+            // Some editors put a table of contents there.
+            Span::Text(text) if text.eq_ignore_ascii_case("[toc]") => continue,
+            Span::Text(text) => renderer.text(text),
+            Span::Code(code) => renderer.code(code),
+            Span::Block(block) => renderer.end_paragraph() + &renderer.block(block),
+            Span::Picture { address, words } => renderer.picture(address, words),
+            Span::Link(address) => renderer.end_link() + &renderer.start_link(address),
+            Span::LinkEnd => renderer.end_link(),
+            Span::Html(tag) if ["</td>", "</li>", "</p>"].contains(&tag.as_str()) => renderer.end_paragraph() + tag,
+            Span::Html(tag) => tag.clone(),
+            Span::Other(Event::SoftBreak) if is_beside_command(spans, index) => renderer.end_line(),
+            Span::Other(event) => {
+                renderer.other(event.clone(), &spans[index + 1..]);
+                continue;
+            }
+        };
+        renderer.push(html);
+    }
+
+    let end = renderer.end_paragraph();
+    renderer.push(end);
+    pulldown_cmark::html::push_html(&mut renderer.page.html, renderer.events.into_iter());
+    renderer.page
+}
+
+/// Whether a line before or after a line break is nothing but a command, which Markdown would run into its neighbors.
+fn is_beside_command(spans: &[(usize, Span)], index: usize) -> bool {
+    let span = |index: Option<usize>| spans.get(index?).map(|(_, span)| span);
+    let is_edge = |span: Option<&Span>| matches!(span, None | Some(Span::Other(_)));
+    let is_command = |span: Option<&Span>| match span {
+        Some(Span::Code(code)) => commands::in_code(code).is_some(),
+        Some(Span::Text(text)) => commands::in_prose(text).first().is_some_and(|found| found.place.start <= "$ ".len()),
+        _ => false,
+    };
+
+    is_command(span(index.checked_sub(1))) && is_edge(span(index.checked_sub(2)))
+        || is_command(span(Some(index + 1))) && is_edge(span(Some(index + 2)))
+}
+
+/// Sentences with code between backticks.
+fn sentences(text: &str) -> String {
+    let part = |(index, part): (usize, &str)| match index % 2 {
+        0 => escape(part),
+        _ => format!("<code>{}</code>", escape(part)),
+    };
+    text.split('`').enumerate().map(part).collect()
+}
+
+/// A browser would break a line after the hyphen of `-o`.
+fn with_whole_flags(command: &str) -> String {
+    let word = |word: &str| {
+        let length = word.find(|c: char| !c.is_ascii_alphanumeric() && c != '-').unwrap_or(word.len());
+        match word.split_at(length.min(FLAG_MAX)) {
+            (flag, rest) if flag.starts_with('-') => format!("<span>{flag}</span>{}", escape(rest)),
+            _ => escape(word),
+        }
+    };
+    command.split_inclusive(' ').map(word).collect()
+}
+
+fn web_link(address: &str) -> String {
+    format!("<a href=\"{}\" target=\"_blank\" rel=\"noopener noreferrer\">", escape(address))
+}
+
+impl Renderer<'_> {
+    fn push(&mut self, html: String) {
+        self.events.push(Event::InlineHtml(html.into()));
+    }
+
+    /// `following` are the spans after the event.
+    fn other(&mut self, event: Event<'static>, following: &[(usize, Span)]) {
+        let is_inline = matches!(
+            event,
+            Event::SoftBreak
+                | Event::HardBreak
+                | Event::Start(Tag::Emphasis | Tag::Strong | Tag::Strikethrough)
+                | Event::End(TagEnd::Emphasis | TagEnd::Strong | TagEnd::Strikethrough)
+        );
+        if !is_inline {
+            let end = self.end_paragraph();
+            self.push(end);
+        }
+
+        let html = match event {
+            Event::HardBreak => self.end_line(),
+            Event::Start(Tag::Heading { level, .. }) => self.start_heading(level as usize, following),
+            Event::End(TagEnd::Heading(_)) => {
+                self.is_in_heading = false;
+                format!("</h{}>", self.heading_level())
+            }
+            Event::TaskListMarker(is_done) => (if is_done { "☑ " } else { "☐ " }).to_owned(),
+            // Alignments would become inline styles.
+            Event::Start(Tag::Table(_)) => {
+                self.push("<div class=\"table\">".to_owned());
+                return self.events.push(Event::Start(Tag::Table(Vec::new())));
+            }
+            Event::End(TagEnd::Table) => {
+                self.events.push(event);
+                "</div>".to_owned()
+            }
+            event => return self.events.push(event),
+        };
+        self.push(html);
+    }
+
+    /// The title is the first level, and no level is left out.
+    fn heading_level(&self) -> usize {
+        self.headings.len().min(5) + 1
+    }
+
+    fn start_heading(&mut self, level: usize, following: &[(usize, Span)]) -> String {
+        let mut words = String::new();
+        for (_, span) in following {
+            match span {
+                Span::Text(text) | Span::Code(text) => words += text,
+                Span::Other(Event::End(TagEnd::Heading(_))) => break,
+                _ => {}
+            }
+        }
+
+        // GitHub numbers repeated headings in the same way.
+        let mut anchor = anchor(&words);
+        let earlier = self.anchors.entry(anchor.clone()).and_modify(|count| *count += 1).or_insert(0);
+        if *earlier > 0 {
+            anchor += &earlier.to_string();
+        }
+
+        self.is_in_heading = true;
+        self.headings.retain(|above| *above < level);
+        self.headings.push(level);
+        let tag = format!("<h{} id=\"{}\" tabindex=\"-1\">", self.heading_level(), heading_id(&anchor));
+        if self.headings.len() == 1 && !anchor.is_empty() {
+            self.page.sections.push((anchor, words));
+        }
+        tag
+    }
+
+    fn end_line(&mut self) -> String {
+        if self.remarks.is_empty() { "<br>".to_owned() } else { std::mem::take(&mut self.remarks).concat() }
+    }
+
+    fn end_paragraph(&mut self) -> String {
+        self.named.clear();
+        self.end_link() + &std::mem::take(&mut self.remarks).concat()
+    }
+
+    /// The attribute of the button for an action.
+    fn action(&mut self, action: Action) -> String {
+        self.page.actions.push(action);
+        format!("{ACTION}=\"{}\"", self.page.actions.len() - 1)
+    }
+
+    /// Unlike a `<button>`, this element wraps with the text around it.
+    fn put_button(&mut self, command: &str, shown: &str, class: &str) -> String {
+        let action = self.action(Action::Put(command.to_owned()));
+        format!("<code class=\"{class}\" role=\"button\" tabindex=\"0\" {action}>{}</code>", with_whole_flags(shown))
+    }
+
+    fn command(&mut self, found: &Found, shown: &str, line: usize) -> String {
+        let outdated = Outdated::of(&found.text);
+        let class = if outdated.is_some() { "own-command outdated" } else { "own-command" };
+        let button = self.put_button(&found.text, shown, class);
+
+        if let Some(outdated) = &outdated {
+            let remark = self.remark(outdated);
+            self.remarks.push(remark);
+        }
+        self.page.commands.push(Command { text: found.text.clone(), line, outdated });
+        button
+    }
+
+    fn remark(&mut self, outdated: &Outdated) -> String {
+        let mut html = format!("<strong>Outdated.</strong> {}", sentences(&outdated.reason));
+        if let Some(today) = &outdated.today {
+            html += &format!(" Today: {}", self.put_button(today, today, "own-command"));
+        }
+        if let Some((release, command)) = &outdated.works_on {
+            let action = self.action(Action::PutOn(*release, command.clone()));
+            html += &format!(" <button type=\"button\" {action}>Try the old form on etcd {}</button>", release.name());
+        }
+        format!("<span class=\"own-remark\" role=\"note\">{html}</span>")
+    }
+
+    fn code(&mut self, code: &str) -> String {
+        let plain = format!("<code>{}</code>", escape(code));
+        if self.link_end.is_some() {
+            return plain;
+        }
+
+        // Code between single backticks may have several lines.
+        if code.contains('\n') {
+            let found = commands::in_block(code, commands::Evidence::Program);
+            if !found.is_empty() {
+                return format!("<span class=\"own-lines\">{}</span>", self.with_buttons(code, &found));
+            }
+        }
+
+        match (commands::in_code(code), &components::named_in(code)[..]) {
+            (Some(found), _) if !self.is_only_topic(&found) => self.command(&found, code, self.line),
+            (_, [(place, id)]) if place.len() == code.len() => self.component(id, plain),
+            _ => plain,
+        }
+    }
+
+    /// A heading such as "kubectl apply" names a topic.
+    fn is_only_topic(&self, found: &Found) -> bool {
+        self.is_in_heading && found.text.split(' ').count() < 3
+    }
+
+    /// Code in which each command is a button.
+    fn with_buttons(&mut self, code: &str, commands: &[Found]) -> String {
+        let (mut html, mut position, mut line) = (String::new(), 0, self.line);
+        for found in commands {
+            let (before, shown) = (&code[position..found.place.start], &code[found.place.clone()]);
+            line += before.matches('\n').count();
+            html += &escape(before);
+            html += &self.command(found, shown, line);
+            line += shown.matches('\n').count();
+            position = found.place.end;
+        }
+        html + &escape(&code[position..])
+    }
+
+    fn block(&mut self, block: &Block) -> String {
+        let code = self.with_buttons(&block.text, &block.commands);
+        let remarks = std::mem::take(&mut self.remarks).concat();
+        let Some(name) = &block.file else { return format!("<pre>{code}</pre>{remarks}") };
+
+        let mut button = |script: String, words: &str| {
+            let action = self.action(Action::Run(script));
+            format!("<button type=\"button\" class=\"button small\" {action}>{}</button>", escape(words))
+        };
+        let saving = scripts::writing(name, &block.text);
+        let mut buttons = button(saving.clone(), &format!("Save as {name}"));
+        if block.is_object() {
+            buttons += &button(format!("{saving}\nkubectl apply -f {}", scripts::quoted(name)), "Save and apply");
+        }
+        format!("<div class=\"step-block\"><pre>{code}</pre>{buttons}</div>")
+    }
+
+    fn text(&mut self, text: &str) -> String {
+        if self.link_end.is_some() {
+            return escape(text);
+        }
+
+        let (mut html, mut position) = (String::new(), 0);
+        for found in commands::in_prose(text) {
+            if !self.is_only_topic(&found) {
+                html += &self.prose(&text[position..found.place.start]);
+                html += &self.command(&found, &text[found.place.clone()], self.line);
+                position = found.place.end;
+            }
+        }
+        html + &self.prose(&text[position..])
+    }
+
+    /// Text without commands, in which `[[links]]` become links.
+    fn prose(&mut self, text: &str) -> String {
+        let mut parts = text.split("[[");
+        let mut before = parts.next().unwrap_or_default().to_owned();
+        let mut html = String::new();
+        for part in parts {
+            let Some((inside, after)) = part.split_once("]]").filter(|(inside, _)| inside.len() <= WIKI_LINK_MAX)
+            else {
+                before.extend(["[[", part]);
+                continue;
+            };
+            html += &self.with_addresses(before.strip_suffix('!').unwrap_or(&before));
+            html += &self.wiki_link(inside);
+            after.clone_into(&mut before);
+        }
+        html + &self.with_addresses(&before)
+    }
+
+    fn wiki_link(&mut self, inside: &str) -> String {
+        let (target, label) = inside.split_once('|').unwrap_or((inside, inside));
+        let (name, heading) = target.split_once('#').unwrap_or((target, ""));
+        if intake::is_picture(name) {
+            // After the bar comes a width or a description.
+            return self.picture(name, if label.starts_with(|c: char| c.is_ascii_digit()) { name } else { label });
+        }
+
+        let path = if name.is_empty() { Some(self.path) } else { self.library.named(self.path, name.trim()) };
+        let Some(path) = path else { return escape(label) };
+        let address = Address::Path { path: path.to_owned(), anchor: anchor(heading) };
+        format!("<a href=\"{}\">{}</a>", address.href(), escape(label))
+    }
+
+    /// Text in which bare addresses become links.
+    fn with_addresses(&mut self, text: &str) -> String {
+        let (mut html, mut position) = (String::new(), 0);
+        for (start, _) in text.match_indices("http") {
+            if start < position || !is_on_the_web(&text[start..]) {
+                continue;
+            }
+            let address = text[start..].split(|c: char| !c.is_ascii_graphic() || "<>\"".contains(c)).next();
+            let address = address.unwrap_or_default().trim_end_matches(['.', ',', ';', ':', ')', '!', '?']);
+
+            html += &self.with_components(&text[position..start]);
+            html += &format!("{}{}</a>", web_link(address), escape(address));
+            position = start + address.len();
+        }
+        html + &self.with_components(&text[position..])
+    }
+
+    fn with_components(&mut self, text: &str) -> String {
+        let (mut html, mut position) = (String::new(), 0);
+        for (place, id) in components::named_in(text) {
+            html += &escape(&text[position..place.start]);
+            position = place.end;
+            html += &self.component(id, escape(&text[place]));
+        }
+        html + &escape(&text[position..])
+    }
+
+    fn component(&mut self, id: &'static str, html: String) -> String {
+        if self.is_in_heading || self.named.contains(&id) {
+            return html;
+        }
+        self.named.push(id);
+        format!("<a class=\"component\" data-component=\"{id}\" href=\"cluster#{id}\">{html}</a>")
+    }
+
+    /// A link that leads nowhere is only its text.
+    fn start_link(&mut self, address: &str) -> String {
+        let (file, heading) = address.split_once('#').unwrap_or((address, ""));
+        let path = if file.is_empty() { Some(self.path) } else { self.library.linked(self.path, file) };
+
+        let start = match path {
+            _ if is_on_the_web(address) => web_link(address),
+            Some(path) if !address.is_empty() => {
+                let address = Address::Path { path: path.to_owned(), anchor: anchor(&decoded(heading)) };
+                format!("<a href=\"{}\">", address.href())
+            }
+            _ => return String::new(),
+        };
+        self.link_end = Some("</a>");
+        start
+    }
+
+    fn end_link(&mut self) -> String {
+        self.link_end.take().unwrap_or_default().to_owned()
+    }
+
+    fn picture(&mut self, address: &str, words: &str) -> String {
+        let name = decoded(address.rsplit(['/', '\\']).next().unwrap_or(address));
+        let description = escape(if words.is_empty() { &name } else { words });
+
+        if address.starts_with("data:image/") {
+            format!("<img src=\"{}\" alt=\"{}\">", escape(address), escape(words))
+        } else if is_on_the_web(address) && self.link_end.is_some() {
+            description
+        } else if is_on_the_web(address) {
+            // The page requests nothing from another host by itself.
+            format!("<span class=\"own-lost\">Picture on another site: {}{description}</a></span>", web_link(address))
+        } else if let Some(path) = self.library.picture(self.path, address) {
+            format!("<img {PICTURE}=\"{}\" alt=\"{description}\">", escape(path))
+        } else {
+            format!("<span class=\"own-lost\">Missing picture: {description}</span>")
+        }
+    }
+}

@@ -1,0 +1,311 @@
+use super::intake::{self, File, Place, Refusal};
+use super::*;
+
+fn read(text: &str) -> Page {
+    Page::read("cka/week 1/a.md", text, &library())
+}
+
+fn library() -> Library {
+    let paths = [
+        "cka/10 End.md",
+        "cka/2 Pods.md",
+        "cka/README.md",
+        "cka/img/Store one.png",
+        "cka/pod.yaml",
+        "cka/week 1/a.md",
+        "other/b.md",
+        "other/c.png",
+    ];
+    Library::new(paths.map(str::to_owned))
+}
+
+fn commands(text: &str) -> Vec<String> {
+    read(text).commands.into_iter().map(|command| command.text).collect()
+}
+
+#[test]
+fn commands_are_found_where_students_put_them() {
+    for (text, expected) in [
+        ("Use `kubectl get pods` and `cat /etc/hosts`.", &["kubectl get pods", "cat /etc/hosts"][..]),
+        ("- etcdctl endpoint health\n- export ETCDCTL_API=3", &["etcdctl endpoint health", "export ETCDCTL_API=3"]),
+        ("- ./etcdtl --version will give the version.", &["./etcdtl --version"]),
+        ("- List them: Kubectl get pods -A (all namespaces)", &["kubectl get pods -A"]),
+        ("Run kubectl describe pod <pod name> to see it.", &["kubectl describe pod <pod name>"]),
+        ("使用 kubectl get pods。然后", &["kubectl get pods"]),
+        ("| a | b |\n|-|-|\n| k get ns | `helm list` |", &["k get ns", "helm list"]),
+        ("<table>\n  <tr>\n    <td><code>kubectl top node</code></td>\n  </tr>\n</table>", &["kubectl top node"]),
+        ("<pre>\nkubectl logs <pod>\n</pre>", &["kubectl logs <pod>"]),
+        ("- `kubectl get sa\n```\nList them: kubectl get cm\n```", &["kubectl get sa", "kubectl get cm"]),
+        ("`get pods -o wide`, not `get` or `set image`", &["kubectl get pods -o wide"]),
+        (
+            "```sh\nceph-deploy mon create\nkubectl get ev to see why\n# service / pod\n```",
+            &["ceph-deploy mon create", "kubectl get ev"],
+        ),
+        ("A\n\n    kubectl get svc  # all", &["kubectl get svc"]),
+        ("```\nkubectl get po -> it's short\nNAME  READY\nls -l\n```", &["kubectl get po", "ls -l"]),
+        ("```\netcdctl get a \\ \n  --prefix\n```", &["etcdctl get a \\\n  --prefix"]),
+        ("etcdctl get a \\\n--prefix", &["etcdctl get a \\\n--prefix"]),
+        ("```sh\ncat <<E | kubectl apply -f -\nkind: Pod\nE\n```", &["cat <<E | kubectl apply -f -\nkind: Pod\nE"]),
+        ("```\nkubectl get 'a\nkubectl get 'b\n```", &["kubectl get 'a", "kubectl get 'b"]),
+    ] {
+        assert_eq!(commands(text), expected, "{text}");
+    }
+}
+
+#[test]
+fn any_common_prompt_is_left_out() {
+    let prompts = [
+        "$ ",
+        "$",
+        "# ",
+        "> ",
+        "% ",
+        "❯ ",
+        "➜  ~ ",
+        "controlplane ~ ➜  ",
+        "controlplane $ ",
+        "root@node:~# ",
+        "[me@host dir]$ ",
+        "PS C:\\Users\\me> ",
+        "(base) me@mac ~ % ",
+    ];
+    for prompt in prompts {
+        assert_eq!(commands(&format!("```\n{prompt}kubectl get pods\n```")), ["kubectl get pods"], "{prompt}");
+    }
+}
+
+#[test]
+fn sentences_names_and_output_are_not_commands() {
+    for text in [
+        "`kubectl`, `kind: Pod`, `service account`, `--all`, `etcd`",
+        "kubectl is a client, and kubectl apply is declarative.",
+        "- docker images are layered\n- find the node\n- export the variable\n- ip address",
+        "## kubectl apply",
+        "[kubectl get pods](https://example.com)",
+        "```\netcdctl version: 3.6.0\nservice/web created\nkubelet   v1.1   v1.2\n# kubectl apply updates the object\n```",
+        "```yaml\napiVersion: v1\ncommand:\n  - kubectl get pods\n```",
+    ] {
+        assert_eq!(commands(text), [""; 0], "{text}");
+    }
+}
+
+#[test]
+fn the_first_placeholder_is_selected() {
+    for (command, expected) in [
+        ("kubectl logs <pod name> -c <c>", Some("<pod name>")),
+        ("kubectl run a --image=[image]", Some("[image]")),
+        ("kubectl -n {ns} get po", Some("{ns}")),
+        ("kubectl logs POD_NAME", Some("POD_NAME")),
+        ("curl -X POST $POD_NAME <in >out", None),
+        ("POD_NAME=a kubectl get po -o jsonpath={.items[0]} <<EOF", None),
+    ] {
+        assert_eq!(placeholder(command).map(|place| &command[place]), expected, "{command}");
+    }
+}
+
+#[test]
+fn an_outdated_command_gets_its_present_form() {
+    for (old, today) in [
+        ("./etcdctl set a 'b c'", Some("etcdctl put a 'b c'")),
+        ("etcdctl set a b --ttl 5", None),
+        ("etcdctl ls /shop --recursive", Some("etcdctl get /shop --prefix --keys-only")),
+        (
+            "sudo ETCDCTL_API=3 etcdctl --cacert a --key=b \\\n snapshot restore s.db --data-dir new",
+            Some("sudo etcdutl snapshot restore s.db --data-dir new"),
+        ),
+        ("kubectl exec e -- etcdctl snapshot status s.db", Some("kubectl exec e -- etcdutl snapshot status s.db")),
+        ("k run a --generator=run-pod/v1 --dry-run -o yaml | wc", Some("k run a --dry-run=client -o yaml | wc")),
+        ("kubectl run a --replicas=2", None),
+        ("kubectl exec -it web -c app bash", Some("kubectl exec -it web -c app -- bash")),
+        ("kubectl drain a --delete-local-data", Some("kubectl drain a --delete-emptydir-data")),
+        ("kubeadm alpha certs renew all", Some("kubeadm certs renew all")),
+        ("export ETCDCTL_API=3", None),
+    ] {
+        assert_eq!(Outdated::of(old).map(|outdated| outdated.today), Some(today.map(str::to_owned)), "{old}");
+    }
+}
+
+#[test]
+fn a_current_command_is_not_marked() {
+    for command in [
+        "ETCDCTL_API=3 etcdctl snapshot save a.db",
+        "etcdctl put set rm",
+        "etcdctl --user set get ls",
+        "etcdctl defrag",
+        "etcdutl snapshot restore a.db",
+        "helm version --short",
+        "helm install a b --dry-run",
+        "kubectl set image deploy/a a=b",
+        "kubectl create rolebinding a --serviceaccount=b:c",
+        "kubectl run a --image=b -- app --replicas=2 --record",
+        "kubectl exec -n kube-system etcd -- sh",
+        "kubectl cert-manager version --short",
+        "cat <<E\netcdctl set a b\nE",
+    ] {
+        assert_eq!(Outdated::of(command), None, "{command}");
+    }
+}
+
+#[test]
+fn a_command_has_its_line_in_a_file_from_windows() {
+    let page =
+        read("\u{feff}---\r\ntags: [a]\r\n---\r\n# T\r\n\r\n`etcdctl rm a`\r\n```\r\nls \\\r\n -l\r\n\r\nls /\r\n```");
+    assert_eq!(page.commands.iter().map(|command| command.line).collect::<Vec<_>>(), [6, 8, 11]);
+    assert_eq!(page.summary().unwrap(), "This page has 3 commands, and 1 is outdated.");
+}
+
+#[test]
+fn a_title_comes_from_the_first_heading_the_front_matter_or_the_name() {
+    for (text, expected) in [
+        ("\n## The **`etcd`** store\nWords", "The etcd store"),
+        ("Pods\n====\n", "Pods"),
+        ("---\ntitle: \"Pods\"\n---\nWords", "Pods"),
+        ("Words\n# Later", "2 Pods"),
+        ("", "2 Pods"),
+    ] {
+        assert_eq!(title("cka/2 Pods.md", text), expected, "{text}");
+    }
+    assert!(read("---\nWords between rules: kept\n\n---\n").html.contains("kept"));
+}
+
+#[test]
+fn a_manifest_can_be_saved_and_applied_but_an_excerpt_cannot() {
+    let scripts = |text: &str| -> Vec<String> {
+        let script = |action| if let Action::Run(script) = action { Some(script) } else { None };
+        read(text).actions.into_iter().filter_map(script).collect()
+    };
+    let pod = "```\n  apiVersion: v1\n  kind: Pod\n  metadata:\n    name: web\n```\n";
+    let saving = "cat > web.yaml <<'EOF'\napiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nEOF";
+
+    assert_eq!(scripts(pod), [saving.to_owned(), format!("{saving}\nkubectl apply -f web.yaml")]);
+    assert!(scripts(&format!("{pod}```\nkubectl create -f mine.yml\n```"))[0].starts_with("cat > mine.yml"));
+    assert_eq!(scripts("```yaml\nspec:\n  replicas: 2\n```"), [""; 0]);
+}
+
+#[test]
+fn components_are_linked_once_in_a_paragraph_under_any_spelling() {
+    let ids = |text: &str| {
+        let html = read(text).html;
+        html.split("data-component=\"")
+            .skip(1)
+            .map(|rest| rest.split('"').next().unwrap().to_owned())
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        ids(
+            "The Master runs the kube scheduler, the Kube API server and `etcd`. The scheduler works.\n\n调度scheduler组件"
+        ),
+        ["controlplane", "kube-scheduler", "kube-apiserver", "etcd", "kube-scheduler"]
+    );
+    assert_eq!(ids("etcdctl, etcd.io, /var/etcd, etcd-0, the master branch, https://a.example/?etcd"), [""; 0]);
+}
+
+#[test]
+fn each_linked_component_has_a_description() {
+    let known = lesson::parse_components(include_str!("../../../../../content/components.md")).unwrap();
+    for (id, _) in components::NAMES {
+        assert!(known.components.contains_key(id), "{id}");
+    }
+}
+
+#[test]
+fn links_and_pictures_lead_to_the_files_of_the_folder() {
+    for (text, part) in [
+        ("[a](../2%20pods.md#What-is-it)", "<a href=\"your-notes#/cka/2%20Pods.md:whatisit\">a</a>"),
+        ("[a](/pod.yaml) ", "<a href=\"your-notes#/cka/pod.yaml\">"),
+        ("[[10 End#Last|the end]]", "<a href=\"your-notes#/cka/10%20End.md:last\">the end</a>"),
+        ("[[b]] and [c](gone.md)", "<p>b and c</p>"),
+        ("![a](..\\img\\Store%20one.png)", "<img data-picture=\"cka/img/Store one.png\" alt=\"a\">"),
+        ("![[Store one.png|300]]", "<img data-picture=\"cka/img/Store one.png\""),
+        ("![the store](c.png)", "Missing picture: the store"),
+        ("See https://etcd.io/docs.", "href=\"https://etcd.io/docs\""),
+    ] {
+        let html = read(text).html;
+        assert!(html.contains(part), "{text}: {html}");
+    }
+
+    let address = Address::Path { path: "a:b/ü #.md".into(), anchor: "é".into() };
+    assert_eq!(Address::parse(&address.fragment()), Some(address));
+    assert_eq!(Address::parse("console-input"), None);
+}
+
+#[test]
+fn a_folder_is_read_in_the_order_of_its_numbers() {
+    let library = library();
+    let notes: Vec<&String> = library.contents("cka").iter().flat_map(|group| group.notes).collect();
+    assert_eq!(notes, ["cka/README.md", "cka/2 Pods.md", "cka/10 End.md", "cka/week 1/a.md"]);
+    assert_eq!(library.neighbors("cka/week 1/a.md"), [Some("cka/10 End.md"), None]);
+    assert_eq!(library.contents("ck"), []);
+}
+
+#[test]
+fn text_stays_text_and_nothing_is_fetched() {
+    let html = read(
+        "<script>a()</script>\n\nA <b onclick=\"a()\" data-action=\"0\">b</b> <a href=\"javascript:a()\">c</a> [d](javascript:a()) \
+         <img src=\"https://a.example/a.png\" onerror=\"a()\"> ![e](https://a.example/\"b.png) `kubectl get <i id=x>`",
+    )
+    .html;
+    for unwanted in ["<script", "<img", "<i ", "onclick", "onerror", "javascript:", "/\"b"] {
+        assert!(!html.contains(unwanted), "{unwanted}: {html}");
+    }
+    assert_eq!(html.matches("data-action").count(), 1, "{html}");
+}
+
+fn files(paths: &str, size: u64) -> Vec<File> {
+    paths.split(' ').map(|path| File { path: path.to_owned(), size }).collect()
+}
+
+#[test]
+fn manifests_and_data_still_go_to_the_home_directory() {
+    for (paths, sample, expected) in [
+        ("a.md", "", true),
+        ("c/a.md c/b.MD c/a.png c/b.png c/pod.yaml c/.obsidian/a.json", "", true),
+        ("a.txt", "kubectl get pods", true),
+        ("a.txt", "color=blue", false),
+        ("app/README.md app/pod.yaml", "", false),
+        ("chart/README.md chart/NOTES.md chart/Chart.yaml", "", false),
+    ] {
+        assert_eq!(intake::are_notes(&files(paths, 1), sample, Place::Elsewhere), expected, "{paths}");
+        assert!(intake::are_notes(&files(paths, 1), sample, Place::Notes), "{paths}");
+    }
+    assert!(!intake::are_notes(&files("pod.yaml", 1), "", Place::Notes));
+}
+
+#[test]
+fn only_what_is_kept_counts_toward_the_limits() {
+    let drop = [files("c/a.md c/a.png", 1 << 20), files("c/lesson.mp4 c/.git/a.md", 1 << 40)].concat();
+    assert_eq!(intake::select(&drop), Ok(vec![0, 1]));
+    assert_eq!(intake::select(&files("a.md", 3 << 20)), Err(Refusal::LongNote("a.md".into())));
+    assert_eq!(intake::select(&files(&["a.png"; 9].join(" "), 30 << 20)), Err(Refusal::TooLarge));
+    assert_eq!(intake::decode(b"\xff\xfea\0\xfc\0"), "aü");
+}
+
+#[test]
+fn a_round_has_the_drills_for_the_present_forms_of_the_commands() {
+    let content = lesson::folder::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../content").as_ref()).unwrap();
+    let ids = |text: &str| drills_for(&read(text), &content.drills);
+
+    let of_set = ids("`./etcdctl set a b`");
+    assert!(of_set.contains(&"keys/put") && of_set.iter().all(|id| id.starts_with("keys/put")), "{of_set:?}");
+    assert!(ids("`k get pods -o wide`").contains(&"looking/get-o-wide"));
+    assert!(!ids("`k get pods`").contains(&"looking/get-o-wide"));
+    assert_eq!(ids("`ls -l`"), [""; 0]);
+}
+
+#[test]
+fn a_drop_opens_its_note_or_its_folder_and_says_what_it_has_changed() {
+    let receipt = |paths: &str, left_out| {
+        let mut receipt = intake::Receipt::new(left_out);
+        paths.split(' ').for_each(|path| receipt.add(path, ""));
+        receipt
+    };
+
+    assert_eq!(receipt("c/a.md c/a.png", 0).first_page(), Some("c/a.md"));
+    assert_eq!(receipt("c/a.md c/d/b.md", 0).first_page(), Some("c"));
+    assert_eq!(receipt("a.md b.md", 0).first_page(), None);
+    assert_eq!(receipt("a.md", 0).words(&[]), None);
+    assert_eq!(
+        receipt("c/a.md c/a.png", 2).words(&["c".to_owned()]).unwrap(),
+        "Added 1 note and 1 picture, in place of the earlier c. Left out 2 other files."
+    );
+}

@@ -1,0 +1,142 @@
+//! The first page of the notes: the ways to add some, and those that are stored.
+
+use super::{Notes, PageTitle};
+use crate::base::{route::Route, router::Router};
+use crate::link::store::{
+    self,
+    notes::{Bundle, Content, free_name},
+};
+use crate::views::files::Hub;
+use leptos::{prelude::*, task::spawn_local};
+use lesson::site::YOUR_NOTES;
+use page::words::count;
+use std::sync::Arc;
+use tutorial::notes::{Address, intake};
+
+#[component]
+pub fn Start(notes: Arc<Notes>) -> impl IntoView {
+    let hub: Hub = expect_context();
+    let rows = notes.bundles.iter().map(|bundle| row(&notes, bundle)).collect_view();
+    let is_empty = notes.bundles.is_empty();
+
+    view! {
+        <div class="note">
+            <PageTitle words=YOUR_NOTES.title.to_owned() />
+            <p class="summary">
+                "Open the notes from any course beside the cluster. Their commands become buttons, and outdated ones are marked. "
+                <a href=Address::Example.href()>"See an example"</a>
+            </p>
+            <ul class="own-list" aria-label="Stored notes" hidden=is_empty>{rows}</ul>
+            <div class="own-drop">
+                <p><strong>"Drop Markdown or text files, a folder or an archive"</strong></p>
+                <div class="actions">
+                    <button type="button" class="button" class:primary=is_empty on:click=move |_| hub.choose_notes(false)>
+                        "Choose files"
+                    </button>
+                    <button type="button" class="button" on:click=move |_| hub.choose_notes(true)>"Choose a folder"</button>
+                </div>
+                <p class="quiet">"They replace earlier ones with the same name. A folder can have 10,000 files and 256 MiB, an archive 64 MiB."</p>
+            </div>
+            <Paste notes />
+        </div>
+    }
+}
+
+fn row(notes: &Notes, bundle: &Bundle) -> impl IntoView + use<> {
+    let name = bundle.name.clone();
+    let pages: usize = notes.library.contents(&name).iter().map(|group| group.notes.len()).sum();
+    let pictures = count(bundle.pictures.len() as u32, "picture");
+    let (title, about) = match (notes.text(&name), pages, bundle.pictures.len()) {
+        (Some(_), ..) => (notes.title(&name), name.clone()),
+        (None, 0, 0) => (name.clone(), count(bundle.texts.len() as u32, "manifest")),
+        (None, 0, _) => (name.clone(), pictures),
+        (None, _, 0) => (name.clone(), count(pages as u32, "note")),
+        (None, ..) => (name.clone(), format!("{}, {pictures}", count(pages as u32, "note"))),
+    };
+    let href = (pages > 0 || notes.text(&name).is_some()).then(|| Address::of(&name).href());
+
+    view! {
+        <li>
+            <div><a href=href dir="auto">{title}</a><p class="quiet">{about}</p></div>
+            <Remove name />
+        </li>
+    }
+}
+
+/// Asks first, because pasted notes may have no other copy.
+#[component]
+fn Remove(name: String) -> impl IntoView {
+    let name = StoredValue::new(name);
+    let is_asking = RwSignal::new(false);
+    let failure = RwSignal::new(None::<String>);
+
+    let toggle = move |_| is_asking.update(|is_asking| *is_asking = !*is_asking);
+    let remove = move |_| {
+        let name = name.get_value();
+        spawn_local(async move {
+            match store::get().remove_notes(&name).await {
+                Ok(()) => store::announce(),
+                Err(trouble) => _ = failure.try_set(Some(format!("Nothing was removed: {}.", String::from(trouble)))),
+            }
+        });
+    };
+    let words = move || if is_asking.get() { "Keep" } else { "Remove" };
+
+    view! {
+        <button
+            type="button"
+            class="button small"
+            aria-label=move || format!("{} {}", words(), name.get_value())
+            on:click=toggle
+        >
+            {words}
+        </button>
+        <Show when=move || is_asking.get()>
+            <button type="button" class="button small danger" on:click=remove>"Remove from this browser"</button>
+        </Show>
+        {move || failure.get().map(|words| view! { <p role="alert">{words}</p> })}
+    }
+}
+
+#[component]
+fn Paste(notes: Arc<Notes>) -> impl IntoView {
+    let router: Router = expect_context();
+    let text = RwSignal::new(String::new());
+    let failure = RwSignal::new(None::<String>);
+
+    let open = move |event: web_sys::SubmitEvent| {
+        event.prevent_default();
+        let text = text.get_untracked();
+        // Unlike a file, a text cannot say which one it replaces.
+        let name = intake::name_of_pasted(&text).map(|name| free_name(&name, &notes.bundles));
+        spawn_local(async move {
+            let stored = async {
+                let name = name.map_err(|refusal| refusal.to_string())?;
+                store::get().add_notes([(name.clone(), Content::Text(text))].into_iter()).await?;
+                Ok::<_, String>(name)
+            };
+            match stored.await {
+                Ok(name) => {
+                    store::announce();
+                    router.go_to_fragment(&Route::YourNotes, &Address::of(&name).fragment());
+                }
+                Err(reason) => _ = failure.try_set(Some(format!("Nothing was added: {reason}."))),
+            }
+        });
+    };
+
+    view! {
+        <form class="own-paste" on:submit=open>
+            <label for="pasted-notes">"Or paste your notes"</label>
+            <textarea
+                id="pasted-notes"
+                rows="3"
+                required
+                spellcheck="false"
+                on:input=move |event| text.set(event_target_value(&event))
+            ></textarea>
+            <button class="button">"Open the text"</button>
+            {move || failure.get().map(|words| view! { <p role="alert">{words}</p> })}
+        </form>
+    }
+}
