@@ -17,6 +17,11 @@ fn foreign_bytes_are_read_or_refused() {
 }
 
 #[test]
+fn any_notes_open_as_text() {
+    check("own-notes");
+}
+
+#[test]
 fn every_script_ends() {
     check("script");
 }

@@ -31,7 +31,7 @@ impl Target {
 }
 
 /// All targets. Those that read bytes from the network or a file come before those that read a learner's lines.
-pub const TARGETS: [Target; 16] = [
+pub const TARGETS: [Target; 17] = [
     sessions::SESSION,
     sessions::MESSAGE,
     stored::SNAPSHOT,
@@ -42,6 +42,7 @@ pub const TARGETS: [Target; 16] = [
     text::SCRIPT,
     sessions::REPLAY,
     pages::PAGES,
+    pages::OWN_NOTES,
     worlds::CONSOLE,
     worlds::KUBECTL,
     worlds::MANIFEST,
