@@ -76,7 +76,8 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
 /// `check --help`.
 pub const CHECK: &str = "\
 Runs the sh, bash, shell and console blocks of Markdown pages in order, and compares the output that the pages show.
-Each page gets a new simulated cluster. Nothing runs on this machine.
+Each page gets a new simulated cluster. Nothing runs on this machine. Outdated commands get a note with today's form,
+wherever a page has them.
 
 usage: kubarium check [CLUSTER] [FILES] [OPTION...] PAGE...
 

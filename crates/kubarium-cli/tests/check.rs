@@ -90,6 +90,40 @@ fn a_failure_has_its_tip_and_a_strict_check_has_the_real_etcdctl() {
 }
 
 #[test]
+fn outdated_commands_get_a_note_and_saving_a_file_is_not_running() {
+    let page = "- `etcdctl set a b`\n\n```yaml\napiVersion: v1\nkind: Pod\n```\n```\n➜  ~ kubectl get pods\n```\n";
+    let parts = [
+        "a.md:1: note: `etcdctl set a b` is outdated\n    tip: `set` belongs to version 2",
+        "    try: etcdctl put a b\n",
+        "a.md:8: note: this block has no language",
+        "EMPTY   a.md: blocks 1, not run 1\n",
+    ];
+    check(&folder("notes", &[("a.md", page)]), "--bare-machine a.md", 0, &parts);
+}
+
+/// The reader of notes names these forms itself, because only the tools' code has them.
+#[test]
+fn the_tools_object_to_what_is_marked_as_outdated_and_accept_its_present_form() {
+    let mut page =
+        String::from("```sh\nkubectl create deployment a --image=nginx\nkubectl rollout status deployment a\n```\n");
+    for old in [
+        "kubectl run b --image=nginx --dry-run",
+        "kubectl scale deployment a --replicas=1 --record",
+        "kubectl autoscale deployment a --max=2 --cpu-percent=50 --dry-run=client",
+        "kubectl exec deployment/a ls",
+        "kubectl drain worker1 --ignore-daemonsets --delete-local-data --dry-run=client",
+        "etcdctl --version",
+        "etcdctl version --ca-file=a --cert-file=a --key-file=a",
+        "etcdctl version --peers=a:1",
+    ] {
+        let today = tutorial::notes::Outdated::of(old).and_then(|outdated| outdated.today).expect(old);
+        let objects = "grep -Eq 'deprecated|unknown flag|not supported anymore'";
+        page += &format!("```sh\n{old} 2>&1 | {objects}\n{today} > said 2>&1 && ! {objects} said\n```\n");
+    }
+    check(&folder("outdated", &[("a.md", &page)]), "--kubernetes a.md", 0, &["ok      a.md: blocks 9"]);
+}
+
+#[test]
 fn update_rewrites_only_the_outputs_that_differ() {
     let page = |first: &str, second: &str| {
         format!("1. A\n   ```console\n   $ seq 2\n{first}   $ echo abc\n   a…\n   ```\n\n```sh\necho c\n```\n```\n{second}```\n")

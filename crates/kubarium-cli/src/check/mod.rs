@@ -12,7 +12,7 @@ use play::Play;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use tutorial::scenario::{self, Scenario, Script};
-use tutorial::scripts;
+use tutorial::{notes, scripts};
 use world::World;
 
 /// The seconds of cluster time that a block can take without `--timeout`, and the most with it.
@@ -99,7 +99,10 @@ fn check(given: &Path, options: &Options) -> Result<bool, String> {
     };
     let unmarked = match scenario.format {
         scenario::Format::Killercoda => 0,
-        _ => report_unmarked(&path, &text, options.is_strict)?,
+        _ => {
+            report_outdated(&path, &text)?;
+            report_unmarked(&path, &text, options.is_strict)?
+        }
     };
     if scenario.world.is_none() && scenario.steps.iter().all(|step| step.actions.is_empty()) {
         let result = if options.is_strict { "FAILED" } else { "EMPTY" };
@@ -132,6 +135,22 @@ fn check(given: &Path, options: &Options) -> Result<bool, String> {
 fn uses_k(scenario: &Scenario) -> bool {
     let mut blocks = scenario.steps.iter().flat_map(|step| &step.actions).map(|action| action.block.text());
     blocks.any(|text| text.split([' ', '\n', '(']).any(|word| word == "k"))
+}
+
+/// Reports each command of an older release, wherever the page has it. That alone fails no page.
+fn report_outdated(path: &Path, text: &str) -> Result<(), String> {
+    for command in notes::Page::read("", text, &notes::Library::default()).commands {
+        let Some(outdated) = command.outdated else { continue };
+        let first_line = command.text.lines().next().unwrap_or_default();
+
+        let mut report = format!("{}:{}: note: `{first_line}` is outdated\n", path.display(), command.line);
+        report += &format!("    tip: {}\n", outdated.reason);
+        if let Some(today) = outdated.today {
+            report += &format!("    try: {today}\n");
+        }
+        output::print(&tutorial::compare::plain(&report))?;
+    }
+    Ok(())
 }
 
 /// Reports each block that may be meant as commands, but does not run. Returns their number.

@@ -38,6 +38,8 @@ pub struct Play<'a> {
     /// The text of all blocks.
     commands: String,
     blocks: usize,
+    /// Those of them that only save a file.
+    saved_files: usize,
     /// The blocks without a language that may have commands.
     unmarked: usize,
     outputs: usize,
@@ -60,6 +62,7 @@ impl<'a> Play<'a> {
             updates,
             commands,
             blocks: 0,
+            saved_files: 0,
             unmarked: 0,
             outputs: 0,
             checks: (0, 0),
@@ -75,7 +78,7 @@ impl<'a> Play<'a> {
     }
 
     pub fn has_run_nothing(&self) -> bool {
-        self.blocks == 0 && self.checks.1 == 0
+        self.blocks == self.saved_files && self.checks.1 == 0
     }
 
     pub fn summary(&self) -> String {
@@ -171,6 +174,7 @@ impl<'a> Play<'a> {
             self.block(&step.file, block, blocks.get(at + 1).is_some_and(|next| next.interrupts));
         }
         self.blocks += blocks.len();
+        self.saved_files += blocks.iter().filter(|block| block.is_saving()).count();
         step.check.iter().for_each(|check| self.verify(check, !blocks.is_empty()));
     }
 
