@@ -1,4 +1,4 @@
-//! The table of moved content, `content/moved.txt`: where a released note, heading, step or question is now.
+//! The table of moved content, `content/moved.txt`: where a released note, heading, step, scene or question is now.
 
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod check;
@@ -9,6 +9,8 @@ pub const STEP: &str = "step-";
 pub const PREDICTION: &str = "prediction-";
 /// The same for a quiz, which has no address either.
 pub const QUIZ: &str = "quiz-";
+/// The same for a scene, whose key in the record of learning has it too.
+pub const SCENE: &str = "scene-";
 /// The ID that stands for a note as a whole.
 const WHOLE_NOTE: &str = "-";
 
@@ -98,15 +100,22 @@ impl<'a> Moved<'a> {
         self.find_alike(note, QUIZ, id).unwrap_or(Spot { note: self.note(note), id })
     }
 
-    /// The current form of a key in the record of learning: `notes/NOTE`, `notes/NOTE#STEP`, or any other, which stays.
+    /// Where the tick of a scene belongs: where its address leads, unless that is a heading. Both IDs have their prefix.
+    fn scene(&self, note: &'a str, id: &'a str) -> Spot<'a> {
+        Some(self.address(note, id)).filter(|new| new.id.starts_with(SCENE)).unwrap_or(Spot { note, id })
+    }
+
+    /// The current form of a key in the record of learning: `notes/NOTE`, `notes/NOTE#STEP`, `notes/NOTE#scene-ID`, or any
+    /// other, which stays.
     pub fn key(&self, key: &'a str) -> String {
         let Some(address) = key.strip_prefix("notes/") else { return key.to_owned() };
         let Some((note, step)) = address.split_once('#') else { return format!("notes/{}", self.note(address)) };
 
-        if let Some(Spot { note, id: "" }) = self.find(note, STEP, step) {
-            return format!("notes/{note}");
-        }
-        let Spot { note, id } = self.step(note, step);
+        let Spot { note, id } = match self.find(note, STEP, step) {
+            Some(Spot { note, id: "" }) => return format!("notes/{note}"),
+            None if step.starts_with(SCENE) => self.scene(note, step),
+            _ => self.step(note, step),
+        };
         format!("notes/{note}#{id}")
     }
 }

@@ -114,3 +114,17 @@ fn the_steps_of_merged_notes_do_not_collide() {
     assert_eq!(moved.prediction("a", "create"), Spot { note: "b", id: "create-a" });
     assert_eq!(moved.quiz("a", "7"), Spot { note: "b", id: "7" });
 }
+
+#[test]
+fn the_tick_of_a_scene_goes_where_its_address_leads() {
+    let moved = Moved::parse("a b\na#scene-old c#scene-new\na#scene-gone b#heading\nb#scene-first scene-second");
+
+    for (old, new) in [
+        ("notes/a#scene-old", "notes/c#scene-new"),
+        ("notes/a#scene-same", "notes/b#scene-same"),
+        ("notes/a#scene-gone", "notes/a#scene-gone"),
+        ("notes/b#scene-first", "notes/b#scene-second"),
+    ] {
+        assert_eq!([moved.key(old), moved.key(new)], [new; 2]);
+    }
+}

@@ -1,6 +1,6 @@
 //! Checks the table against the notes, and gives them their former addresses.
 
-use super::{Moved, PREDICTION, QUIZ, Row, STEP};
+use super::{Moved, PREDICTION, QUIZ, Row, SCENE, STEP};
 use crate::block::Block;
 use crate::error::ParseError;
 use crate::note::{FormerId, Note};
@@ -14,7 +14,7 @@ impl Note {
             match block {
                 Block::Heading { id, .. } => ids.push(id.clone()),
                 Block::Quiz(quiz) => ids.push(format!("{QUIZ}{}", quiz.id)),
-                Block::Scene(block) => ids.push(format!("scene-{}", block.scene.id)),
+                Block::Scene(block) => ids.push(format!("{SCENE}{}", block.scene.id)),
                 Block::Step(step) => {
                     ids.push(format!("{STEP}{}", step.task.id));
                     if step.prediction.is_some() {

@@ -7,6 +7,7 @@ use crate::window::{Window, command, sample};
 use page::moved::new_address;
 use page::reading::Request;
 use page::store::Kind;
+use page::store::kinds::learning::Level;
 use page::store::memory::run;
 use page::today::{Exercise, Round};
 use page::track::{Course, Standing};
@@ -40,6 +41,13 @@ fn a_finished_note_stays_finished_at_its_level() {
             assert_eq!(history.learning.last.unwrap().0, lesson::site::ARCHITECTURE);
         });
     }
+}
+
+#[test]
+fn a_scene_keeps_its_tick_in_a_moved_note() {
+    with_history(&course(), &[(Kind::Levels, "alone notes/cluster-in-brief#scene-a")], |history| {
+        assert_eq!(history.learning.level(&format!("notes/{OVERVIEW}#scene-a")), Some(Level::Alone));
+    });
 }
 
 #[test]
