@@ -124,7 +124,7 @@ pub(crate) fn tie(drills: &mut Drills, notes: &[(String, Note)]) {
 
             // A closing task comes back as itself.
             let Some((usage, rest)) = usages.split_first().filter(|_| index + 1 < steps.len()) else { continue };
-            if rest.iter().any(|other| other.is_taught() && other.name != usage.name) {
+            if rest.iter().any(|other| other.is_tool() && other.name != usage.name) {
                 continue;
             }
             let alike =

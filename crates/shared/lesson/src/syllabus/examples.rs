@@ -1,7 +1,7 @@
 //! Finds an example for each command that a step asks for before its note has shown it.
 
 use super::Example;
-use super::usage::{PROGRAMS, terms};
+use super::usage::{PROGRAMS, READERS, terms};
 use crate::block::{Block, Inline};
 use crate::folder::Content;
 use crate::step::Step;
@@ -137,6 +137,9 @@ impl Shown {
     /// Prose names a subcommand or an option without its program.
     fn read_code(&mut self, code: &str) {
         self.terms.extend(terms(code));
+        if READERS.iter().any(|(program, _)| *program == code) {
+            self.terms.insert(code.to_owned());
+        }
         if !PROGRAMS.iter().any(|program| code.contains(program)) {
             for program in &self.programs {
                 self.terms.extend(terms(&format!("{program} {code}")));

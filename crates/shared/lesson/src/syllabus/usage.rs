@@ -6,6 +6,11 @@ use std::collections::BTreeSet;
 /// The programs with subcommands.
 pub(super) const PROGRAMS: [&str; 9] =
     ["crictl", "docker", "etcdctl", "etcdutl", "helm", "kubeadm", "kubectl", "openssl", "systemctl"];
+/// The programs without subcommands that a step can ask for. `sed` and `echo` only replace an editor.
+const PLAIN_PROGRAMS: [&str; 11] =
+    ["cp", "curl", "iptables-save", "journalctl", "ls", "mkdir", "mv", "nc", "nslookup", "ps", "rm"];
+/// The same if they read a file, with the number of operands that this takes. In a pipe, they replace reading the output.
+pub(super) const READERS: [(&str, usize); 4] = [("cat", 1), ("grep", 2), ("jq", 2), ("yq", 2)];
 /// The subcommands that have subcommands of their own.
 const GROUPS: [(&str, &[&str]); 4] = [
     ("etcdctl", &["alarm", "auth", "check", "downgrade", "endpoint", "lease", "member", "role", "snapshot", "user"]),
@@ -36,6 +41,8 @@ pub(super) struct Usage {
     pub options: BTreeSet<String>,
     /// Its other words, and its options as they are written.
     words: Vec<String>,
+    /// Whether you cannot do without it, although it has no subcommands.
+    is_plain_term: bool,
 }
 
 impl Usage {
@@ -57,7 +64,8 @@ impl Usage {
         let program = command.program().to_owned();
         let words = command.words.iter().flat_map(|word| word.split('=')).map(str::to_owned).collect();
         if !PROGRAMS.contains(&program.as_str()) {
-            return Self { name: program.clone(), program, options: BTreeSet::new(), words };
+            let is_plain_term = PLAIN_PROGRAMS.contains(&program.as_str()) || reads_file(command);
+            return Self { name: program.clone(), program, options: BTreeSet::new(), words, is_plain_term };
         }
 
         let mut operands = command.operands(&[&ADDRESSING[..], &["-f"]].concat());
@@ -68,18 +76,27 @@ impl Usage {
         let depth = if operands.first().is_some_and(|first| groups.contains(first)) { 2 } else { 1 };
         let name = [&[program.as_str()], &operands[..depth.min(operands.len())]].concat().join(" ");
 
-        Self { name, options: options(command), program, words }
+        Self { name, options: options(command), program, words, is_plain_term: false }
     }
 
-    /// Whether it has terms. A solution's `sed` or `grep` only replaces an editor, or reading the output.
-    pub fn is_taught(&self) -> bool {
+    /// Whether it is `ssh`, or a program with subcommands.
+    pub fn is_tool(&self) -> bool {
         self.program == "ssh" || PROGRAMS.contains(&self.program.as_str())
+    }
+
+    fn has_terms(&self) -> bool {
+        self.is_tool() || self.is_plain_term
     }
 
     /// Whether it has this word or option.
     pub fn has(&self, word: &str) -> bool {
         self.words.iter().any(|own| own == word) || self.options.contains(word)
     }
+}
+
+fn reads_file(command: &Command) -> bool {
+    let operands = command.operands(&["-A", "-B", "-C"]).len();
+    READERS.iter().any(|(program, needed)| *program == command.program() && operands >= *needed)
 }
 
 fn options(command: &Command) -> BTreeSet<String> {
@@ -104,7 +121,7 @@ fn options(command: &Command) -> BTreeSet<String> {
 /// The terms of a script, each of them once.
 pub(super) fn terms(script: &str) -> Vec<String> {
     let mut terms = Vec::new();
-    for Usage { program, name, options, .. } in Usage::all_in(script).into_iter().filter(Usage::is_taught) {
+    for Usage { program, name, options, .. } in Usage::all_in(script).into_iter().filter(Usage::has_terms) {
         let options = options.iter().map(|option| format!("{program} {option}"));
         for term in [name].into_iter().chain(options) {
             if !terms.contains(&term) {
@@ -128,6 +145,9 @@ mod tests {
             ("kubectl exec web -- curl -s db", "kubectl exec"),
             ("etcdctl --endpoints=a:1 lease grant 60", "etcdctl lease grant, etcdctl --endpoints"),
             ("ssh worker1 systemctl stop kubelet", "ssh, systemctl stop"),
+            ("curl -s web/metrics | grep -A 2 fsync", "curl"),
+            ("journalctl -u kubelet | tail -3\ngrep urls etcd.yaml", "journalctl, grep"),
+            ("cat > a.yaml <<EOF\nb: c\nEOF\nsed -i s/b/d/ a.yaml", ""),
         ] {
             assert_eq!(terms(script).join(", "), expected);
         }

@@ -272,6 +272,12 @@ fn a_step_shows_an_example_of_a_command_that_you_have_not_met() {
 }
 
 #[test]
+fn a_plain_program_that_a_step_asks_for_has_an_example_too() {
+    let examples = with_history(&COURSE, &[], |history| history.examples("kube-proxy", "call"));
+    assert!(matches!(examples[..], [example] if example.command.starts_with("curl ")), "{examples:?}");
+}
+
+#[test]
 fn the_questions_of_the_essay_only_use_commands_that_it_has_shown() {
     let (_, essay) = CONTENT.notes.iter().find(|(_, note)| ESSAY.ends_with(&note.slug)).unwrap();
 
