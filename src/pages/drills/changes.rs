@@ -3,7 +3,7 @@
 use super::link::RoundLink;
 use crate::views::etcd_view::StillStore;
 use leptos::{either::EitherOf3, prelude::*};
-use lesson::drill::{Change, Item};
+use lesson::judge::{Change, Item};
 use page::drills::Turn;
 use picture::store::Scene;
 

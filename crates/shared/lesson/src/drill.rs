@@ -1,18 +1,13 @@
-//! Drills: one line of task, answered with one command. The site and `kubarium drills` judge answers with this code.
+//! Drills: one line of task, answered with one command. The site and `kubarium drills` pose them with this code.
 
-mod attempt;
 mod example;
 mod file;
-mod judgment;
 mod question;
-mod state;
 
 pub use example::{EXAMPLES_FILE, Example};
 pub use file::parse_deck;
-pub use judgment::{AnswerKind, Judgment};
 pub(crate) use question::IDLE;
 pub use question::{Question, Staging};
-pub use state::{Change, Item, State};
 
 use crate::data;
 use crate::syllabus::{DrillEntry, Ties};

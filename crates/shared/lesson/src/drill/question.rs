@@ -1,9 +1,10 @@
 //! A drill with its values, and the trials that it needs before it can judge an answer.
 
-use super::{Drill, Drills, State};
+use super::{Drill, Drills, Mistake};
 use crate::exam::{Values, placeholders};
+use crate::judge::{KnownMistake, Rehearsed, Ruling, State, gives_away, state_after, verdicts};
 use crate::lab::AS_ADMINISTRATOR;
-use protocol::Verdict;
+use protocol::help::Tip;
 use protocol::objects::Packed;
 use protocol::store::StillStore;
 use protocol::trial::{ERRORS, Line, OUTPUT, Outcome, Trial};
@@ -80,7 +81,7 @@ pub struct Question {
     common: String,
     /// As far as they were tried: the outcomes of the model answer, of the typical mistakes, and of [`IDLE`] if the
     /// state changes by itself.
-    pub(super) rehearsals: Vec<Outcome>,
+    rehearsals: Vec<Outcome>,
 }
 
 impl Question {
@@ -151,9 +152,44 @@ impl Question {
         }
         Ok(&self.rehearsals)
     }
-}
 
-/// The results of a trial's two scripts.
-pub(super) fn verdicts(outcome: &Outcome) -> Result<&[Verdict; 2], String> {
-    outcome.verdicts.as_slice().try_into().map_err(|_| "its scripts did not run".to_owned())
+    /// Hands an answer to the [judge](crate::judge).
+    ///
+    /// # Errors
+    /// If the question was not rehearsed, or the outcome is not that of [`Question::trial`].
+    pub fn judge(&self, line: &str, outcome: &Outcome) -> Result<Ruling, String> {
+        let (model, others) = self.rehearsals.split_first().ok_or("the model answer was not tried")?;
+        let known = |(mistake, outcome): (&Mistake, _)| KnownMistake {
+            line: self.fill(&mistake.line),
+            reply: self.fill(&mistake.because),
+            outcome,
+        };
+
+        let rehearsed = Rehearsed {
+            wording: self.task(),
+            right: self.drill.right.iter().map(|line| self.fill(line)).collect(),
+            pattern: self.drill.right.first().ok_or("it has no answer")?,
+            values: &self.values,
+            model,
+            mistakes: self.drill.wrong.iter().zip(others).map(known).collect(),
+            idle: self.idle_state()?,
+            is_disturbed: !self.drill.meanwhile.is_empty(),
+        };
+        rehearsed.judge(line, outcome)
+    }
+
+    fn idle_state(&self) -> Result<State, String> {
+        self.rehearsals.get(1 + self.drill.wrong.len()).map_or_else(|| Ok(self.before.clone()), state_after)
+    }
+
+    /// Whether a line has left the same state as doing nothing.
+    pub(crate) fn is_unchanged(&self, outcome: &Outcome) -> Result<bool, String> {
+        Ok(state_after(outcome)?.deviation(&self.idle_state()?).is_none())
+    }
+
+    /// Whether a tip on a line tells the learner a part of the answer.
+    pub fn is_given_away(&self, line: &str, tip: &Tip) -> bool {
+        let hint = format!("{} `{}`", tip.text, tip.command.as_deref().unwrap_or_default());
+        self.drill.right.first().is_some_and(|model| gives_away(&hint, line, &self.task(), model))
+    }
 }

@@ -1,7 +1,9 @@
-//! Compares what a learner's commands have requested with what the solution requests and the task names.
+//! The judge of steps and drills. It compares what a learner's commands have requested, and the resulting state, with
+//! the solution and with what the task names.
 //!
-//! The check and the output of a step still decide whether its goal is reached. The judge adds three things: it refuses
-//! an answer that contradicts the task, accepts the solution's request in another format, and says how a try differs.
+//! A drill has the results of its model answer, so it gets a [`Ruling`] by comparing states. A step gets a [`Judgment`]:
+//! its check and its output decide whether the goal is reached, and the judge refuses an answer that contradicts the
+//! task, and accepts the solution's request in another format. Both say how a try differs by the same comparison of calls.
 //! Refusing a right answer is the worse error, so whatever the judge cannot read counts as a possible way.
 
 mod call;
@@ -9,10 +11,17 @@ mod etcdctl;
 mod fit;
 mod kubectl;
 mod looks;
+mod outcome;
 mod programs;
+mod ruling;
+mod state;
 mod work;
 
 pub use looks::only_looks;
+pub(crate) use outcome::gives_away;
+pub use ruling::{AnswerKind, Ruling};
+pub(crate) use ruling::{KnownMistake, Rehearsed, state_after, verdicts};
+pub use state::{Change, Item, State};
 
 use crate::step::Task;
 use call::Call;
@@ -113,7 +122,7 @@ impl Judgment {
 }
 
 /// A sentence on how the requests of a line differ from those of a model answer, for a task with this wording.
-pub fn difference(own: &[LineRecord], model: &[LineRecord], wording: &str) -> Option<String> {
+fn difference(own: &[LineRecord], model: &[LineRecord], wording: &str) -> Option<String> {
     let brief = Brief::new(wording, false);
     let wanted = model.iter().flat_map(|line| &line.runs).flat_map(call::of_run).rfind(Call::is_of_tool)?;
 

@@ -2,6 +2,7 @@
 
 use super::call::{self, Call, is_among};
 use super::fit::{Brief, Deed, Fit, code};
+use super::ruling::NOT_FOUND;
 use super::{Entry, Try, compare, etcdctl, kubectl, programs};
 use crate::step::Task;
 use protocol::record::{LineRecord, RunRecord};
@@ -10,8 +11,6 @@ use protocol::record::{LineRecord, RunRecord};
 const CALLS_MAX: usize = 200;
 /// The exit codes of a command that `timeout`, Ctrl-C or a kill has ended, or whose reader has seen enough.
 const CUT_SHORT: [i32; 4] = [124, 130, 137, 141];
-/// The shell's exit code for a program that it does not find.
-const NOT_FOUND: i32 = 127;
 
 const EDITORS: &str = "nano vi vim";
 /// The programs whose effect is there when they end.

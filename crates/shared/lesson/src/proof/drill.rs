@@ -1,8 +1,9 @@
 //! The proof of a drill. Its answers are compared with the outcome of the model answer, so they are not known in advance.
 
 use super::{Action, Failure, Prover, Report};
-use crate::drill::{AnswerKind, Deck, Drill, Drills, IDLE, Judgment, Question};
+use crate::drill::{Deck, Drill, Drills, IDLE, Question};
 use crate::exam::mix;
+use crate::judge::{AnswerKind, Ruling};
 use protocol::trial::{End, Outcome, Trial};
 use std::fmt::Write as _;
 
@@ -72,7 +73,7 @@ enum Expected {
 }
 
 impl Expected {
-    fn problem(&self, judgment: &Judgment, outcome: &Outcome) -> Option<&'static str> {
+    fn problem(&self, judgment: &Ruling, outcome: &Outcome) -> Option<&'static str> {
         match (self, &judgment.miss) {
             (Self::Right, None) => matches!(outcome.end, Some(End::Exited(2..))).then_some("a right answer fails"),
             (Self::Right, Some(_)) => Some("a right answer is rejected"),

@@ -2,7 +2,8 @@
 
 use super::{Entry, Purpose};
 use crate::store::kinds::drills::Recall;
-use lesson::drill::{AnswerKind, Deck, Drill, Item, Judgment, Question};
+use lesson::drill::{Deck, Drill, Question};
+use lesson::judge::{AnswerKind, Item, Ruling};
 use protocol::help::{Tip, Word};
 use protocol::store::StillStore;
 use protocol::trial::Outcome;
@@ -36,7 +37,7 @@ pub struct Turn {
 pub struct Answer {
     pub line: String,
     pub outcome: Outcome,
-    pub judgment: Judgment,
+    pub judgment: Ruling,
     /// They arrive after the judgment.
     pub tips: Vec<Tip>,
 }

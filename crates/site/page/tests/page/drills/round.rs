@@ -2,7 +2,7 @@
 
 use super::{Learner, WRONG};
 use crate::flows::buttons;
-use lesson::drill::AnswerKind;
+use lesson::judge::AnswerKind;
 use page::console::line::Line;
 use page::drills::{Candidates, Comeback, Command, Effect, Event, Feedback, Grade, Mode, Purpose};
 use page::store::{Kind, Records, Store, kinds::drills::Recall, memory::Profile};

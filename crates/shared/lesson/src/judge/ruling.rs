@@ -1,19 +1,43 @@
-//! Whether an answer is right, and if not, whether it was a mistake at all.
+//! Judges a line by its result, beside the results of the model answer and of typical mistakes. A drill can run those
+//! in forks of its stage, while a step builds on the reader's own cluster.
 
-use super::attempt::{describe_difference, gives_away, is_try};
-use super::question::verdicts;
-use super::{Mistake, Question, State, TOOLS};
+use super::State;
+use super::outcome::{describe_difference, is_try};
+use crate::drill::TOOLS;
+use crate::exam::Values;
 use crate::search::is_slip;
-use protocol::Stream;
-use protocol::help::Tip;
 use protocol::trial::{End, Outcome};
+use protocol::{Stream, Verdict};
 
 /// The shell's exit code for a program that it does not find.
-const NOT_FOUND: i32 = 127;
+pub(super) const NOT_FOUND: i32 = 127;
 
-/// The verdict on an answer.
+/// A task whose answers have run. Its texts have their values.
+pub(crate) struct Rehearsed<'a> {
+    pub wording: String,
+    /// Right answers, beginning with the model answer.
+    pub right: Vec<String>,
+    /// The model answer with its placeholders, which show what it is about, and what replaces them.
+    pub pattern: &'a str,
+    pub values: &'a Values,
+    pub model: &'a Outcome,
+    pub mistakes: Vec<KnownMistake<'a>>,
+    /// The state after doing nothing.
+    pub idle: State,
+    /// Whether something else acts while an answer runs.
+    pub is_disturbed: bool,
+}
+
+/// A typical mistake, with its reply and its result.
+pub(crate) struct KnownMistake<'a> {
+    pub line: String,
+    pub reply: String,
+    pub outcome: &'a Outcome,
+}
+
+/// The verdict on a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Judgment {
+pub struct Ruling {
     pub kind: AnswerKind,
     /// What is wrong or still to do, with code between backticks; `None` for a right answer.
     pub miss: Option<String>,
@@ -35,44 +59,37 @@ pub enum AnswerKind {
     Wrong,
 }
 
-impl Question {
+impl Rehearsed<'_> {
     /// An answer is right if it leaves the same state as the model answer, and passes the check.
     ///
     /// # Errors
-    /// If the question was not rehearsed, or the outcome is not that of [`Question::trial`].
-    pub fn judge(&self, line: &str, outcome: &Outcome) -> Result<Judgment, String> {
+    /// If an outcome lacks the results of its scripts.
+    pub fn judge(&self, line: &str, outcome: &Outcome) -> Result<Ruling, String> {
         let after = state_after(outcome)?;
-        let is_unchanged = self.is_unchanged(outcome)?;
+        let is_unchanged = after.deviation(&self.idle).is_none();
         let Some(shortfall) = self.shortfall(outcome, is_unchanged)? else {
-            return Ok(Judgment { kind: AnswerKind::Right, miss: None, after });
+            return Ok(Ruling { kind: AnswerKind::Right, miss: None, after });
         };
 
         let (kind, reason) = match self.typical_mistake(line, outcome, is_unchanged) {
-            Some(mistake) => (AnswerKind::Typical, self.fill(&mistake.because)),
+            Some(mistake) => (AnswerKind::Typical, mistake.reply.clone()),
             None if is_unchanged => self.classify_harmless(line, outcome, shortfall),
             None => (AnswerKind::Wrong, shortfall),
         };
-        Ok(Judgment { kind, miss: Some(reason), after })
-    }
-
-    /// Whether a line has left the same state as doing nothing.
-    pub(crate) fn is_unchanged(&self, outcome: &Outcome) -> Result<bool, String> {
-        let idle = self.rehearsals.get(1 + self.drill.wrong.len()).map(state_after).transpose()?;
-        Ok(state_after(outcome)?.deviation(idle.as_ref().unwrap_or(&self.before)).is_none())
+        Ok(Ruling { kind, miss: Some(reason), after })
     }
 
     /// How an outcome falls short of the model's.
     fn shortfall(&self, outcome: &Outcome, is_unchanged: bool) -> Result<Option<String>, String> {
-        let model = self.rehearsals.first().ok_or("the model answer was not tried")?;
         let [_, check] = verdicts(outcome)?;
-        let deviation = state_after(outcome)?.deviation(&state_after(model)?);
+        let deviation = state_after(outcome)?.deviation(&state_after(self.model)?);
 
         Ok(match outcome.end {
             Some(End::Incomplete) => Some("The line is incomplete. Check its quotes and brackets.".to_owned()),
             Some(End::FullScreen) => Some(
                 "That opens a full-screen program. A drill needs a command that does it all in one line.".to_owned(),
             ),
-            Some(End::Exited(1..)) if is_unchanged && outcome.end != model.end && self.drill.meanwhile.is_empty() => {
+            Some(End::Exited(1..)) if is_unchanged && outcome.end != self.model.end && !self.is_disturbed => {
                 Some("The command failed.".to_owned())
             }
             Some(End::Running) if is_unchanged && deviation.is_some() => {
@@ -84,21 +101,22 @@ impl Question {
     }
 
     /// The typical mistake that has both the result of a line and its distinguishing words.
-    fn typical_mistake(&self, line: &str, outcome: &Outcome, is_unchanged: bool) -> Option<&Mistake> {
-        let model = self.model();
+    fn typical_mistake(&self, line: &str, outcome: &Outcome, is_unchanged: bool) -> Option<&KnownMistake<'_>> {
+        let model = self.right.first()?;
         // Silence and errors have many causes, so they need every word.
         let is_telling = !printed(outcome, Stream::Out).is_empty();
 
-        let is_alike = |(rehearsal, mistake): &(&Outcome, &Mistake)| {
+        let is_alike = |mistake: &&KnownMistake<'_>| {
+            let rehearsal = mistake.outcome;
             let is_same_output = [Stream::Out, Stream::Err]
                 .iter()
                 .all(|stream| printed(rehearsal, *stream) == printed(outcome, *stream));
             let is_same_result = rehearsal.end == outcome.end
                 && rehearsal.verdicts == outcome.verdicts
                 && (!is_unchanged || is_same_output);
-            is_same_result && has_words_of_mistake(line, &self.fill(&mistake.line), &model, is_telling)
+            is_same_result && has_words_of_mistake(line, &mistake.line, model, is_telling)
         };
-        self.rehearsals.iter().skip(1).zip(&self.drill.wrong).find(is_alike).map(|(_, mistake)| mistake)
+        self.mistakes.iter().find(is_alike)
     }
 
     /// The kind of a line that has changed nothing, and what to say about it.
@@ -108,7 +126,7 @@ impl Question {
             return (AnswerKind::Help, shortfall);
         }
 
-        let slip = self.drill.right.iter().find_map(|right| describe_slip(&typed, &split_words(&self.fill(right))));
+        let slip = self.right.iter().find_map(|right| describe_slip(&typed, &split_words(right)));
         if let Some(slip) = slip {
             return (AnswerKind::Slip, slip);
         }
@@ -118,31 +136,25 @@ impl Question {
             Some(End::Incomplete | End::FullScreen | End::Exited(NOT_FOUND)) => AnswerKind::Slip,
             Some(End::Exited(1..)) if uses_tool => AnswerKind::Wrong,
             Some(End::Running) if uses_tool && printed(outcome, Stream::Out).is_empty() => AnswerKind::Wrong,
-            _ if self.is_try(line) => AnswerKind::Wrong,
+            _ if is_try(line, self.pattern, |text| self.values.fill(text)) => AnswerKind::Wrong,
             _ => AnswerKind::Look,
         };
 
-        let model = self.rehearsals.first();
-        let difference = model.and_then(|model| describe_difference(outcome, model, &self.task()));
-        match difference.filter(|_| kind == AnswerKind::Wrong) {
+        match describe_difference(outcome, self.model, &self.wording).filter(|_| kind == AnswerKind::Wrong) {
             Some(difference) => (kind, format!("{difference} {shortfall}")),
             None => (kind, shortfall),
         }
     }
-
-    fn is_try(&self, line: &str) -> bool {
-        self.drill.right.first().is_some_and(|model| is_try(line, model, |text| self.fill(text)))
-    }
-
-    /// Whether a tip on a line tells the learner a part of the answer.
-    pub fn is_given_away(&self, line: &str, tip: &Tip) -> bool {
-        let hint = format!("{} `{}`", tip.text, tip.command.as_deref().unwrap_or_default());
-        self.drill.right.first().is_some_and(|model| gives_away(&hint, line, &self.task(), model))
-    }
 }
 
-fn state_after(outcome: &Outcome) -> Result<State, String> {
+/// The state that the first script of a trial has printed.
+pub(crate) fn state_after(outcome: &Outcome) -> Result<State, String> {
     verdicts(outcome).map(|[view, _]| State::read(&view.says))
+}
+
+/// The results of a trial's two scripts.
+pub(crate) fn verdicts(outcome: &Outcome) -> Result<&[Verdict; 2], String> {
+    outcome.verdicts.as_slice().try_into().map_err(|_| "its scripts did not run".to_owned())
 }
 
 pub(super) fn printed(outcome: &Outcome, stream: Stream) -> String {

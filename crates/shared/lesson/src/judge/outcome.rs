@@ -1,6 +1,6 @@
 //! Compares a line with the model answer: whether it is a try at the task, and how its result differs.
 
-use super::judgment::{is_tool, printed, split_words};
+use super::ruling::{is_tool, printed, split_words};
 use crate::search::is_slip;
 use protocol::Stream;
 use protocol::store::{Action, Operation, Progress, Read, ReadForm};
@@ -36,7 +36,7 @@ pub(super) fn is_try(line: &str, model: &str, fill: impl Fn(&str) -> String) -> 
 
 /// Whether a hint has a command or an option of the model answer that the learner did not know: one that is neither in
 /// the task nor in the line, not even misspelled.
-pub(super) fn gives_away(hint: &str, line: &str, task: &str, model: &str) -> bool {
+pub(crate) fn gives_away(hint: &str, line: &str, task: &str, model: &str) -> bool {
     let model = split_words(model);
     let (command, _) = split_command(&model);
     let options = model.iter().filter(|word| word.starts_with('-'));
@@ -60,7 +60,7 @@ pub(super) fn describe_difference(own: &Outcome, model: &Outcome, task: &str) ->
     }
 
     let [own_lines, model_lines] = [own, model].map(|outcome| outcome.lines.open().unwrap_or_default());
-    if let Some(difference) = crate::judge::difference(&own_lines, &model_lines, task) {
+    if let Some(difference) = super::difference(&own_lines, &model_lines, task) {
         return Some(difference);
     }
 

@@ -23,7 +23,7 @@ pub struct Item<'a> {
 }
 
 impl State {
-    pub(super) fn read(text: &str) -> Self {
+    pub(crate) fn read(text: &str) -> Self {
         let item = |line: &str| {
             let mut cells = line.split('\t').filter(|cell| !cell.is_empty()).map(str::to_owned);
             Some((cells.next()?, cells.collect()))
