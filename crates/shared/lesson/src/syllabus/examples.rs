@@ -1,7 +1,7 @@
 //! Finds an example for each command that a step asks for before its note has shown it.
 
 use super::Example;
-use super::usage::{PROGRAMS, READERS, terms};
+use super::usage::{PROGRAMS, terms};
 use crate::block::{Block, Inline};
 use crate::folder::Content;
 use crate::step::Step;
@@ -29,9 +29,12 @@ impl<'a> Examples<'a> {
             let (task, command) = drill.sample();
             add(None, task, command);
         }
-        for (_, note) in &content.notes {
-            for step in note.steps() {
-                add(Some(note.slug.as_str()), inline_text(&step.title), script(step));
+        // Of equal examples, the first is taken. A step that shows its command is written to introduce it.
+        for is_asked in [false, true] {
+            for (_, note) in &content.notes {
+                for step in note.steps().into_iter().filter(|step| step.task.is_asked == is_asked) {
+                    add(Some(note.slug.as_str()), inline_text(&step.title), script(step));
+                }
             }
         }
         Self(all)
@@ -68,7 +71,7 @@ impl<'a> Examples<'a> {
                 let covered = example.terms.iter().filter(|term| missing.contains(term)).count();
                 let others = example.terms.iter().filter(|term| !needed.contains(term)).count();
                 // The task of a drill needs no story around it.
-                (is_answer, Reverse(covered), from.is_some(), others)
+                (is_answer, Reverse(covered), from.is_some(), others, example.command.contains('|'))
             };
             let elsewhere = self.0.iter().filter(|(from, _)| *from != Some(&note.slug));
             let Some((_, best)) = elsewhere.filter(|(_, it)| it.terms.contains(first)).min_by_key(rank) else {
@@ -137,9 +140,6 @@ impl Shown {
     /// Prose names a subcommand or an option without its program.
     fn read_code(&mut self, code: &str) {
         self.terms.extend(terms(code));
-        if READERS.iter().any(|(program, _)| *program == code) {
-            self.terms.insert(code.to_owned());
-        }
         if !PROGRAMS.iter().any(|program| code.contains(program)) {
             for program in &self.programs {
                 self.terms.extend(terms(&format!("{program} {code}")));

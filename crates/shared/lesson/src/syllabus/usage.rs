@@ -6,11 +6,25 @@ use std::collections::BTreeSet;
 /// The programs with subcommands.
 pub(super) const PROGRAMS: [&str; 9] =
     ["crictl", "docker", "etcdctl", "etcdutl", "helm", "kubeadm", "kubectl", "openssl", "systemctl"];
-/// The programs without subcommands that a step can ask for. `sed` and `echo` only replace an editor.
-const PLAIN_PROGRAMS: [&str; 11] =
-    ["cp", "curl", "iptables-save", "journalctl", "ls", "mkdir", "mv", "nc", "nslookup", "ps", "rm"];
-/// The same if they read a file, with the number of operands that this takes. In a pipe, they replace reading the output.
-pub(super) const READERS: [(&str, usize); 4] = [("cat", 1), ("grep", 2), ("jq", 2), ("yq", 2)];
+/// The programs without subcommands that a step can ask for, each with the operands that make a use of it. With fewer, a
+/// filter only replaces reading the output, and a text only mentions the program. `sed` and `echo` replace an editor.
+const PLAIN_PROGRAMS: [(&str, usize); 15] = [
+    ("cat", 1),
+    ("cp", 2),
+    ("curl", 1),
+    ("grep", 2),
+    ("iptables-save", 0),
+    ("journalctl", 1),
+    ("jq", 2),
+    ("ls", 0),
+    ("mkdir", 1),
+    ("mv", 2),
+    ("nc", 1),
+    ("nslookup", 1),
+    ("ps", 0),
+    ("rm", 1),
+    ("yq", 2),
+];
 /// The subcommands that have subcommands of their own.
 const GROUPS: [(&str, &[&str]); 4] = [
     ("etcdctl", &["alarm", "auth", "check", "downgrade", "endpoint", "lease", "member", "role", "snapshot", "user"]),
@@ -64,7 +78,7 @@ impl Usage {
         let program = command.program().to_owned();
         let words = command.words.iter().flat_map(|word| word.split('=')).map(str::to_owned).collect();
         if !PROGRAMS.contains(&program.as_str()) {
-            let is_plain_term = PLAIN_PROGRAMS.contains(&program.as_str()) || reads_file(command);
+            let is_plain_term = uses_plain_program(command);
             return Self { name: program.clone(), program, options: BTreeSet::new(), words, is_plain_term };
         }
 
@@ -94,9 +108,9 @@ impl Usage {
     }
 }
 
-fn reads_file(command: &Command) -> bool {
+fn uses_plain_program(command: &Command) -> bool {
     let operands = command.operands(&["-A", "-B", "-C"]).len();
-    READERS.iter().any(|(program, needed)| *program == command.program() && operands >= *needed)
+    PLAIN_PROGRAMS.iter().any(|(program, needed)| *program == command.program() && operands >= *needed)
 }
 
 fn options(command: &Command) -> BTreeSet<String> {
