@@ -58,7 +58,7 @@ pub struct Drill {
     pub ties: Ties,
     placeholders: String,
     setup: String,
-    /// Prints the [`State`].
+    /// Prints the [state](crate::judge::State).
     view: String,
     /// Tests what the state does not show, such as the output.
     check: String,
@@ -67,7 +67,7 @@ pub struct Drill {
 }
 
 impl Drill {
-    /// Whether its [`State`] is all in etcd's store.
+    /// Whether its state is all in etcd's store.
     pub fn is_about_store(&self) -> bool {
         let mut functions = self.view.split([';', '\n']).filter_map(|command| command.split_whitespace().next());
         !self.view.is_empty() && functions.all(|function| STORE_VIEWS.contains(&function))

@@ -33,6 +33,8 @@ pub(super) struct Call {
     pub host: String,
     /// Whether some of its words cannot be read, so that it may mean anything.
     pub is_unclear: bool,
+    /// The options that its grammar lacks, with their hyphens.
+    pub unknown_options: Vec<String>,
 }
 
 /// The options of a tool, each list with spaces between the names.
@@ -51,6 +53,12 @@ impl Call {
     /// Whether it has an option that is not turned off.
     pub fn has(&self, name: &str) -> bool {
         self.option(name).is_some_and(|value| !matches!(value, "false" | "none"))
+    }
+
+    /// Whether any of its options with this name has a value, also in a list with commas.
+    pub fn has_value(&self, name: &str, value: &str) -> bool {
+        let has_it = |own: &str| is_same_word(own, value) || own.split(',').any(|item| item == value);
+        self.options.iter().any(|(own_name, own)| own_name == name && has_it(own))
     }
 
     /// The program with its subcommands.
@@ -101,7 +109,10 @@ impl Call {
         }
 
         let (name, value) = word.split_once('=').unwrap_or((word, ""));
-        self.is_unclear |= name == word && !is_among(name, grammar.switches);
+        if !is_among(name, grammar.switches) && !is_among(name, grammar.with_value) {
+            self.is_unclear |= name == word;
+            self.unknown_options.push(format!("--{name}"));
+        }
         self.options.push((name.to_owned(), value.to_owned()));
         None
     }
@@ -112,6 +123,7 @@ impl Call {
         while let Some(letter) = letters.next() {
             let Some((_, name)) = grammar.letters.iter().find(|(own, _)| *own == letter) else {
                 self.is_unclear = true;
+                self.unknown_options.push(format!("-{letter}"));
                 return None;
             };
 
@@ -158,6 +170,17 @@ pub(super) fn file_name(path: &str) -> &str {
     path.trim_end_matches('/').rsplit('/').next().unwrap_or(path)
 }
 
+/// Whether two words may name the same thing. The directory of a file and the registry of an image do not count.
+pub(super) fn is_same_word(one: &str, other: &str) -> bool {
+    if one.starts_with("https://") != other.starts_with("https://") {
+        return false;
+    }
+
+    let short = |word| file_name(word).trim_end_matches(":latest").replace('~', "root");
+    let (one, other) = (short(one), short(other));
+    one == other || one.strip_suffix(":80") == Some(&other) || other.strip_suffix(":80") == Some(&one)
+}
+
 /// The calls of a command that has run.
 pub(super) fn of_run(run: &RunRecord) -> Vec<Call> {
     of_words(&run.words, &run.host)
@@ -170,7 +193,11 @@ pub(super) fn of_script(text: &str) -> Vec<Call> {
         let beginning = command.words.iter().take(2).cloned().collect::<Vec<_>>().join(" ");
         let is_substituted = text.contains(&format!("$({beginning}"));
 
-        for call in of_command(&command) {
+        for mut call in of_command(&command) {
+            // The local shell runs it before `ssh`.
+            if text.contains(&format!("\"$({}", call.title())) {
+                call.host.clear();
+            }
             let waits = matches!(call.title().as_str(), "kubectl wait" | "kubectl rollout status");
             if !(waits || is_among(&call.program, PREPARATIONS) || is_substituted && call.is_look()) {
                 calls.push(call);

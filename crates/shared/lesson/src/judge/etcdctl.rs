@@ -1,7 +1,8 @@
 //! The requests of `etcdctl`.
 
 use super::call::{Call, Grammar, file_name, is_among, is_variable};
-use super::fit::{Brief, Deed, Fit, code, other_command};
+use super::fit::{Brief, Deed, Fit, code};
+use super::purpose::other_command;
 
 const GRAMMAR: Grammar = Grammar {
     letters: &[('h', "help"), ('i', "interactive"), ('w', "write-out")],
@@ -17,6 +18,7 @@ const LOOKS: &str = "get hashkv health help list status timetolive version watch
 const KEY_VERBS: &str = "del get put watch";
 /// The words with which a task says whom to ask.
 const MEMBER_WORDS: [&str; 5] = ["etcd-", "follower", "leader", "member", "server"];
+const ALL_MEMBERS: [&str; 4] = ["--cluster", "all members", "each member", "every member"];
 
 pub(super) fn read(mut call: Call, arguments: &[String]) -> Call {
     call.read_arguments(arguments, &GRAMMAR);
@@ -37,15 +39,17 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     if own.verb != model.verb {
         // etcdctl accepts the beginning of a subcommand.
         let is_abbreviated = model.verb.starts_with(&own.verb);
-        let is_other_way = own.verb == "txn" && is_about_keys || own.verb == "watch" && model.verb == "get";
+        let is_other_way = own.verb == "txn" && is_about_keys
+            || matches!((own.verb.as_str(), model.verb.as_str()), ("watch", "get") | ("user passwd", "user add"));
         return match own.verb.as_str() {
             "" => Fit::Unrelated,
             _ if is_abbreviated || is_other_way => Fit::Possible,
-            _ if brief.is_about_requests => Fit::Contradicts(other_command(own)),
+            _ if brief.is_about_requests => Fit::Contradicts(other_command(own, model)),
             _ => Fit::Unrelated,
         };
     }
-    if own.is_unclear || model.is_unclear {
+    let is_rejected = !own.unknown_options.is_empty() && deed.has_failed() && deed.run.endpoints.is_empty();
+    if own.is_unclear || model.is_unclear || is_rejected {
         return Fit::Possible;
     }
 
@@ -61,6 +65,8 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         compare_values(own, model, brief),
         compare_certificates(own, model, brief),
         compare_formats(deed, model, brief),
+        compare_reach(deed, model, brief),
+        compare_consistency(own, model, brief),
         compare_options(own, model, brief),
         subject,
     ];
@@ -77,6 +83,10 @@ fn compare_keys(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
     let (key, wanted) = (own.subject.as_str(), model.subject.as_str());
     match (own.has("prefix"), model.has("prefix")) {
         (false, false) if key == wanted => None,
+        (true, false) if model.verb == "del" && key != wanted && wanted.starts_with(key) => {
+            let sentence = format!("You deleted all keys that begin with {}, not only one.", code(key));
+            Some(Fit::differing(sentence, brief.names(wanted)))
+        }
         (true, _) if wanted.starts_with(key) => None,
         (true, true) if key.starts_with(wanted) => Some(Fit::Possible),
         (false, true) if key.starts_with(wanted.trim_end_matches('/')) => Some(match model.is_look() {
@@ -98,13 +108,22 @@ fn compare_subjects(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
     let name = |call: &Call| call.subject.split(':').next().unwrap_or_default().to_owned();
     match (name(own), name(model)) {
         (_, wanted) if is_variable(&wanted) => None,
-        (name, wanted) if name == wanted => (own.operands != model.operands).then_some(Fit::Possible),
+        (name, wanted) if name == wanted => {
+            compare_passwords(own, model, brief).or((own.operands != model.operands).then_some(Fit::Possible))
+        }
         (name, wanted) if brief.names(&wanted) && !name.is_empty() && model.verb != "snapshot save" => {
             let sentence = brief.contrast(&format!("You gave `{}` the argument", model.verb), &name, &wanted);
-            Some(Fit::differing(sentence, brief.is_about_requests))
+            Some(Fit::differing(sentence, brief.is_about_requests || model.verb.ends_with(" add")))
         }
         _ => Some(Fit::Possible),
     }
+}
+
+fn compare_passwords(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
+    let (_, wanted) = model.subject.split_once(':').filter(|_| model.verb == "user add")?;
+    let used = own.subject.split_once(':').map(|(_, password)| password).or(own.option("new-user-password"))?;
+    (used != wanted && brief.names(wanted))
+        .then(|| Fit::Contradicts(brief.contrast("You set the password", used, wanted)))
 }
 
 /// The host and the port of an endpoint. The host is empty unless it is the IP address of another machine.
@@ -168,8 +187,32 @@ fn compare_formats(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> 
     }
 }
 
-fn compare_options(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
+/// Compares a call with one that asks all members.
+fn compare_reach(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> {
+    if !model.has("cluster") || deed.call.has("cluster") {
+        return None;
+    }
+    if deed.run.endpoints.len() > 1 {
+        return Some(Fit::Possible);
+    }
+
+    let is_named = ALL_MEMBERS.iter().any(|words| brief.mentions(words));
+    Some(Fit::differing("You did not ask all members of the cluster.".to_owned(), is_named && brief.is_about_requests))
+}
+
+fn compare_consistency(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
     let is_serializable = |call: &Call| call.option("consistency") == Some("s");
+    let (sentence, wanted) = match (is_serializable(own), is_serializable(model)) {
+        (true, false) => {
+            ("Your read was serializable, so the member answered without asking the others.", "linearizable")
+        }
+        (false, true) => ("Your read was linearizable, so it needs a quorum.", "serializable"),
+        _ => return None,
+    };
+    Some(Fit::differing(sentence.to_owned(), brief.names(wanted)))
+}
+
+fn compare_options(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
     let sentence = match (own.option("rev"), model.option("rev")) {
         (None, Some(_)) => "You asked for the current revision, not for an earlier one.".to_owned(),
         (Some(used), None) => format!("You asked for the revision {}, not for the current one.", code(used)),
@@ -177,14 +220,7 @@ fn compare_options(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
             let sentence = brief.contrast("You asked for the revision", used, wanted);
             return Some(Fit::differing(sentence, brief.mentions(&format!("revision {wanted}"))));
         }
-        _ if model.has("cluster") && !own.has("cluster") => "You did not ask all members of the cluster.".to_owned(),
         _ if model.has("lease") && !own.has("lease") => "You did not attach the key to a lease.".to_owned(),
-        _ if is_serializable(own) && !is_serializable(model) => {
-            "Your read was serializable, so the member answered without asking the others.".to_owned()
-        }
-        _ if !is_serializable(own) && is_serializable(model) => {
-            "Your read was linearizable, so it needs a quorum.".to_owned()
-        }
         _ => return None,
     };
     Some(Fit::Differs(sentence))

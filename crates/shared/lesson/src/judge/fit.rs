@@ -1,10 +1,12 @@
 //! How a call of the learner relates to a call of the solution, and the words for their difference.
 
-use super::call::Call;
-use protocol::record::RunRecord;
+use super::call::{Call, file_name};
+use protocol::record::{LineRecord, RunRecord};
 
 /// The most characters of a learner's word in a reply.
 const WORD_MAX: usize = 60;
+/// The exit codes of a command that `timeout`, Ctrl-C or a kill has ended, or whose reader has seen enough.
+const CUT_SHORT: [i32; 4] = [124, 130, 137, 141];
 const NUMBERS: [&str; 11] = ["zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,8 +39,23 @@ pub(super) struct Deed<'a> {
     pub run: &'a RunRecord,
     /// Whether its line has a program such as `grep`, which may have changed its output.
     pub is_filtered: bool,
-    /// Whether its line has called `ssh`.
-    pub is_remote: bool,
+    pub line: &'a LineRecord,
+}
+
+impl Deed<'_> {
+    pub fn has_failed(&self) -> bool {
+        has_failed(self.run)
+    }
+
+    /// Whether a command of its line has a program, or a file, with this name.
+    pub fn line_has(&self, name: &str) -> bool {
+        let mut words = self.line.runs.iter().flat_map(|run| &run.words);
+        words.any(|word| file_name(word.rsplit('=').next().unwrap_or(word)) == name)
+    }
+}
+
+pub(super) fn has_failed(run: &RunRecord) -> bool {
+    run.exit_code.is_some_and(|code| code != 0 && !CUT_SHORT.contains(&code))
 }
 
 /// What a task says, as far as that decides which differences matter.
@@ -102,9 +119,4 @@ pub(super) fn code(word: &str) -> String {
         count if count > WORD_MAX => format!("`{shown}…`"),
         _ => format!("`{shown}`"),
     }
-}
-
-/// The sentence for a call with the wrong subcommand.
-pub(super) fn other_command(call: &Call) -> String {
-    format!("{} does not do what the task asks for.", code(&call.title()))
 }

@@ -1,7 +1,8 @@
 //! The requests of `kubectl`, and the objects that they have left.
 
 use super::call::{Call, Grammar, file_name, is_among, is_variable};
-use super::fit::{Brief, Deed, Fit, code, other_command};
+use super::fit::{Brief, Deed, Fit, code};
+use super::purpose::other_command;
 use crate::spotlight::objects::kind_of;
 use protocol::record::WrittenObject;
 
@@ -39,7 +40,11 @@ const LOOKS: &str = "api-resources api-versions auth cluster-info describe diff 
 const GENERAL_VERBS: &str = "apply edit patch replace";
 /// The options whose values have only one spelling.
 const PLAIN_OPTIONS: &str = "cluster-ip clusterrole container max min name port restart target-port type";
+/// Of those, the ones whose value a task does not have by chance.
+const BINDING_OPTIONS: &str = "cluster-ip max min port type";
 
+/// The common kinds that belong to no namespace.
+const CLUSTER_KINDS: &str = "namespace node persistentvolume";
 /// The kinds that run pods.
 const WORKLOADS: &str = "cronjob daemonset deployment job pod replicaset replicationcontroller statefulset";
 /// Besides those, `kubectl get all` lists these.
@@ -76,10 +81,20 @@ pub(super) fn kind_name(kind: &str) -> &str {
     }
 }
 
+/// A kind as a manifest has it.
+pub(super) fn api_name(kind: &str) -> &str {
+    if kind == "endpoint" { "Endpoints" } else { common_kind(kind).unwrap_or(kind) }
+}
+
 /// One call for each object that the arguments name.
 pub(super) fn read(mut call: Call, arguments: &[String]) -> Vec<Call> {
     call.read_arguments(arguments, &GRAMMAR);
     call.take_verb(GROUPS);
+
+    let is_file = |word: &String| word.ends_with(".yaml") || word.ends_with(".yml");
+    if is_among(&call.verb, "apply create delete replace") && call.operands.first().is_some_and(is_file) {
+        return vec![call];
+    }
 
     let first = call.operands.first().cloned().unwrap_or_default();
     let implied_kind = match call.verb.as_str() {
@@ -153,6 +168,11 @@ pub(super) fn is_look(call: &Call) -> bool {
     group.is_empty() || is_among(group, LOOKS) || only_prints || is_report
 }
 
+/// Whether a call can take the place of any other change.
+pub(super) fn can_change_anything(call: &Call) -> bool {
+    call.program == "kubectl" && (is_among(&call.verb, GENERAL_VERBS) || call.verb == "create" && call.kind.is_empty())
+}
+
 /// Whether a call shows objects.
 pub(super) fn is_read(call: &Call) -> bool {
     call.program == "kubectl" && is_among(&call.verb, "describe events get")
@@ -196,10 +216,14 @@ fn compare_reads(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     fit.or_else(|| compare_users(own, model, brief)).unwrap_or(Fit::Same)
 }
 
-fn compare_kinds(own: &Call, model: &Call) -> Option<String> {
-    let (own, wanted) = (common_kind(&own.kind)?, common_kind(&model.kind)?);
-    let name = |kind: &str| if kind == "Endpoint" { "Endpoints".to_owned() } else { kind.to_owned() };
-    Some(format!("Your command is about the kind `{}`, not `{}`.", name(own), name(wanted)))
+/// A sentence on two different kinds, unless they may be two names of one.
+pub(super) fn compare_kinds(own: &Call, model: &Call) -> Option<String> {
+    if own.subject.is_empty() && !model.subject.is_empty() && own.kind == normal_kind(&model.subject) {
+        return Some(format!("Your command has the name {}, but no kind.", code(&model.subject)));
+    }
+
+    common_kind(&model.kind).filter(|_| !own.kind.is_empty() && own.kind != "all")?;
+    Some(format!("Your command is about the kind {}, not {}.", code(api_name(&own.kind)), code(api_name(&model.kind))))
 }
 
 fn other_name(own: &Call, model: &Call, brief: &Brief) -> String {
@@ -226,8 +250,12 @@ fn compare_namespaces(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fi
             let sentence = brief.contrast("You used the namespace", used, wanted);
             Some(Fit::differing(sentence, model.is_look() && brief.names(wanted)))
         }
+        // The manifest may have that namespace.
+        None if model.has("filename") || model.has("kustomize") => None,
         None if deed.call.has("namespace") && used != "default" && !brief.names(used) => {
-            Some(Fit::Differs(format!("You used the namespace {}, which the task does not name.", code(used))))
+            let sentence = format!("You used the namespace {}, which the task does not name.", code(used));
+            let has_namespace = common_kind(&model.kind).is_some() && !is_among(&model.kind, CLUSTER_KINDS);
+            Some(Fit::differing(sentence, has_namespace && is_read(model) && brief.is_about_requests))
         }
         None => None,
     }
@@ -257,10 +285,14 @@ fn compare_questions(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     fit.unwrap_or(Fit::Same)
 }
 
+/// Whether a call makes up an object from its arguments.
+fn creates(call: &Call) -> bool {
+    is_among(&call.verb, "create run") && !call.kind.is_empty()
+}
+
 /// Also compares `logs` and the other looks that have an object.
 fn compare_changes(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     let own = &deed.call;
-    let creates = |call: &Call| is_among(&call.verb, "create run") && !call.kind.is_empty();
     if own.kind.is_empty() || model.kind.is_empty() || is_among(&model.verb, GENERAL_VERBS) {
         return compare_without_objects(deed, model, brief);
     }
@@ -269,7 +301,7 @@ fn compare_changes(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         let is_in_same_group = |start: &str| own.verb.starts_with(start) && model.verb.starts_with(start);
         let is_opposite = own.verb.trim_start_matches("un") == model.verb.trim_start_matches("un");
         return if is_in_same_group("rollout") || is_opposite {
-            Fit::Differs(other_command(own))
+            Fit::Differs(other_command(own, model))
         } else {
             Fit::Possible
         };
@@ -287,7 +319,7 @@ fn compare_changes(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     }
 
     let fit = compare_users(own, model, brief).or_else(|| compare_namespaces(deed, model, brief));
-    fit.or_else(|| compare_selectors(own, model, brief)).unwrap_or_else(|| compare_arguments(own, model, brief))
+    fit.or_else(|| compare_selectors(own, model, brief)).unwrap_or_else(|| compare_arguments(deed, model, brief))
 }
 
 /// Compares calls of which at least one takes its objects from a file.
@@ -300,18 +332,36 @@ fn compare_without_objects(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit 
 
     if files.peek().is_none() {
         let is_same = own.verb == model.verb && own.kind == model.kind && own.subject == model.subject;
-        return if is_same { compare_arguments(own, model, brief) } else { Fit::Possible };
+        return if is_same { compare_arguments(deed, model, brief) } else { Fit::Possible };
     }
     let sends = |call: &Call| is_among(&call.verb, "apply create");
     if files.all(has_file) && (own.verb == model.verb || sends(own) && sends(model)) {
-        compare_namespaces(deed, model, brief).unwrap_or(Fit::Same)
-    } else {
-        Fit::Possible
+        return compare_namespaces(deed, model, brief).unwrap_or(Fit::Same);
+    }
+
+    let wanted = model.option("filename").map(file_name);
+    let Some(wanted) = wanted.filter(|file| *file != "-" && brief.names(file) && !deed.line_has(file)) else {
+        return Fit::Possible;
+    };
+    match own.option("filename") {
+        None if creates(own) => {
+            let title = code(&own.title());
+            Fit::Contradicts(format!("{title} makes up an object of its own, and does not send {}.", code(wanted)))
+        }
+        Some(file) if file != "-" && sends(own) && !model.has_value("filename", file) => {
+            Fit::Differs(brief.contrast("You sent the file", file, wanted))
+        }
+        _ => Fit::Possible,
     }
 }
 
 /// Compares the rest of two calls with the same verb and object.
-fn compare_arguments(own: &Call, model: &Call, brief: &Brief) -> Fit {
+fn compare_arguments(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
+    let own = &deed.call;
+    if let Some(sentence) = contradicted_option(deed, model, brief) {
+        return Fit::Contradicts(sentence);
+    }
+
     let has_inner = own.inner.join(" ").contains(&model.inner.join(" "));
     let mut is_same = has_inner && model.operands.iter().all(|operand| own.operands.contains(operand));
 
@@ -319,7 +369,8 @@ fn compare_arguments(own: &Call, model: &Call, brief: &Brief) -> Fit {
         match own.option(name) {
             Some(value) if value.eq_ignore_ascii_case(wanted) => {}
             Some(value) if is_among(name, PLAIN_OPTIONS) && brief.names(wanted) => {
-                return Fit::Differs(brief.contrast(&format!("You set `--{name}` to"), value, wanted));
+                let sentence = brief.contrast(&format!("You set `--{name}` to"), value, wanted);
+                return Fit::differing(sentence, is_among(name, BINDING_OPTIONS));
             }
             _ => is_same = false,
         }
@@ -334,6 +385,28 @@ fn compare_arguments(own: &Call, model: &Call, brief: &Brief) -> Fit {
         _ if is_same => Fit::Same,
         _ => Fit::Possible,
     }
+}
+
+/// A sentence on a named value that neither a check nor the state of the object would miss.
+fn contradicted_option(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
+    let own = &deed.call;
+    model.options.iter().filter(|(name, wanted)| !own.has_value(name, wanted)).find_map(|(name, wanted)| {
+        match (name.as_str(), own.option(name)) {
+            ("image", Some(image)) if deed.has_failed() && brief.names(wanted) && !is_image(image, wanted) => {
+                Some(brief.contrast("You asked for the image", image, wanted))
+            }
+            ("from-literal", Some(entry)) => {
+                let ((key, value), (wanted_key, wanted)) = entry.split_once('=').zip(wanted.split_once('='))?;
+                let lead = format!("You gave the key {} the value", code(key));
+                (key == wanted_key && brief.names(wanted)).then(|| brief.contrast(&lead, value, wanted))
+            }
+            ("target-port", port) if brief.is_about_requests && brief.names(wanted) => {
+                let port = port.or(own.option("port")).filter(|port| port != wanted && port.parse::<u16>().is_ok())?;
+                Some(brief.contrast("The Service forwards to the port", port, wanted))
+            }
+            _ => None,
+        }
+    })
 }
 
 /// The image that a call gives its object.
@@ -352,25 +425,31 @@ fn is_image(image: &str, wanted: &str) -> bool {
     image.strip_prefix(&wanted).is_some_and(|rest| rest.is_empty() || rest.starts_with([':', '@']))
 }
 
+/// A state in which a request of the learner has left an object.
+pub(super) struct Write<'a> {
+    pub object: &'a WrittenObject,
+    pub namespace: &'a str,
+    /// Whether the request was one of the solution.
+    pub is_planned: bool,
+}
+
 /// Compares the object of a call of the solution with the states in which the learner's requests have left it, oldest
-/// first. Each state has whether its request was one of the solution. `None` if they say nothing about that call.
-pub(super) fn compare_states(
-    writes: &[(&WrittenObject, bool)],
-    model: &Call,
-    solution: &[Call],
-    brief: &Brief,
-) -> Option<Fit> {
+/// first. `None` if they say nothing about that call.
+pub(super) fn compare_states(writes: &[Write<'_>], model: &Call, solution: &[Call], brief: &Brief) -> Option<Fit> {
     if model.program != "kubectl" || model.is_look() {
         return None;
     }
 
+    // A learner deletes an object to try again, unless the task ends with that.
+    let is_deleted_anyway = solution.iter().any(|it| it.verb == "delete" && it.subject == model.subject);
     let mut states = Vec::new();
-    for (object, is_planned) in writes {
-        if object.name != model.subject || normal_kind(&object.resource) != model.kind {
+    for Write { object, namespace, is_planned } in writes {
+        let is_elsewhere = model.option("namespace").is_some_and(|wanted| wanted != *namespace);
+        if is_elsewhere || object.name != model.subject || normal_kind(&object.resource) != model.kind {
             continue;
         }
         states.push((*object, *is_planned));
-        if object.is_deleted {
+        if object.is_deleted && !is_deleted_anyway {
             states.clear();
         }
     }
@@ -401,7 +480,7 @@ pub(super) fn compare_states(
     ((image.is_some() || replicas.is_some()) && has_no_more && model.verb != "apply").then_some(Fit::Same)
 }
 
-/// Whether a read shows more of its objects than that of the solution, or shows them in another format.
+/// Whether a look shows more of its objects than that of the solution, or shows them in another format.
 pub(super) fn has_other_format(own: &Call, model: &Call) -> bool {
     let has_format = own.option("output").is_some_and(|format| format != "wide");
     has_format && own.option("output") != model.option("output") || own.verb == "describe" && model.verb != "describe"

@@ -7,17 +7,23 @@
 //! Refusing a right answer is the worse error, so whatever the judge cannot read counts as a possible way.
 
 mod call;
+mod effects;
 mod etcdctl;
 mod fit;
 mod kubectl;
 mod looks;
 mod outcome;
+mod parts;
 mod programs;
+mod purpose;
 mod ruling;
 mod state;
+#[cfg(test)]
+mod tests;
 mod work;
 
 pub use looks::only_looks;
+pub(crate) use effects::check_of;
 pub(crate) use outcome::gives_away;
 pub use ruling::{AnswerKind, Ruling};
 pub(crate) use ruling::{KnownMistake, Rehearsed, state_after, verdicts};
@@ -57,12 +63,14 @@ pub struct Judgment {
 enum Try {
     #[default]
     None,
+    /// There is only a command about something else, with a sentence about that.
+    Aside(String),
     /// All requests of the solution are made.
     Complete,
     /// It is right as far as it goes, with a sentence about that.
     Part(String),
-    /// It may be another way.
-    Unclear,
+    /// It may be another way. What it `lacks` is true in any case, while its `difference` only explains a missed goal.
+    Unclear { lacks: Option<String>, difference: Option<String> },
     /// With a sentence about the difference.
     Different(String),
 }
@@ -107,16 +115,23 @@ impl Judgment {
     pub fn reply(&self, missing: &str, is_late: bool) -> Reply {
         let with_missing = |sentence: &str| format!("{sentence} {missing}").trim_end().to_owned();
         let may_come = self.takes_time && !is_late;
+        // For when time will not fix it.
+        let lasting = missing.replace(" yet.", ".").replace(" yet,", ",").replace(" not yet ", " not ");
 
         match &self.latest {
-            Try::None => Reply::Open(missing.to_owned()),
+            Try::Aside(sentence) if missing.is_empty() => Reply::Open(sentence.clone()),
+            Try::None | Try::Aside(_) => Reply::Open(missing.to_owned()),
             Try::Different(sentence) => Reply::Wrong(sentence.clone()),
             Try::Part(sentence) => Reply::Open(with_missing(sentence)),
             Try::Complete if may_come => Reply::Waiting(missing.to_owned()),
-            Try::Unclear if may_come => Reply::Open(with_missing("Your command has run.")),
+            Try::Unclear { lacks, .. } if may_come => {
+                Reply::Open(with_missing(lacks.as_deref().unwrap_or("Your command has run.")))
+            }
+            Try::Unclear { difference: Some(sentence), .. } => {
+                Reply::Wrong(format!("{sentence} {lasting}").trim_end().to_owned())
+            }
             _ if missing.is_empty() => Reply::Wrong("That does not complete the step.".to_owned()),
-            // Time will not fix it.
-            _ => Reply::Wrong(missing.replace(" yet.", ".").replace(" yet,", ",").replace(" not yet ", " not ")),
+            _ => Reply::Wrong(lasting),
         }
     }
 }
@@ -126,9 +141,27 @@ fn difference(own: &[LineRecord], model: &[LineRecord], wording: &str) -> Option
     let brief = Brief::new(wording, false);
     let wanted = model.iter().flat_map(|line| &line.runs).flat_map(call::of_run).rfind(Call::is_of_tool)?;
 
-    let fits: Vec<Fit> = own.iter().flat_map(work::deeds).map(|deed| compare(&deed, &wanted, &brief)).collect();
+    let deeds: Vec<Deed<'_>> = own.iter().flat_map(work::deeds).collect();
+    let fits: Vec<Fit> = deeds.iter().map(|deed| compare(deed, &wanted, &brief)).collect();
     let is_made = fits.iter().any(|fit| matches!(fit, Fit::Same | Fit::Possible));
-    fits.iter().rev().find_map(Fit::difference).filter(|_| !is_made).map(str::to_owned)
+    if let Some(sentence) = fits.iter().rev().find_map(Fit::difference).filter(|_| !is_made) {
+        return Some(sentence.to_owned());
+    }
+    explain(deeds.iter().rfind(|deed| deed.call.is_of_tool())?, &wanted, &brief)
+}
+
+/// How a deed that has missed the goal differs from a call of the solution.
+fn explain(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
+    let own = &deed.call;
+    let is_unknown = deed.has_failed() && own.program == model.program && purpose::of_call(own).is_none();
+
+    if purpose::is_same_command(own, model) {
+        parts::difference(deed, model, brief)
+    } else if is_unknown && !kubectl::can_change_anything(own) {
+        Some(format!("The task needs a command that {}.", purpose::of_model(model)?))
+    } else {
+        purpose::contrast(own, model).filter(|_| !kubectl::can_change_anything(own) || model.is_look())
+    }
 }
 
 /// Adds the record of a line in place of its earlier version. The oldest line makes room.

@@ -1,7 +1,8 @@
-//! The calls of `systemctl`, and of all programs whose options the judge does not know.
+//! The calls of `systemctl`, and of all programs besides `kubectl` and `etcdctl`.
 
-use super::call::{Call, Grammar, file_name, is_among, is_variable};
-use super::fit::{Brief, Deed, Fit, code, other_command};
+use super::call::{Call, Grammar, file_name, is_among, is_same_word, is_variable};
+use super::fit::{Brief, Deed, Fit, code};
+use super::purpose::other_command;
 
 const SYSTEMCTL: Grammar = Grammar {
     letters: &[('h', "help"), ('l', "full"), ('n', "lines"), ('p', "property"), ('q', "quiet")],
@@ -9,11 +10,59 @@ const SYSTEMCTL: Grammar = Grammar {
     with_value: "lines property",
 };
 
+const CRICTL: Grammar = Grammar {
+    letters: &[('a', "all"), ('h', "help"), ('o', "output"), ('q', "quiet")],
+    switches: "all help latest quiet",
+    with_value: "name output state tail",
+};
+const CURL: Grammar = Grammar {
+    letters: &[
+        ('H', "header"),
+        ('I', "head"),
+        ('L', "location"),
+        ('S', "show-error"),
+        ('i', "include"),
+        ('k', "insecure"),
+        ('m', "max-time"),
+        ('o', "output"),
+        ('s', "silent"),
+        ('v', "verbose"),
+    ],
+    switches: "head help include insecure location show-error silent verbose",
+    with_value: "header max-time output",
+};
+const DOCKER: Grammar = Grammar {
+    letters: &[('a', "all"), ('d', "detach"), ('e', "env"), ('i', "interactive"), ('p', "publish"), ('t', "tty")],
+    switches: "all detach help interactive rm tty",
+    with_value: "env name publish",
+};
+const DOCKER_BUILD: Grammar =
+    Grammar { letters: &[('f', "file"), ('t', "tag")], switches: "help no-cache", with_value: "file tag" };
+const ETCDUTL: Grammar = Grammar {
+    letters: &[('h', "help"), ('w', "write-out")],
+    switches: "help mark-compacted skip-hash-check",
+    with_value: "bump-revision data-dir name write-out",
+};
+const HELM: Grammar = Grammar {
+    letters: &[('f', "values"), ('h', "help"), ('n', "namespace"), ('o', "output")],
+    switches: "help install reuse-values wait",
+    with_value: "namespace output set values version",
+};
+const JOURNALCTL: Grammar = Grammar {
+    letters: &[('e', "pager-end"), ('f', "follow"), ('h', "help"), ('n', "lines"), ('u', "unit")],
+    switches: "follow help no-pager pager-end",
+    with_value: "lines since unit",
+};
+
+/// The options of a solution that only keep it quiet, or from waiting.
+const INCIDENTAL: &str = "max-time rm show-error silent";
+/// The subcommands that have subcommands of their own.
+const GROUPS: &str = "certs snapshot token";
 /// The programs whose first operand is a subcommand.
 const WITH_SUBCOMMANDS: &str = "apt-get apt-mark crictl docker etcdutl helm kubeadm openssl";
 /// The subcommands of those, and of `systemctl`, that change nothing.
-const LOOKING_VERBS: &str = "cat help history images inspect is-active is-enabled list list-units logs pods ps show \
-                             status version";
+const LOOKING_VERBS: &str = "cat check-expiration help history images inspect is-active is-enabled list list-units \
+                             logs plan pods ps show status version";
 /// Programs that pass on a part of their input, or of a file.
 const FILTERS: &str = "awk base64 cat column cut grep head jq less more sed sort strings tail tr uniq wc yq";
 const OTHER_LOOKS: &str = "curl hostname iptables iptables-save journalctl ls printenv ps wget";
@@ -26,7 +75,28 @@ pub(super) fn read(mut call: Call, arguments: &[String]) -> Vec<Call> {
         return if call.operands.is_empty() { vec![call] } else { call.operands.iter().map(of_unit).collect() };
     }
 
-    // Without a grammar, the value of an option counts as an operand.
+    match call.program.as_str() {
+        "crictl" => call.read_arguments(arguments, &CRICTL),
+        "curl" => call.read_arguments(arguments, &CURL),
+        "docker" if arguments.iter().any(|word| word == "build") => call.read_arguments(arguments, &DOCKER_BUILD),
+        "docker" => call.read_arguments(arguments, &DOCKER),
+        "etcdutl" => call.read_arguments(arguments, &ETCDUTL),
+        "helm" => call.read_arguments(arguments, &HELM),
+        "journalctl" => call.read_arguments(arguments, &JOURNALCTL),
+        _ => read_without_grammar(&mut call, arguments),
+    }
+    call.options.retain(|(name, _)| !is_among(name, INCIDENTAL));
+
+    match call.program.as_str() {
+        "kubeadm" => call.take_verb(&format!("{GROUPS} upgrade")),
+        program if is_among(program, WITH_SUBCOMMANDS) => call.take_verb(GROUPS),
+        _ => {}
+    }
+    vec![call]
+}
+
+/// The value of an option counts as an operand.
+fn read_without_grammar(call: &mut Call, arguments: &[String]) {
     for word in arguments {
         match word.strip_prefix('-').map(|option| option.split_once('=').unwrap_or((option, ""))) {
             Some((name, value)) => {
@@ -38,10 +108,6 @@ pub(super) fn read(mut call: Call, arguments: &[String]) -> Vec<Call> {
             None => call.operands.push(word.clone()),
         }
     }
-    if is_among(&call.program, WITH_SUBCOMMANDS) {
-        call.take_verb("");
-    }
-    vec![call]
 }
 
 pub(super) fn is_filter(call: &Call) -> bool {
@@ -49,7 +115,8 @@ pub(super) fn is_filter(call: &Call) -> bool {
 }
 
 pub(super) fn is_look(call: &Call) -> bool {
-    is_filter(call) || is_among(&call.program, OTHER_LOOKS) || is_among(&call.verb, LOOKING_VERBS)
+    let last_verb = call.verb.rsplit(' ').next().unwrap_or_default();
+    is_filter(call) || is_among(&call.program, OTHER_LOOKS) || is_among(last_verb, LOOKING_VERBS)
 }
 
 /// What a call of `systemctl` does with its unit.
@@ -74,7 +141,7 @@ pub(super) fn compare_systemctl(deed: &Deed<'_>, model: &Call, brief: &Brief) ->
 
     if action(own) != action(model) {
         let is_for_next_boot = is_among(action(own), "disable enable");
-        return if is_for_next_boot { Fit::Differs(other_command(own)) } else { Fit::Possible };
+        return if is_for_next_boot { Fit::Differs(other_command(own, model)) } else { Fit::Possible };
     }
     if own.subject != model.subject {
         let sentence = brief.contrast("You named the service", &own.subject, &model.subject);
@@ -88,11 +155,12 @@ pub(super) fn compare_systemctl(deed: &Deed<'_>, model: &Call, brief: &Brief) ->
 
 fn compare_hosts(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> {
     match model.host.as_str() {
-        "" => deed.is_remote.then_some(Fit::Possible),
+        "" => deed.line_has("ssh").then_some(Fit::Possible),
         wanted if wanted == deed.call.host || is_variable(wanted) => None,
         wanted => {
             let lead = format!("You ran {} on the machine", code(&deed.call.title()));
-            Some(Fit::Differs(brief.contrast(&lead, &deed.call.host, wanted)))
+            let is_certain = brief.is_about_requests && brief.names(wanted);
+            Some(Fit::differing(brief.contrast(&lead, &deed.call.host, wanted), is_certain))
         }
     }
 }
@@ -103,27 +171,85 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         return Fit::Unrelated;
     }
 
-    let names = |call: &Call| -> Vec<String> {
-        call.operands.iter().map(|path| file_name(path).replace('~', "root")).collect()
-    };
-    let (own_names, wanted_names) = (names(own), names(model));
-    let is_missing =
-        |wanted: &&String| !is_variable(wanted) && !own_names.contains(&file_name(wanted).replace('~', "root"));
+    let host = compare_hosts(deed, model, brief);
+    if let Some(fit) = host.clone().filter(|fit| *fit != Fit::Possible).or_else(|| compare_files(deed, model, brief)) {
+        return fit;
+    }
+    if own.is_unclear || model.is_unclear {
+        return Fit::Possible;
+    }
 
+    if let Some(fit) = compare_containers(own, model, brief) {
+        return fit;
+    }
+
+    let is_missing = |wanted: &&String| !is_variable(wanted) && !own.operands.iter().any(|it| is_same_word(it, wanted));
     let is_named = |wanted: &&String| brief.names(wanted) && !wanted.starts_with(['/', '~']);
     if let Some(wanted) = model.operands.iter().filter(is_missing).find(is_named).filter(|_| !model.verb.is_empty()) {
         return Fit::Differs(format!("Your {} lacks {}.", code(&own.title()), code(wanted)));
     }
+    if let Some(fit) = compare_named_options(own, model, brief) {
+        return fit;
+    }
 
     let has_operands = match model.program.as_str() {
-        "cp" | "mv" | "sed" => own_names == wanted_names,
+        "cp" | "mv" | "sed" => {
+            let mut pairs = own.operands.iter().zip(&model.operands);
+            own.operands.len() == model.operands.len() && pairs.all(|(own, wanted)| is_same_word(own, wanted))
+        }
+        "grep" => {
+            let mut own_words = own.operands.iter();
+            model.operands.iter().all(|wanted| is_variable(wanted) || own_words.any(|own| is_same_word(own, wanted)))
+        }
         _ => !model.operands.iter().any(|wanted| is_missing(&wanted)),
     };
-    if has_operands && model.options.iter().all(|(name, _)| own.has(name)) {
-        compare_hosts(deed, model, brief).unwrap_or(Fit::Same)
-    } else {
-        Fit::Possible
+    let has_option = |(name, value): &(String, String)| own.has_value(name, value) || is_variable(value);
+    if has_operands && model.options.iter().all(has_option) { host.unwrap_or(Fit::Same) } else { Fit::Possible }
+}
+
+/// Compares the images and the container that two calls of `docker` name.
+fn compare_containers(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
+    if model.program != "docker" {
+        return None;
     }
+
+    // An ID can take the place of an image's name, and has no tag.
+    let is_other = |(own, wanted): &(&String, &String)| {
+        own.contains(':') && wanted.contains(':') && !is_same_word(own, wanted) && brief.names(wanted)
+    };
+    if let Some((own, wanted)) = own.operands.iter().zip(&model.operands).find(is_other) {
+        return Some(Fit::Contradicts(brief.contrast("You named the image", own, wanted)));
+    }
+
+    let wanted = model.option("name").filter(|name| brief.names(name) && !own.has_value("name", name))?;
+    Some(Fit::Contradicts(match own.option("name") {
+        Some(name) => brief.contrast("You named the container", name, wanted),
+        None => format!("You did not give the container the name {}.", code(wanted)),
+    }))
+}
+
+/// Compares the options that the task itself spells out.
+fn compare_named_options(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
+    model.options.iter().filter(|(name, _)| brief.names(&format!("--{name}"))).find_map(|(name, wanted)| {
+        let sentence = match own.option(name) {
+            None => format!("Your command lacks the option `--{name}`."),
+            Some(value) if brief.names(wanted) && !own.has_value(name, wanted) => {
+                brief.contrast(&format!("You set `--{name}` to"), value, wanted)
+            }
+            Some(_) => return None,
+        };
+        Some(Fit::Contradicts(sentence))
+    })
+}
+
+/// Compares the file that a program such as `grep` has read with the one that the task names.
+fn compare_files(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> {
+    let mut names = model.operands.iter().map(|path| file_name(path));
+    let wanted = names.rfind(|name| is_filter(model) && brief.names(name) && !deed.line_has(name))?;
+    let extension = &wanted[wanted.rfind('.').filter(|at| *at > 0)?..];
+
+    let other = deed.call.operands.iter().rfind(|path| path.ends_with(extension))?;
+    Some(Fit::differing(brief.contrast("You named the file", file_name(other), wanted), brief.is_about_requests))
 }
 
 /// Compares a call with one of the solution that has another program.
@@ -137,6 +263,11 @@ pub(super) fn compare_across(deed: &Deed<'_>, model: &Call) -> Fit {
             true => Fit::Possible,
             false => Fit::Differs(format!("You ran {} on {}, not in the pod.", code(&own.program), code(&own.host))),
         };
+    }
+
+    let runs_in_container = model.program == "docker" && model.operands.contains(&own.program);
+    if runs_in_container && !deed.line_has("docker") && !deed.line_has("podman") {
+        return Fit::Differs(format!("You ran {} on {}, not in a container.", code(&own.program), code(&own.host)));
     }
 
     let is_other_client = is_among(&own.program, "curl wget") && calls_api || own.verb == "exec" && runs_program;

@@ -1,18 +1,18 @@
 //! All that a learner has done for a step, beside the calls of its solution.
 
-use super::call::{self, Call, is_among};
-use super::fit::{Brief, Deed, Fit, code};
+use super::call::{self, Call, is_among, is_same_word};
+use super::fit::{Brief, Deed, Fit, code, has_failed};
 use super::ruling::NOT_FOUND;
-use super::{Entry, Try, compare, etcdctl, kubectl, programs};
+use super::{Entry, Try, compare, etcdctl, explain, kubectl, parts, programs, purpose};
+use crate::search::is_slip;
 use crate::step::Task;
 use protocol::record::{LineRecord, RunRecord};
 
 /// The most calls that are compared, which bounds the work for a line with thousands of arguments.
 const CALLS_MAX: usize = 200;
-/// The exit codes of a command that `timeout`, Ctrl-C or a kill has ended, or whose reader has seen enough.
-const CUT_SHORT: [i32; 4] = [124, 130, 137, 141];
 
 const EDITORS: &str = "nano vi vim";
+const FILE_PROGRAMS: &str = "cp mv rm sed";
 /// The programs whose effect is there when they end.
 const INSTANT_PROGRAMS: &str = "awk cat cut echo etcdctl etcdutl grep head jq mkdir printf sed sort touch uniq";
 
@@ -22,8 +22,11 @@ pub(super) fn deeds(line: &LineRecord) -> Vec<Deed<'_>> {
     let calls: Vec<_> = calls.filter(|(_, run)| run.exit_code != Some(NOT_FOUND)).take(CALLS_MAX).collect();
 
     let is_filtered = calls.iter().skip(1).any(|(call, _)| programs::is_filter(call));
-    let is_remote = calls.iter().any(|(call, _)| call.program == "ssh");
-    calls.into_iter().map(|(call, run)| Deed { call, run, is_filtered, is_remote }).collect()
+    calls.into_iter().map(|(call, run)| Deed { call, run, is_filtered, line }).collect()
+}
+
+fn runs<'a>(entry: &Entry<'a>) -> impl Iterator<Item = &'a RunRecord> + use<'a> {
+    entry.lines.iter().flat_map(|line| &line.runs)
 }
 
 /// A deed, with how it relates to the solution.
@@ -77,8 +80,7 @@ impl<'a> Work<'a> {
         for (index, entry) in entries.iter().enumerate() {
             let shows_piece =
                 |piece: &String| shows_half(std::slice::from_ref(piece), entry.output.unwrap_or_default());
-            let is_failure_expected =
-                entry.lines.iter().flat_map(|line| &line.runs).any(has_failed) && task.expected.iter().any(shows_piece);
+            let is_failure_expected = runs(entry).any(has_failed) && task.expected.iter().any(shows_piece);
 
             for deed in entry.lines.iter().flat_map(deeds) {
                 let fits = solution.iter().map(|model| compare(&deed, model, &brief)).collect();
@@ -90,7 +92,8 @@ impl<'a> Work<'a> {
 
         let mut writes = Vec::new();
         for one in &compared {
-            writes.extend(one.deed.run.writes.iter().map(|object| (object, one.is_planned())));
+            let (namespace, is_planned) = (one.deed.run.namespace.as_str(), one.is_planned());
+            writes.extend(one.deed.run.writes.iter().map(|object| kubectl::Write { object, namespace, is_planned }));
         }
         let states = solution.iter().map(|model| kubectl::compare_states(&writes, model, &solution, &brief)).collect();
         Some(Self { task, entries, brief, solution, deeds: compared, states })
@@ -130,10 +133,32 @@ impl<'a> Work<'a> {
 
         // Until the output is there, any other command may be a look around.
         let is_open = |index: &usize| {
-            has_output && !self.may_be_made(*index) && !self.is_shown_without(&self.solution[*index].program)
+            // A request of the solution does not take the place of another one.
+            let is_other_way = |it: &Compared<'_>| it.counts && it.fits[*index] == Fit::Possible && !it.is_planned();
+            let may_be_made = self.is_made(*index) || self.deeds.iter().any(is_other_way);
+            has_output && !may_be_made && !self.is_shown_without(&self.solution[*index].program)
         };
         let objection = self.indexes().filter(is_open).find_map(|index| self.objection_about(index));
-        objection.or_else(|| self.known_mistake().map(Try::Different))
+        let echo = || self.echoed_output().filter(|_| has_output);
+        objection.or_else(|| self.known_mistake().or_else(echo).map(Try::Different))
+    }
+
+    /// The reply if the expected output is only there because an error has it by chance: it repeats the learner's own
+    /// words, or has a short piece such as `no` inside a longer word.
+    fn echoed_output(&self) -> Option<String> {
+        let fits = |text: &str| !self.task.expected.is_empty() && self.task.mismatch(text).is_none();
+        let repeats = |typed: &str| matches!(shown_words(&self.task.expected, typed), (shown, all) if shown == all);
+        let is_echo = |entry: &Entry<'_>| {
+            let typed: String = runs(entry).map(|run| run.words.join(" ") + "\n").collect();
+            let output = Brief::new(entry.output.unwrap_or_default(), false);
+            let is_inside_word = |piece: &String| piece.chars().all(char::is_alphanumeric) && !output.names(piece);
+            runs(entry).all(has_failed) && (repeats(&typed) || self.task.expected.iter().all(is_inside_word))
+        };
+
+        let mut showing = self.entries.iter().filter(|entry| entry.output.is_some_and(fits));
+        let program = runs(showing.clone().next_back()?).next()?.words.first()?;
+        let is_wrong = showing.all(is_echo) && !self.deeds.iter().any(|it| it.counts && it.is_planned());
+        is_wrong.then(|| format!("{} failed, and its error is not the output that the task asks for.", code(program)))
     }
 
     /// What speaks against a request of the solution that is not made.
@@ -144,7 +169,7 @@ impl<'a> Work<'a> {
                 // This later try may be another way, and then an earlier mistake no longer matters.
                 Fit::Differs(_) if one.counts && !one.is_planned() && one.deed.call.kind == model.kind => return None,
                 Fit::Same | Fit::Possible if one.is_unsent() && self.brief.is_about_requests => {
-                    return Some(Try::Different(failure(one)));
+                    return Some(Try::Different(self.failure(one)));
                 }
                 Fit::Contradicts(sentence) if !one.is_planned() => return Some(Try::Different(sentence.clone())),
                 _ => {}
@@ -191,8 +216,9 @@ impl<'a> Work<'a> {
             has_read_keys &= own.title() == "etcdctl get" && run.exit_code == Some(0);
             is_reworded |= match own.program.as_str() {
                 "etcdctl" => etcdctl::has_other_format(own, model),
-                "kubectl" => kubectl::is_read(own) && kubectl::has_other_format(own, model),
+                "kubectl" => own.is_look() && kubectl::has_other_format(own, model),
                 "systemctl" => own.verb != model.verb,
+                "crictl" | "helm" => own.is_look() && own.has("output"),
                 _ => false,
             };
         }
@@ -221,19 +247,108 @@ impl<'a> Work<'a> {
     fn is_try(&self, one: &Compared<'_>) -> bool {
         let own = &one.deed.call;
         let is_related = |index: usize| one.fits[index] != Fit::Unrelated;
+        let is_unknown = !own.verb.is_empty() && purpose::of_call(own).is_none() && !own.has("help");
+        if is_unknown && one.deed.has_failed() && self.solution.iter().any(|model| model.program == own.program) {
+            return true;
+        }
         if !own.is_look() {
-            let may_reach_goal = self.task.check.is_some() && (own.is_of_tool() || is_among(&own.program, EDITORS));
+            let may_reach_goal = self.task.check.is_some()
+                && (!own.verb.is_empty() || is_among(&own.program, EDITORS) || self.handles_file_of_solution(own));
             return !own.has("help") && (may_reach_goal || self.indexes().any(is_related));
         }
 
         let are_changes_made = self.indexes().all(|index| self.solution[index].is_look() || self.may_be_made(index));
+        let is_task_to_look = self.task.reads_output() && self.solution.iter().all(Call::is_look);
         self.indexes().any(|index| match &one.fits[index] {
-            Fit::Unrelated => false,
+            Fit::Unrelated => {
+                let has_purpose = purpose::of_call(own).is_some() && !own.has("help");
+                is_task_to_look && has_purpose && own.program == self.solution[index].program
+            }
             Fit::Same => true,
-            // It has run outside of the pod.
-            _ if self.solution[index].verb == "exec" => true,
+            // It has run outside of the container.
+            _ if is_among(&self.solution[index].verb, "exec run") => true,
             _ => self.solution[index].is_look() && are_changes_made,
         })
+    }
+
+    fn handles_file_of_solution(&self, own: &Call) -> bool {
+        let words = self.solution.iter().flat_map(|it| it.operands.iter().chain(it.options.iter().map(|it| &it.1)));
+        let mut files = words.filter(|word| word.contains(['.', '/']));
+        is_among(&own.program, FILE_PROGRAMS) && files.any(|file| own.operands.iter().any(|it| is_same_word(it, file)))
+    }
+
+    /// The call of the solution that a deed is meant as. Among several other commands, a guess would only mislead.
+    fn counterpart(&self, one: &Compared<'_>) -> Option<&Call> {
+        let own = &one.deed.call;
+        let is_open = |index: &usize| one.fits[*index] == Fit::Same || !self.is_made(*index);
+        let open: Vec<&Call> = self.indexes().filter(is_open).map(|index| &self.solution[index]).collect();
+
+        let alike = open.iter().filter(|model| purpose::is_same_command(own, model));
+        if let Some(model) = alike.min_by_key(|model| [model.kind != own.kind, model.subject != own.subject]) {
+            return Some(model);
+        }
+
+        // `get` makes the same request as `describe`, but shows less.
+        if let Some(index) = self.indexes().find(|index| own.verb == "get" && one.fits[*index] == Fit::Same) {
+            return Some(&self.solution[index]);
+        }
+
+        let first = *open.first().filter(|_| !one.is_planned())?;
+        let is_unique = open.iter().all(|model| purpose::of_call(model) == purpose::of_call(first));
+        (is_unique || self.task.check.is_none()).then_some(first)
+    }
+
+    /// Why a deed may have missed the goal.
+    fn explanation(&self, one: &Compared<'_>) -> Option<String> {
+        explain(&one.deed, self.counterpart(one)?, &self.brief)
+    }
+
+    /// The same for the latest try of each command.
+    fn latest_explanation(&self, tries: &[&Compared<'_>]) -> Option<String> {
+        let is_alike = |one: &Call, other: &Call| one.title() == other.title() && one.kind == other.kind;
+        tries.iter().enumerate().rev().find_map(|(index, one)| {
+            let is_repeated = tries[index + 1..].iter().any(|later| is_alike(&later.deed.call, &one.deed.call));
+            let model = self.counterpart(one).filter(|_| !is_repeated)?;
+            let is_relevant = index + 1 == tries.len() || purpose::is_same_command(&one.deed.call, model);
+            explain(&one.deed, model, &self.brief).filter(|_| is_relevant)
+        })
+    }
+
+    /// The reply if the latest entry has misspelled or left out a program of the solution.
+    fn unknown_program(&self) -> Option<String> {
+        let word = runs(self.entries.last()?).find(|run| run.exit_code == Some(NOT_FOUND))?.words.first()?;
+        let is_meant = |model: &Call| {
+            let is_argument = model.verb.split(' ').next() == Some(word) || model.operands.contains(word);
+            is_argument || *word != model.program && is_slip(word, &model.program)
+        };
+        self.solution.iter().any(is_meant).then(|| format!("Nothing has run, because {} is not a program.", code(word)))
+    }
+
+    /// The reply to the latest command while none has been a try.
+    fn aside(&self) -> Try {
+        let is_known = |one: &&Compared<'_>| purpose::of_call(&one.deed.call).is_some() && !one.deed.call.has("help");
+        let latest = self.deeds.iter().rev().take_while(|one| one.entry + 1 == self.entries.len());
+        let Some(first) = latest.filter(is_known).last() else { return Try::None };
+
+        let own = &first.deed.call;
+        let sentence = self.counterpart(first).and_then(|model| match purpose::of_call(model) {
+            Some(_) => purpose::contrast(own, model),
+            None => {
+                Some(format!("{} {}, which does not complete the step.", code(&own.title()), purpose::of_call(own)?))
+            }
+        });
+        sentence.map_or(Try::None, Try::Aside)
+    }
+
+    /// The reply to a request of the solution while others are open.
+    fn part(&self, last: &Compared<'_>, has_output: bool) -> Try {
+        let next = self.indexes().find(|index| !self.may_be_made(*index)).map(|index| &self.solution[index]);
+        // A check says what is missing, and the way to its goal is for the learner to find.
+        let next = next.filter(|model| !has_output && (model.is_look() || self.task.check.is_none()));
+
+        let rest = next.and_then(purpose::of_model).map(|purpose| format!("You still need a command that {purpose}."));
+        let rest = rest.or_else(|| self.mismatch(last).filter(|_| !has_output)).unwrap_or_default();
+        Try::Part(format!("That is a part of it. {rest}").trim_end().to_owned())
     }
 
     /// How a deed differs from the request of the solution that it is closest to.
@@ -251,8 +366,12 @@ impl<'a> Work<'a> {
     }
 
     pub fn latest_try(&self, has_output: bool) -> Try {
+        if let Some(sentence) = self.unknown_program() {
+            return Try::Different(sentence);
+        }
+
         let tries: Vec<&Compared<'_>> = self.deeds.iter().filter(|one| self.is_try(one)).collect();
-        let Some(last) = tries.last() else { return Try::None };
+        let Some(last) = tries.last() else { return self.aside() };
         let mut latest = tries.iter().rev().take_while(|one| one.entry == last.entry);
 
         if let Some(sentence) = latest.clone().find_map(|one| self.difference(one)) {
@@ -263,33 +382,52 @@ impl<'a> Work<'a> {
         }
         let is_complete = self.indexes().all(|index| self.is_made(index));
         if let Some(failed) = latest.find(|one| !one.counts && !is_complete) {
-            return Try::Different(failure(failed));
+            return Try::Different(self.failure(failed));
         }
 
         if last.is_planned() && !self.indexes().all(|index| self.may_be_made(index)) {
-            Try::Part("That is a part of it.".to_owned())
+            self.part(last, has_output)
         } else if !has_output && (self.task.check.is_none() || last.deed.call.is_look()) {
-            self.missing_output(last)
+            self.missing_output(last, self.latest_explanation(&tries))
         } else if is_complete && has_output && self.task.solution.len() == self.task.scripts().count() {
             Try::Complete
         } else if has_output {
-            Try::Unclear
+            let own = &last.deed.call;
+            let model = self.counterpart(last).filter(|model| purpose::is_same_command(own, model));
+            let lacks = model.and_then(|model| parts::missing_option(own, model, &self.brief));
+            Try::Unclear { lacks, difference: self.latest_explanation(&tries) }
         } else {
-            Try::Part(
-                "Your command has run, but the console does not show the result that the task asks for.".to_owned(),
-            )
+            let sentence = self.explanation(last).or_else(|| self.mismatch(last));
+            Try::Part(sentence.unwrap_or_else(|| "Your command has run.".to_owned()))
         }
     }
 
-    fn missing_output(&self, last: &Compared<'_>) -> Try {
-        let Some(latest) = self.entries[last.entry].output else { return Try::None };
+    /// The console and its tip say why a command has failed, so this only says how it differs.
+    fn failure(&self, one: &Compared<'_>) -> String {
+        let title = code(&one.deed.call.title());
+        match self.explanation(one) {
+            Some(sentence) => format!("{title} failed. {sentence}"),
+            None if one.is_unsent() => format!("{title} failed before it sent a request."),
+            None => format!("{title} failed, so it has not done what the task asks for."),
+        }
+    }
+
+    /// A sentence on how the output up to a deed differs from the expected one.
+    fn mismatch(&self, last: &Compared<'_>) -> Option<String> {
+        let latest = self.entries[last.entry].output?;
         let earlier = self.entries[..last.entry].iter().filter_map(|entry| entry.output);
         let all: String = earlier.chain([latest]).collect();
 
         // What an earlier try has printed must not spoil the latest one.
         let output = if self.solution.len() == 1 { latest } else { &all };
-        let Some(sentence) = self.task.mismatch(output) else { return Try::None };
-        let sentence = sentence.replace("“…", "“").replace("…”", "”").replace(['“', '”'], "`");
+        Some(self.task.mismatch(output)?.replace("“…", "“").replace("…”", "”").replace(['“', '”'], "`"))
+    }
+
+    fn missing_output(&self, last: &Compared<'_>, explanation: Option<String>) -> Try {
+        let Some(sentence) = self.mismatch(last) else { return Try::None };
+        if let Some(explanation) = explanation {
+            return Try::Different(explanation);
+        }
 
         let own = &last.deed.call;
         let is_same = |model: &Call| model.title() == own.title() && model.options == own.options;
@@ -311,32 +449,25 @@ impl<'a> Work<'a> {
 fn essential_calls(task: &Task, script: &str, brief: &Brief) -> Vec<Call> {
     let mut calls = call::of_script(script);
     calls.truncate(CALLS_MAX);
-    if !calls.iter().all(programs::is_filter) {
-        calls.retain(|call| !programs::is_filter(call));
+    if calls.iter().all(programs::is_filter) {
+        return calls;
     }
+
+    calls.retain(|call| !programs::is_filter(call));
     if calls.iter().all(Call::is_look) && !task.reads_output() {
         return calls;
     }
 
-    let is_named = |call: &Call| brief.names(&call.subject) || !call.kind.is_empty() && brief.mentions(&call.kind);
+    let is_named = |call: &Call| match call.kind.as_str() {
+        "" => brief.names(&call.subject) || !call.verb.is_empty() && brief.names(&call.title()),
+        kind => brief.names(&call.subject) || brief.mentions(kind),
+    };
     let mut left = calls.len();
     calls.retain(|call| {
         left -= 1;
         !call.is_look() || task.reads_output() && !call.has("dry-run") && (left == 0 || is_named(call))
     });
     calls
-}
-
-fn has_failed(run: &RunRecord) -> bool {
-    run.exit_code.is_some_and(|code| code != 0 && !CUT_SHORT.contains(&code))
-}
-
-/// The console and its tip say why, so this does not.
-fn failure(one: &Compared<'_>) -> String {
-    match one.is_unsent() {
-        true => format!("{} failed before it sent a request.", code(&one.deed.call.title())),
-        false => format!("{} failed, so it has not done what the task asks for.", code(&one.deed.call.title())),
-    }
 }
 
 fn words(text: &str) -> impl Iterator<Item = String> {

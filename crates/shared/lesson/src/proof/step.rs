@@ -14,6 +14,8 @@ pub struct Answered {
     /// What a learner reads until the step is done or its time is over, in order.
     pub replies: Vec<Reply>,
     pub output: String,
+    /// How long the verdict has taken after the answer had ended, in microseconds of world time.
+    pub waited: u64,
     lines: Vec<LineRecord>,
     /// Whether the step only takes the output because the answer has asked for another format.
     has_other_format: bool,
@@ -76,18 +78,17 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             }
         }
 
-        let mut waited = 0;
         loop {
-            let is_late = waited >= task.timeout;
+            let is_late = answered.waited >= task.timeout;
             let is_final = self.assess(task, &mut answered, is_late).await?;
             if is_final || is_late {
                 return Ok(answered);
             }
 
-            let pause = check_interval(waited);
+            let pause = check_interval(answered.waited);
             self.0(Action::Pass(pause)).await?;
             self.add_outcome(Action::Type(String::new()), &mut answered).await?;
-            waited += pause;
+            answered.waited += pause;
         }
     }
 

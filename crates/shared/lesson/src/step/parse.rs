@@ -11,10 +11,13 @@ use crate::front::{self, Front};
 use crate::lab::{self, Move};
 use crate::markdown::only_paragraph;
 use crate::spotlight::{Spotlight, focus};
-use crate::{fence, goals, inline_text, note, plain_text, slugify};
+use crate::{fence, goals, inline_text, judge, note, plain_text, slugify};
 
 /// The keys of a note's header that describe its cluster.
 pub(crate) const CLUSTER_KEYS: [&str; 7] = ["world", "machines", "members", "tls", "mirror", "flags", "etcd"];
+
+/// The section of a check that begins with the effects of the step's commands.
+const EFFECTS: &str = "check effects";
 
 const CHECK_TIMEOUT: u64 = 60 * SECOND;
 /// A program in the background may print after the prompt is back.
@@ -72,12 +75,14 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
         task: Task { id: id.to_owned(), ..Task::default() },
     };
 
-    let mut timeout = None;
+    let (mut timeout, mut derived_check) = (None, None);
     for section in sections(rest, line) {
         if let Some(seconds) = section.name.strip_prefix("within ") {
             let seconds = seconds.parse::<u16>().ok().filter(|_| section.text.trim().is_empty());
             let seconds = seconds.ok_or_else(|| ParseError::new(section.line, "write only `--- within SECONDS`"))?;
             timeout = Some(u64::from(seconds) * SECOND);
+        } else if section.name == EFFECTS && derived_check.is_none() {
+            derived_check = Some(section);
         } else if let Some(words) = section.one_line("focus ")? {
             step.focus = front::list(words);
         } else if let Some(declared) = section.one_line("values ")? {
@@ -92,6 +97,16 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
         } else {
             add_section(&mut step, &section, markdown)?;
         }
+    }
+
+    if let Some(section) = derived_check {
+        let script = step.task.scripts().collect::<Vec<_>>().join("\n");
+        let effects = judge::check_of(&script).map_err(|what| ParseError::new(section.line, what))?;
+        add_section(
+            &mut step,
+            &Section { name: "check", line: section.line, text: effects + &section.text },
+            markdown,
+        )?;
     }
 
     let task = &mut step.task;

@@ -1,0 +1,113 @@
+//! The replies to one line. The tests of `page` and the attacks play whole steps on the simulator.
+
+use super::{Entry, Judgment, Reply};
+use crate::Move;
+use crate::spotlight::script;
+use crate::step::Task;
+use protocol::TerminalId;
+use protocol::record::{LineRecord, LineVersion, RunRecord};
+
+fn task(wording: &str, solution: &str, expected: &str) -> Task {
+    Task {
+        solution: vec![Move::Commands(solution.to_owned())],
+        is_asked: true,
+        wording: wording.to_owned(),
+        check: expected.is_empty().then(|| "false".to_owned()),
+        expected: expected.lines().map(str::to_owned).collect(),
+        ..Task::default()
+    }
+}
+
+fn judge(task: &Task, line: &str, exit_code: i32, output: &str) -> Judgment {
+    let run = |command: script::Command| RunRecord {
+        namespace: command.option(&["-n"]).unwrap_or("default").to_owned(),
+        endpoints: vec!["127.0.0.1:2379".to_owned()],
+        host: "controlplane".to_owned(),
+        exit_code: Some(exit_code),
+        words: command.words,
+        ..RunRecord::default()
+    };
+    let runs = script::commands(line).into_iter().map(run).collect();
+    let version = LineVersion { line: 1, progress: 1 };
+    let lines = [LineRecord { version, terminal: TerminalId(0), started_at: 0, runs, is_cut: false }];
+
+    Judgment::of(task, &[Entry { lines: &lines, output: Some(output) }], task.mismatch(output).is_none())
+}
+
+#[test]
+fn a_failed_command_hears_which_part_differs() {
+    let send = task("Send `a.yaml`.", "kubectl apply -f a.yaml", "");
+    let update = task("Give the container `app` of `web` `nginx:2`.", "kubectl set image deploy/web app=nginx:2", "");
+    let delete = task("Delete the pod `web`.", "kubectl delete pod web", "");
+
+    for (task, line, expected) in [
+        (&send, "kubectl create a.yaml", "`a.yaml` is a plain argument in your command, but it needs an option."),
+        (&send, "kubectl apply --file a.yaml", "Your command has the option `--file`, which the task does not need."),
+        (&update, "kubectl set image deploy/web web=nginx:2", "You ran `kubectl set image` with `web`, not `app`."),
+        (&delete, "kubectl delete web", "Your command has the name `web`, but no kind."),
+        (&delete, "kubectl remove pod web", "The task needs a command that deletes objects."),
+    ] {
+        let reply = judge(task, line, 1, "error").reply("", false);
+        assert!(matches!(&reply, Reply::Wrong(text) if text.ends_with(expected)), "{line}: {reply:?}");
+    }
+}
+
+#[test]
+fn a_look_at_the_wrong_thing_gets_a_reply_that_keeps_the_answer_secret() {
+    let task = task("Find the node of the pod `web`.", "kubectl get pod web -o wide", "worker");
+    let reply = |line| judge(&task, line, 0, "web").reply("", false);
+    let wanted = "but the task needs a command that lists objects of the kind `Pod`.";
+
+    assert_eq!(reply("kubectl get po web"), Reply::Wrong("Your command lacks the option that adds columns.".into()));
+    assert_eq!(
+        reply("kubectl logs web"),
+        Reply::Wrong(format!("`kubectl logs` prints the log of a container, {wanted}"))
+    );
+    assert_eq!(reply("ls"), Reply::Open(format!("`ls` lists files, {wanted}")));
+    assert_eq!(reply("kubectl logs --help"), Reply::Open(String::new()));
+}
+
+#[test]
+fn another_value_only_explains_a_goal_that_is_missed() {
+    let task = task("Request `100m` for `web`.", "kubectl set resources deploy web --requests=cpu=100m", "");
+    let judgment = judge(&task, "kubectl set resources deploy web --requests=cpu=0.1", 0, "");
+
+    assert!(!judgment.is_refused);
+    assert_eq!(judgment.reply("Not ready yet.", false), Reply::Open("Your command has run. Not ready yet.".into()));
+    assert!(judgment.reply("Not ready yet.", true).text().ends_with("`0.1`, not `100m`. Not ready."));
+}
+
+#[test]
+fn an_answer_that_contradicts_the_task_is_refused_and_its_twin_is_not() {
+    for (task, (wrong, exit_code), right) in [
+        (task("Say Hello.", "echo Hello", "Hello"), ("Hello", 127), "printf Hello"),
+        (task("List the ConfigMaps.", "kubectl get cm", "Hello"), ("kubectl get cm -n other", 0), "kubectl get cm -A"),
+        (task("Send `a.yaml`.", "kubectl apply -f a.yaml", ""), ("kubectl run a --image=b", 0), "kubectl create -f -"),
+        (task("Search `a.txt`.", "grep H a.txt", "Hello"), ("grep H b.txt", 0), "cat ~/a.txt | grep -v b.txt"),
+        (task("Search `a.txt`.", "grep Hello a.txt", "Hello"), ("grep a.txt Hello", 2), "grep -i hello a.txt"),
+        (task("Delete `a/b`.", "etcdctl del a/b", ""), ("etcdctl del a/ --prefix", 0), "etcdctl del a/b --prefix"),
+        (
+            task("Add `mia` with the password `rye`.", "etcdctl user add mia:rye", ""),
+            ("etcdctl user add mia:oat", 0),
+            "etcdctl user add mia:oat; etcdctl user passwd mia",
+        ),
+        (
+            task("Add `--bump-revision 9`.", "etcdutl snapshot restore a.db --bump-revision 9", ""),
+            ("etcdutl snapshot restore a.db --bump-revision 8", 0),
+            "etcdutl snapshot restore --bump-revision=9 ./a.db",
+        ),
+    ] {
+        assert!(judge(&task, wrong, exit_code, "Hello").is_refused, "{wrong}");
+        assert!(!judge(&task, right, 0, "Hello").is_refused, "{right}");
+    }
+}
+
+#[test]
+fn a_report_in_another_format_counts_as_its_output() {
+    let task =
+        task("Run `kubectl version`, and list the nodes.", "kubectl version\nkubectl get no", "Server Version: v1.36");
+    assert!(
+        judge(&task, "kubectl version -o yaml; kubectl get no", 0, "serverVersion:\n  gitVersion: v1.36")
+            .has_other_format
+    );
+}
