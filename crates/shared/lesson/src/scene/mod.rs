@@ -135,6 +135,8 @@ pub struct Goal {
     /// A script like the check of a lab.
     pub check: String,
     pub solution: Vec<Choice>,
+    /// Other ways that may reach it, which the search of orders would otherwise report.
+    pub also_right: Vec<Vec<Choice>>,
     /// Ways that must not reach it.
     pub wrong: Vec<Vec<Choice>>,
 }

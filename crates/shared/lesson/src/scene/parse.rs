@@ -22,7 +22,7 @@ const EXPERIMENTS: [(&str, &str); 3] = [
 ];
 
 const SECTIONS: &str = "world, show, setup, compare, traffic, button, switch, off, slider, chart, watch, goal, \
-                        solution, wrong, result, speed or within";
+                        solution, also right, wrong, result, speed or within";
 const MAY_FAIL: &str = " (may fail)";
 const WITHIN: u64 = 20 * SECOND;
 /// The time that kube-proxy gets after a setup.
@@ -42,8 +42,9 @@ struct Draft {
     /// The labels of both sides, and what only the second one's setup runs.
     comparison: Option<([String; 2], String)>,
     setup: Vec<String>,
-    /// The lines of the solution and of the wrong ways, which can name later controls.
+    /// The lines of the solution and of the other ways, which can name later controls.
     solution: Option<(u32, String)>,
+    also_right: Vec<(u32, String)>,
     wrong: Vec<(u32, String)>,
 }
 
@@ -62,6 +63,7 @@ pub(crate) fn scene(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>
         comparison: None,
         setup: Vec::new(),
         solution: None,
+        also_right: Vec::new(),
         wrong: Vec::new(),
     };
 
@@ -139,7 +141,7 @@ impl Draft {
             }
 
             "setup" | "compare" | "button" | "switch" | "off" | "slider" | "chart" | "watch" | "goal" | "solution"
-            | "wrong"
+            | "wrong" | "also"
                 if text.is_empty() =>
             {
                 return Err(format!("the section `{name}` needs lines below it"));
@@ -158,6 +160,7 @@ impl Draft {
             "watch" => scene.watch = Some(text.to_owned()),
             "goal" => scene.goal = Some(Goal { check: functions::before(text), ..Goal::default() }),
             "solution" => self.solution = Some((first_line, text.to_owned())),
+            "also" if rest == "right" => self.also_right.push((first_line, text.to_owned())),
             "wrong" => self.wrong.push((first_line, text.to_owned())),
             _ => return Err(format!("a scene has no section `{name}`; use {SECTIONS}")),
         }
@@ -187,15 +190,17 @@ impl Draft {
         is_complete(scene).map_err(|what| ParseError::new(line, what))?;
 
         let Some(goal) = scene.goal.take() else {
-            let is_stray = self.solution.is_some() || !self.wrong.is_empty() || !self.block.result.is_empty();
-            let what = "`solution`, `wrong` and `result` belong to a `--- goal`";
+            let has_ways = self.solution.is_some() || !self.also_right.is_empty() || !self.wrong.is_empty();
+            let is_stray = has_ways || !self.block.result.is_empty();
+            let what = "`solution`, `also right`, `wrong` and `result` belong to a `--- goal`";
             return if is_stray { Err(ParseError::new(line, what)) } else { Ok(self.block) };
         };
 
         let solution = self.solution.ok_or_else(|| ParseError::new(line, "a goal needs a `--- solution`"))?;
         let solution = choices(scene, &solution)?;
         let wrong = self.wrong.iter().map(|way| choices(scene, way)).collect::<Result<_, _>>()?;
-        scene.goal = Some(Goal { solution, wrong, ..goal });
+        let also_right = self.also_right.iter().map(|way| choices(scene, way)).collect::<Result<_, _>>()?;
+        scene.goal = Some(Goal { solution, also_right, wrong, ..goal });
         Ok(self.block)
     }
 

@@ -62,6 +62,14 @@ impl<C: Connection> Proof<'_, C> {
             }
         }
 
+        for (number, way) in (1..).zip(&goal.also_right) {
+            let mut rehearsal = self.open(&format!("right way {number}"))?;
+            way.iter().try_for_each(|choice| self.choose(&mut rehearsal, *choice, true))?;
+            if !rehearsal.stage.main_run().is_solved {
+                return Err(format!("right way {number} does not reach the goal"));
+            }
+        }
+
         for (number, way) in (1..).zip(&goal.wrong) {
             let mut rehearsal = self.open(&format!("wrong way {number}"))?;
             way.iter().try_for_each(|choice| self.choose(&mut rehearsal, *choice, true))?;

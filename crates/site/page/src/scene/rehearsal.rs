@@ -1,5 +1,9 @@
 //! A scene without a screen, on which the build draws its picture and the proof tries its controls.
 
+mod search;
+
+pub use search::unearned_goals;
+
 use super::{Effect, Event, Pace, Stage};
 use crate::breakage::headless::{Connection, TICK};
 use lesson::scene::Scene;

@@ -57,11 +57,13 @@ impl Run {
                 let goal = scene.goal.as_ref().filter(|_| is_open)?;
 
                 let pressed = quoted(self.pressed.map_or("", |(button, _)| &scene.controls[button].label));
+                let is_latest = self.pressed.is_some_and(|(_, at)| self.acted.last() == Some(&at));
+                let just_pressed = if is_latest { pressed.as_str() } else { "" };
                 let (answered, failed) = self.requests();
                 let waited = (self.now - self.clock.acted_at) / SECOND;
                 let succeeded = u8::from(!self.has_failed);
                 let facts = format!("PRESSED={pressed} ANSWERED={answered} FAILED={failed} WAITED={waited}");
-                Some(format!("{facts} SUCCEEDED={succeeded}\n{}", goal.check))
+                Some(format!("{facts} JUST_PRESSED={just_pressed} SUCCEEDED={succeeded}\n{}", goal.check))
             }
         }
     }
