@@ -66,7 +66,7 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
        [--examples]                instead, print each model answer with its output as JSON, for a cheat sheet
   runs DIR [NAME...]               prove the run blocks and steps of a content folder, or of the file of a note
        [--steps] [--verbose]       prove only the steps; also print their output
-       [--attack]                  instead, try variants of each step's solution, which it has to refuse or to accept
+       [--attack]                  instead, try variants of each step's solution, and other orders of a scene's controls
   answer FILE STEP COMMANDS        judge an answer to a step of a note, and print the reply; `-` reads standard input
        [--verbose]                 also print its output
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare

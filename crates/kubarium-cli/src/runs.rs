@@ -38,6 +38,12 @@ struct Options {
     attacks: bool,
 }
 
+impl Options {
+    fn scene_test(self) -> crate::scenes::Test {
+        if self.attacks { crate::scenes::attack } else { crate::scenes::prove }
+    }
+}
+
 /// A run block, with the file of its page.
 struct Block<'a> {
     path: &'a str,
@@ -63,7 +69,7 @@ impl Etcd {
 
 /// `runs DIR [NAME…]`: proves the run blocks of a content folder, and prints one line for each. A name is that of a
 /// note, or `tour`. The file of a note can take the place of the folder, and `FILE#ID` names one scene. With `--steps`, it
-/// only proves the steps, and with `--attack`, it attacks them instead.
+/// only proves the steps, and with `--attack`, it attacks steps and scenes instead.
 pub fn run(words: &[String]) -> Result<(), String> {
     let has_flag = |flag: &str| words.iter().any(|word| word == flag);
     let flags = ["--verbose", "--steps", "--attack"];
@@ -73,7 +79,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
     let [source, ref names @ ..] = operands[..] else { return Err("runs: which content folder?".into()) };
 
     if let Some((file, id)) = source.rsplit_once(".md#") {
-        return crate::scenes::prove_one(&format!("{file}.md"), id, options.is_verbose);
+        return crate::scenes::prove_one(&format!("{file}.md"), id, options.scene_test(), options.is_verbose);
     }
     if std::path::Path::new(source).is_file() {
         let note = read_note(source)?;
@@ -107,11 +113,7 @@ pub(crate) fn read_note(path: &str) -> Result<lesson::Note, String> {
 
 /// Proves run blocks, and the steps and scenes of notes, and prints the results.
 fn report(runs: &[Block<'_>], notes: &[(String, lesson::Note)], options: Options) -> Result<(), String> {
-    if options.attacks {
-        return crate::steps::attack_all(notes, options.is_verbose);
-    }
-
-    let mut failed = 0;
+    let mut failed = if options.attacks { crate::steps::attack_all(notes, options.is_verbose) } else { 0 };
     let mut tell = |path: &str, outcome: Result<String, String>| match outcome {
         Ok(transcript) => println!("{}ok      {path}", if options.is_verbose { transcript.as_str() } else { "" }),
         Err(problem) => {
@@ -119,10 +121,16 @@ fn report(runs: &[Block<'_>], notes: &[(String, lesson::Note)], options: Options
             println!("FAILED  {path}:{problem}");
         }
     };
-    crate::steps::prove_all(notes, &mut tell);
+    if !options.attacks {
+        crate::steps::prove_all(notes, &mut tell);
+    }
 
     let (runs, notes) = if options.has_only_steps { Default::default() } else { (runs, notes) };
-    crate::scenes::prove_all(notes, &mut tell);
+    crate::scenes::prove_all(notes, options.scene_test(), &mut tell);
+    if options.attacks {
+        return if failed == 0 { Ok(()) } else { Err(format!("{failed} attacks succeed")) };
+    }
+
     prove_each_alone(runs, |path, run, outcome| match outcome {
         Ok(()) => println!("ok      {path}:{}", run.line),
         Err(problem) => {

@@ -1,8 +1,9 @@
 //! Proves the steps of notes in order, each note in its own cluster, and judges other answers to them.
 
 mod attacks;
+pub mod forks;
 
-pub use attacks::attack_all;
+pub use attacks::{attack_all, withstand};
 
 use crate::labs::bench::{act, bench, finish};
 use crate::parallel;
@@ -77,27 +78,35 @@ fn prove_other_answers(note: &Note, index: usize, step: &Step) -> Result<(), Str
     Ok(())
 }
 
-/// Judges an answer to the step with this index, with its first values. A fork would lack the shell and the programs
-/// that the earlier steps have left, so each answer gets a new cluster, in which those steps are done first.
+/// Judges an answer to the step with this index, with its first values. A [fork](forks) would lack the programs that the
+/// earlier steps have left, so the answer gets a new cluster, in which those steps are done first.
 ///
 /// # Errors
 /// If an earlier step does not hold, or the answer does not end.
 pub fn answer(note: &Note, index: usize, commands: &str) -> Result<Answered, String> {
-    let setup = note.setup.clone().ok_or("1: the note has no steps")?;
-    let mut bench = bench();
-    let opened = act(&mut bench, Action::Open { seed: SEEDS[0], setup });
-    finish(async { opened }).map_err(|problem| format!("1: the setup: {problem}"))?;
-
+    let mut bench = open(note)?;
     let steps = note.steps();
-    let place = |step: &Step, problem: String| format!("{}: {}: {problem}", step.line, step.task.id);
     let mut prover = Prover(async |action| act_on_targets(&mut bench, action));
     for step in &steps[..index] {
-        finish(prover.prove_step(&step.task)).map_err(|problem| place(step, problem))?;
+        finish(prover.prove_step(&step.task)).map_err(|problem| place(step, &problem))?;
     }
 
     let task = steps[index].task.drawn(0);
     let commands = task.values(0).map_or_else(|| commands.to_owned(), |values| values.fill(commands));
-    finish(prover.answer_step(&task, &commands)).map_err(|problem| place(steps[index], problem))
+    finish(prover.answer_step(&task, &commands)).map_err(|problem| place(steps[index], &problem))
+}
+
+/// The cluster of a note before its first step.
+fn open(note: &Note) -> Result<Bench, String> {
+    let setup = note.setup.clone().ok_or("1: the note has no steps")?;
+    let mut bench = bench();
+    let opened = act(&mut bench, Action::Open { seed: SEEDS[0], setup });
+    finish(async { opened }).map_err(|problem| format!("1: the setup: {problem}"))?;
+    Ok(bench)
+}
+
+fn place(step: &Step, problem: &str) -> String {
+    format!("{}: {}: {problem}", step.line, step.task.id)
 }
 
 /// Like [`act`], where a button can also be that of the leader, of a follower, or of all members.
@@ -121,6 +130,8 @@ mod tests {
         for (sections, expected) in [
             (format!("etcdctl put k 1\n{check}").as_str(), "--- a\nOK"),
             (&format!("etcdctl put k 2\n{check}"), "still says: No key."),
+            ("etcdctl put k 1\n--- check effects\n--- within 2", "--- a\nOK"),
+            ("etcdctl put k 1\n--- check effects\necho More.; false\n--- within 2", "still says: More."),
             ("ls\n--- check\ntrue", "The check succeeds."),
             ("echo one\n--- output\necho", "lacks “echo”"),
             ("false", "The commands fail."),

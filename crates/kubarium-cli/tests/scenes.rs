@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use kubarium_cli::scenes::{Worker, prove};
+use kubarium_cli::scenes::{Worker, attack, prove};
 use lesson::scene::{Choice, Scene};
 use page::scene::rehearsal::Rehearsal;
 use page::scene::{Event, LineKind, Pace, wording};
@@ -192,6 +192,7 @@ fn the_proof_notices_each_kind_of_mistake() {
         ("= 2 ]", "= 3 ]", "the solution does not reach the goal"),
         ("--- solution", "--- wrong\nCount\nCount\n--- solution", "wrong way 1 reaches the goal"),
         ("put value {{value}}", "put value {{value}}; [ {{value}} != 3 ]", "after `Value: 3`: a command fails"),
+        ("--- solution", "--- also right\nCount\n--- solution", "right way 1 does not reach the goal"),
         ("put value {{value}}", "watch {{value}}", "its commands do not end"),
         ("--- watch", "--- button Typo (may fail)\netcdct version\n--- watch", "a command is misspelled"),
         ("--- watch", "--- setup\nfalse\ntrue\n--- watch", "the setup"),
@@ -199,6 +200,21 @@ fn the_proof_notices_each_kind_of_mistake() {
         let problem = prove(&parse(&right.replace(from, to)).unwrap()).unwrap_err();
         assert!(problem.contains(complaint), "{to}: {problem}");
     }
+}
+
+#[test]
+fn the_search_finds_an_order_that_the_check_does_not_tell_from_the_solution() {
+    let attacked = |check: &str, more: &str| {
+        let goal = format!("--- goal Set 3, and then count.\n{check}\n--- solution\nValue: 3\nCount\n{more}");
+        attack(&parse(&format!("{}{goal}", COUNTER.replace("1..5", "1 3"))).unwrap())
+    };
+    let loose = "key_is value 3 && key_is count 1";
+
+    let problem = attacked(loose, "").unwrap_err();
+    assert_eq!(problem, "`Count`, `Value: 3` reaches the goal, although that is not its solution");
+    assert!(attacked(loose, "--- also right\nCount\nValue: 3\n").is_ok());
+    assert!(attacked("key_is value 3 && [ \"$PRESSED\" = Count ]", "").is_err());
+    assert!(attacked("key_is value 3 && [ \"$JUST_PRESSED\" = Count ]", "").is_ok());
 }
 
 #[test]

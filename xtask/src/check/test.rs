@@ -22,7 +22,7 @@ use crate::{setup, sh};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 27] = [
+static STEPS: [Step; 29] = [
     step("format", &[], format, "rustfmt"),
     step("tidy", &[], project_rules, "the rules of this repository"),
     step("scripts", &[], scripts::step, "types and lints of scripts, and what browsers support"),
@@ -40,6 +40,8 @@ static STEPS: [Step; 27] = [
     ),
     step("tools", &[], tools, "the tests of the tools for shipping, benchmarks and mutants"),
     step("labs", &[], labs, "every lab is solved by its solution"),
+    step("attacks", &[], attacks, "every step refuses damaged solutions, and accepts respelled ones"),
+    step("orders", &[], orders, "no other order of a scene's controls earns its goal"),
     step("deny", &[], deny, "the licenses and sources of dependencies, by cargo-deny"),
     step("trunk", &["chromium"], trunk, "the local site, built by Trunk, in Chromium"),
     step("set-up", &[], set_up, "the tools for the shipped site"),
@@ -153,6 +155,14 @@ fn add_test(tally: &mut Tally, line: &str) {
 
 fn labs() -> Result<Outcome> {
     cargo_test(&["--test", "content", "labs::"])
+}
+
+fn attacks() -> Result<Outcome> {
+    cargo_test(&["--test", "content", "attacks::"])
+}
+
+fn orders() -> Result<Outcome> {
+    cargo_test(&["--test", "content", "orders::"])
 }
 
 /// Compiles the example `parity`, and these targets. An example makes Cargo resolve features as for the tests, so

@@ -1,7 +1,9 @@
 //! Attacks the steps that ask for an answer, with variants of their solutions.
 
 use super::answer;
+use super::forks::{Moment, before_each_question};
 use crate::parallel;
+use calendar::micros::SECOND;
 use lesson::Note;
 use lesson::judge::names;
 use lesson::step::{Task, single_spaced};
@@ -49,64 +51,127 @@ const SYNONYMS: [(&str, &str, &str); 16] = [
     ("systemctl", "kubelet", "kubelet.service"),
 ];
 
+/// How much longer than the solution a variant may take to reach the goal.
+const PATIENCE: u64 = 5 * SECOND;
+
 /// What a step has to do with a variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Expected {
     Accepted,
     Refused,
-    /// It lacks an option whose value the task does not name, so only the author knows whether it means the same.
+    /// It lacks something that the task may not require, so only the author knows whether it means the same.
     Either,
 }
 
-struct Attack<'a> {
-    path: &'a str,
-    note: &'a Note,
+/// A variant with its verdict.
+struct Judged {
     /// The index of the step.
     step: usize,
     commands: String,
     expected: Expected,
+    refusal: Option<String>,
 }
 
-/// Attacks the notes, and prints each variant that is misjudged. With `is_verbose`, it also prints the others.
-///
-/// # Errors
-/// If a variant is misjudged.
-pub fn attack_all(notes: &[(String, Note)], is_verbose: bool) -> Result<(), String> {
-    let mut attacks = Vec::new();
-    for (path, note) in notes {
-        for (step, asked) in note.steps().into_iter().enumerate().filter(|(_, step)| step.task.is_asked) {
-            for (commands, expected) in variants(&asked.task.drawn(0)) {
-                attacks.push(Attack { path, note, step, commands, expected });
-            }
-        }
+impl Judged {
+    fn is_misjudged(&self) -> bool {
+        matches!((self.expected, &self.refusal), (Expected::Accepted, Some(_)) | (Expected::Refused, None))
     }
 
-    let mut failed = 0;
-    let judge = || |attack: &Attack<'_>| answer(attack.note, attack.step, &attack.commands).map(|it| it.refusal);
-    parallel::each(&attacks, judge, |attack, result| {
-        // A variant may wait for something that never comes, which earns no tick either.
-        let refusal = result.unwrap_or_else(Some);
-        let label = match (attack.expected, &refusal) {
-            (Expected::Accepted, Some(_)) | (Expected::Refused, None) => "FAILED",
-            (Expected::Either, None) => "check",
-            _ if is_verbose => "ok",
-            _ => return,
-        };
-        failed += usize::from(label == "FAILED");
+    fn describe(&self, note: &Note) -> String {
+        let step = note.steps()[self.step];
+        let verdict =
+            self.refusal.as_ref().map_or_else(|| "accepted".to_owned(), |reason| format!("refused: {reason}"));
+        format!("{}: {}: {verdict}\n        {}", step.line, step.task.id, self.commands.replace('\n', "\n        "))
+    }
+}
 
-        let step = attack.note.steps()[attack.step];
-        let verdict = refusal.map_or_else(|| "accepted".to_owned(), |reason| format!("refused: {reason}"));
-        println!("{label:7} {}:{}: {}: {verdict}", attack.path, step.line, step.task.id);
-        println!("        {}", attack.commands.replace('\n', "\n        "));
+/// Attacks the steps of notes, and prints each variant that is misjudged. With `is_verbose`, it also prints the others.
+/// Returns the number of failures.
+pub fn attack_all(notes: &[(String, Note)], is_verbose: bool) -> usize {
+    let notes: Vec<_> = notes.iter().filter(|(_, note)| note.setup.is_some()).collect();
+    let (mut count, mut misjudged, mut broken) = (0, 0, 0);
+
+    let worker = || |(_, note): &&(String, Note)| attack(note, |_| true);
+    parallel::each(&notes, worker, |(path, note), result| {
+        if let Err(problem) = &result {
+            broken += 1;
+            println!("FAILED  {path}:{problem}");
+        }
+
+        for judged in result.unwrap_or_default() {
+            count += 1;
+            misjudged += usize::from(judged.is_misjudged());
+            let label = match judged.expected {
+                _ if judged.is_misjudged() => "FAILED",
+                Expected::Either if judged.refusal.is_none() => "check",
+                _ if is_verbose => "ok",
+                _ => continue,
+            };
+            println!("{label:7} {path}:{}", judged.describe(note));
+        }
     });
 
-    println!("{} of {} variants are judged as expected", attacks.len() - failed, attacks.len());
-    if failed == 0 { Ok(()) } else { Err(format!("{failed} variants are misjudged")) }
+    println!("{} of {count} variants are judged as expected", count - misjudged);
+    misjudged + broken
+}
+
+/// Tries the variants whose verdict is known.
+///
+/// # Errors
+/// Lists those that are misjudged, each after its line.
+pub fn withstand(note: &Note) -> Result<(), String> {
+    let all = attack(note, |expected| expected != Expected::Either)?;
+    let misjudged: Vec<String> = all.iter().filter(|it| it.is_misjudged()).map(|it| it.describe(note)).collect();
+    if misjudged.is_empty() { Ok(()) } else { Err(misjudged.join("\n")) }
+}
+
+fn attack(note: &Note, is_wanted: impl Fn(Expected) -> bool) -> Result<Vec<Judged>, String> {
+    let mut all = Vec::new();
+    before_each_question(note, |step, moment| {
+        let task = note.steps()[step].task.drawn(0);
+        let mut variants = variants(&task);
+        variants.retain(|(_, expected)| is_wanted(*expected));
+        let script = script_of(&task);
+        let hurried = if variants.is_empty() { None } else { hurried(task, moment) };
+
+        let judge = |commands: &str| {
+            let answered = match &hurried {
+                Some(task) => moment.answer(task, commands),
+                None => answer(note, step, commands),
+            };
+            // A variant may wait for something that never comes, which earns no tick either.
+            answered.map_or_else(Some, |answered| answered.refusal)
+        };
+
+        for (commands, mut expected) in variants {
+            let refusal = judge(&commands);
+            // If the step does not need the damaged line at all, only its author knows whether it should.
+            if expected == Expected::Refused && refusal.is_none() {
+                let intact: Vec<&str> = script.lines().filter(|line| commands.lines().any(|it| it == *line)).collect();
+                if !intact.is_empty() && judge(&intact.join("\n")).is_none() {
+                    expected = Expected::Either;
+                }
+            }
+            all.push(Judged { step, commands, expected, refusal });
+        }
+    })?;
+    Ok(all)
+}
+
+/// A task with little more time than its solution takes in a fork; `None` if that does not pass there.
+fn hurried(task: Task, moment: &Moment) -> Option<Task> {
+    let solved = moment.answer(&task, &script_of(&task)).ok().filter(|answered| answered.refusal.is_none())?;
+    Some(Task { timeout: task.timeout.min(solved.waited + PATIENCE), ..task })
+}
+
+/// The commands of a solution, without continued lines.
+fn script_of(task: &Task) -> String {
+    task.scripts().collect::<Vec<_>>().join("\n").replace("\\\n", " ")
 }
 
 /// The variants of a solution, apart from those that its author has declared right or wrong.
 fn variants(task: &Task) -> Vec<(String, Expected)> {
-    let script = task.scripts().collect::<Vec<_>>().join("\n").replace("\\\n", " ");
+    let script = script_of(task);
     let lines: Vec<&str> = script.lines().collect();
     let mut variants = Vec::new();
 
@@ -141,15 +206,19 @@ fn arguments(line: &str) -> Option<(Vec<&str>, std::ops::Range<usize>)> {
     Some((words, start..end))
 }
 
-/// The line without each of its options, and with another value for each that the task names.
+/// The line without each of its options and without its `ssh`, and with another value for each that the task names.
 fn damage(line: &str, wording: &str) -> Vec<(String, Expected)> {
     let Some((words, arguments)) = arguments(line).filter(|_| !is_waiting(line)) else { return Vec::new() };
     let replaced = |at: usize, count: usize, new: &[&str]| [&words[..at], new, &words[at + count..]].concat().join(" ");
     let mut damaged = Vec::new();
 
+    if matches!(words[..], ["ssh", host, ..] if names(wording, host)) {
+        damaged.push((replaced(0, 2, &[]), Expected::Refused));
+    }
+
     for at in arguments.clone() {
         let word = words[at];
-        let (name, value) = word.split_once('=').unwrap_or(("", word));
+        let value = word.rsplit('=').next().unwrap_or(word);
 
         if word.starts_with('-') {
             let has_next = WITH_VALUE.contains(&word);
@@ -157,14 +226,18 @@ fn damage(line: &str, wording: &str) -> Vec<(String, Expected)> {
                 if has_next { words.get(at + 1).filter(|_| at + 1 < arguments.end).copied() } else { Some(value) };
             if let Some(value) = value {
                 let is_named = value != word && !["1", "default"].contains(&value) && names(wording, value);
-                let expected = if is_named { Expected::Refused } else { Expected::Either };
+                // The check decides on those of `kubectl`, such as `--overwrite`.
+                let is_spelled_out = word.starts_with("--") && names(wording, word) && !words.contains(&"kubectl");
+                let expected = if is_named || is_spelled_out { Expected::Refused } else { Expected::Either };
                 damaged.push((replaced(at, 1 + usize::from(has_next), &[]), expected));
             }
         }
 
         let is_value = word != value || at > arguments.start && !word.starts_with('-') && !is_synonym(word);
+        // A task names a user and a password one by one.
+        let value = if names(wording, value) { value } else { value.rsplit(':').next().unwrap_or(value) };
         if is_value && names(wording, value) {
-            let other = if name.is_empty() { other_value(value) } else { format!("{name}={}", other_value(value)) };
+            let other = format!("{}{}", &word[..word.len() - value.len()], other_value(value));
             damaged.push((replaced(at, 1, &[&other]), Expected::Refused));
         }
     }
@@ -188,8 +261,11 @@ fn other_value(value: &str) -> String {
     if let Some((host, port)) = value.rsplit_once(':').filter(|(host, _)| host.starts_with("127.")) {
         return format!("{host}:{}", if port == "2379" { "22379" } else { "2379" });
     }
-    match value.parse::<u64>() {
-        Ok(number) => number.saturating_add(1).to_string(),
+
+    let stem = value.trim_end_matches(['m', 'M', 'G', 'i', '%']);
+    let start = stem.trim_end_matches(|letter: char| letter.is_ascii_digit()).len();
+    match stem[start..].parse::<u64>() {
+        Ok(number) => format!("{}{}{}", &stem[..start], number.saturating_add(1), &value[stem.len()..]),
         Err(_) if ["busybox", "httpd", "redis"].contains(&value) => "nginx".to_owned(),
         Err(_) => format!("x{value}"),
     }
@@ -228,5 +304,21 @@ mod tests {
             ("kubectl --namespace shop scale deploy web --replicas 3", Expected::Accepted),
         ];
         assert_eq!(variants(&task), expected.map(|(commands, expected)| (commands.to_owned(), expected)));
+    }
+
+    #[test]
+    fn an_attack_finds_a_named_value_that_neither_the_check_nor_the_judge_tests() {
+        let attacked = |check: &str| {
+            let steps = format!(
+                "```step a\nT\n--- do\nkey=k\n```\n```step b\nAttach it to a lease of 60 seconds.\n--- solution\n\
+                 etcdctl lease grant 60 > id\netcdctl put $key v --lease=$(cut -d ' ' -f 2 id)\n--- check\n{check}\n```"
+            );
+            let text = format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n{steps}");
+            withstand(&lesson::parse_note("a.md", &text).unwrap())
+        };
+
+        let problem = attacked("key_is k v || { echo No key.; exit 1; }").unwrap_err();
+        assert!(problem.contains("b: accepted\n        etcdctl lease grant 61"), "{problem}");
+        assert_eq!(attacked("grep -q '(60s)' id || { echo No lease.; exit 1; }"), Ok(()));
     }
 }

@@ -1,5 +1,5 @@
 //! Proves the content. Each lab, other solution of a lab, task of the exam or a trial, incident, drill and scene is a
-//! test, and so are the steps of each note.
+//! test, and so are the steps of each note, and the attacks on steps and scenes.
 //!
 //! Without arguments, it runs what has changed and a sample of the rest. A name runs whatever it matches.
 
@@ -32,6 +32,10 @@ const DRILLS: usize = 24;
 const SCENES: usize = 3;
 const NOTES: usize = 27;
 
+/// Attacking all steps and scenes takes minutes, so only these are attacked without a name, whatever has changed.
+const ATTACKED: [&str; 3] =
+    ["attacks::first-commands", "attacks::key-value-store", "orders::quorum-and-raft::how-many-may-fail"];
+
 /// The number of incidents among which one with a changed file is searched.
 const SEARCHED_INCIDENTS: u32 = 10_000;
 
@@ -52,6 +56,7 @@ fn main() {
 
     let kinds = [labs, other_solutions, tasks, trial_tasks, incidents, changed_incidents, steps, drills, scenes];
     let mut trials: Vec<Trial> = kinds.into_iter().flat_map(|kind| kind(seed)).collect();
+    trials.extend(attacks());
     trials.retain(|trial| arguments.filter.is_some() || !trial.has_ignored_flag());
 
     let count = trials.len() as u64;
@@ -177,6 +182,27 @@ fn scenes(seed: u64) -> Vec<Trial> {
         }
     }
     ignore_all_but(SCENES, trials, seed)
+}
+
+fn attacks() -> Vec<Trial> {
+    let mut trials = Vec::new();
+    for (path, note) in &CONTENT.notes {
+        if note.setup.is_some() {
+            let attack = move || kubarium_cli::steps::withstand(note).map_err(|what| format!("{path}:{what}"));
+            trials.push(proof(format!("attacks::{}", note.slug), attack));
+        }
+        for block in note.scenes().into_iter().filter(|block| block.scene.goal.is_some()) {
+            let attack = move || kubarium_cli::scenes::attack(&block.scene).map(drop);
+            trials.push(proof(format!("orders::{}::{}", note.slug, block.scene.id), attack));
+        }
+    }
+
+    assert!(ATTACKED.iter().all(|name| trials.iter().any(|trial| trial.name() == *name)), "{ATTACKED:?}");
+    let mark = |trial: Trial| {
+        let is_sampled = ATTACKED.contains(&trial.name());
+        trial.with_ignored_flag(!is_sampled)
+    };
+    trials.into_iter().map(mark).collect()
 }
 
 fn proof_of_incident(ticket: Ticket) -> Trial {
