@@ -22,8 +22,8 @@ mod state;
 mod tests;
 mod work;
 
-pub use looks::only_looks;
 pub(crate) use effects::check_of;
+pub use looks::only_looks;
 pub(crate) use outcome::gives_away;
 pub use ruling::{AnswerKind, Ruling};
 pub(crate) use ruling::{KnownMistake, Rehearsed, state_after, verdicts};
