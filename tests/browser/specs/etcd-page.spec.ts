@@ -26,15 +26,20 @@ test('a write stops at each copy, and Follow stays in the picture', { tag: '@gat
 
   await page.getByRole('button', { name: /^Write a key/ }).click();
   await expect(newest).toContainText('on no disk yet', { timeout: 60_000 });
-  for (const fate of ['on 1 of 3 disks', 'on 2 of 3 disks']) {
-    await next(story);
-    await expect(newest).toContainText(fate);
-    await expect(site.log).not.toContainText('OK');
-  }
+  await next(story);
+  await expect(newest).toContainText('on 1 of 3 disks');
+
+  // The moment of the click decides whether both followers store the entry in the same microsecond.
+  await next(story);
+  const caption = await story.getByText(/^(Two|Three) copies$/).first().textContent();
+  const majority = `on ${caption === 'Two copies' ? 2 : 3} of 3 disks`;
+  await expect(newest).toContainText(majority);
+  await expect(site.log).not.toContainText('OK');
+
   await next(story);
   await expect(site.log).toContainText('OK');
   await story.getByRole('button', { name: 'Back' }).click();
-  await expect(newest).toContainText('on 2 of 3 disks');
+  await expect(newest).toContainText(majority);
 
   await page.getByRole('button', { name: /^Follow: etcdctl put/ }).click();
   await expect(player(page, /^Follow etcdctl put/)).toBeVisible();

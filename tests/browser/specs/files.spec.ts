@@ -81,6 +81,8 @@ test('text that is not saved survives a reload, also in a cluster without a comm
   await page.reload();
   await site.leader();
   await tab(page);
+  // The list moves the button when it arrives.
+  await expect(view.getByText('Empty', { exact: true })).toBeVisible();
   await button(page, '/root/plan.txt').click();
   await expect(text).toHaveText('half done');
   await button(page, 'Discard').click();
