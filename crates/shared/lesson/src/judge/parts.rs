@@ -78,9 +78,8 @@ fn other_argument(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String
     }
 
     // In a pipe, another command may have read the file.
-    let is_missing = |word: &&str| {
-        !is_variable(word) && !has_argument(own, word) && !(deed.is_filtered && deed.line_has(file_name(word)))
-    };
+    let is_in_pipe = |word: &str| deed.is_filtered && deed.line_has(file_name(word));
+    let is_missing = |word: &&str| !is_variable(word) && !has_argument(own, word) && !is_in_pipe(word);
     let missing = arguments(model).find(is_missing);
     let extra = arguments(own).find(|word| !has_argument(model, word));
 
