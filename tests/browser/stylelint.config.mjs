@@ -10,6 +10,7 @@ const OPTIONAL_FEATURES = [
   'properties.field-sizing',
   'properties.forced-color-adjust',
   'properties.justify-content.flex_context.safe_unsafe',
+  'properties.overflow-anchor',
   'properties.resize',
   'properties.scrollbar-gutter',
   'properties.scrollbar-width',
