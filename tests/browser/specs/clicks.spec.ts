@@ -117,7 +117,7 @@ test('each controller has a sentence, its note, and a command that makes it act'
     ['Job', 'job-controller', 'Run a Job', /demo-\d+/],
     ['ServiceAccount', 'service-account-controllers', 'Create a namespace', /demo-\d+.*created 1 ServiceAccount/],
     ['Token', 'service-account-controllers', 'Ask for a token', /updated 1 Secret/],
-    ['Replication', 'replication-controller', 'Ask for two pods', /wanted 2 pods for demo-/],
+    ['Replication', 'replica-sets', 'Ask for two pods', /wanted 2 pods for demo-/],
     ['ReplicaSet', 'deployment-controllers', 'Delete a pod', /saw 2, so it created 1 pod/],
     ['EndpointSlice', 'endpoints-controllers', 'Scale to 4', /4 ready endpoints/],
     ['Deployment', 'deployment-controllers', 'Start a rollout', /updated 1 ReplicaSet/],

@@ -56,10 +56,10 @@ fn the_course_covers_its_subjects() {
     let slugs: BTreeSet<&str> = content.notes.iter().map(|(_, n)| n.slug.as_str()).collect();
     let subjects = "cluster-architecture key-value-store etcd-quick-start etcdctl what-kubernetes-keeps etcd-deployment \
         quorum-and-raft reading-consistently watch-and-revisions leases-and-locks transactions backup-and-restore \
-        tls-in-etcd high-availability kube-apiserver kube-controller-manager node-controller replication-controller \
+        tls-in-etcd high-availability kube-apiserver kube-controller-manager node-controller \
         deployment-controllers job-controller endpoints-controllers service-account-controllers kube-scheduler kubelet \
         kube-proxy container-runtime kubectl kubeadm-and-from-scratch pods replica-sets deployments services \
-        namespaces life-of-a-request scheduling-step-by-step cluster-dns roles-and-rights pod-does-not-start \
+        namespaces taking-it-apart cluster-dns roles-and-rights pod-does-not-start \
         node-not-ready api-server-does-not-answer pod-network logs-and-measurements certificates upgrading-a-cluster \
         settings-and-secrets probes requests-and-limits placing-pods storage stateful-and-daemon-sets ways-in \
         custom-resources helm-and-kustomize autoscaling jobs gateway-api service-does-not-answer";

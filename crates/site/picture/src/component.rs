@@ -197,8 +197,7 @@ mod tests {
 
         for (kinds, note) in [
             ("Deployment", "deployments"),
-            ("ReplicaSet", "replica-sets"),
-            ("ReplicationController", "replication-controller"),
+            ("ReplicaSet ReplicationController", "replica-sets"),
             ("StatefulSet DaemonSet", "stateful-and-daemon-sets"),
             ("Job CronJob", "jobs"),
             ("HorizontalPodAutoscaler", "autoscaling"),
