@@ -11,7 +11,7 @@ test('a track continues where you were, and a wrong answer comes back', { tag: '
   await site.ready();
   await door(page, 'Learn').click();
   await expect(page.getByRole('link', { name: 'Read the overview' })).toBeVisible();
-  await page.locator('.tiles').getByRole('link', { name: 'etcd', exact: true }).click();
+  await page.locator('.tiles').getByRole('link', { name: 'Operate etcd', exact: true }).click();
   await expect(page.getByText(/^1 of \d+ done$/)).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);
   await page.getByRole('link', { name: /^Continue/ }).click();
@@ -26,7 +26,7 @@ test('a track continues where you were, and a wrong answer comes back', { tag: '
 
   await expect(page.getByRole('heading', { level: 1 })).toContainText('key-value store');
   // The lab after this note is already solved.
-  await expect(page.getByRole('link', { name: /^Next lab/ })).toContainText('Search etcd for a value');
+  await expect(page.getByRole('link', { name: /^Next lab/ })).toContainText('Delete a range of keys');
 
   await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
   await page.setViewportSize({ width: 390, height: 664 });
