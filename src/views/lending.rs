@@ -71,6 +71,8 @@ impl Lender {
         dom::listen(scroller.clone(), ev::scroll, move |_| lender.moved.notify());
         Effect::new(move || {
             lender.moved.track();
+            // Another chapter can open without any scrolling.
+            router.fragment.track();
             let scroller = scroller.clone();
             after(RESTING, move || lender.look(&scroller, world));
         });

@@ -14,6 +14,7 @@ mod review;
 mod today;
 mod tracks;
 
+pub use course::use_course;
 pub use next_up::NextUp;
 
 use crate::base::{

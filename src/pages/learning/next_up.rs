@@ -23,8 +23,6 @@ use page::track::{Gap, History, Lead, Standing, TrackProgress};
 #[derive(Clone, PartialEq)]
 struct Next {
     lead: Lead,
-    /// The trial, at the end of a track's short way.
-    shortcut: Option<Lead>,
     /// The page's place in its track or in Today, with the address and the title of that.
     position: Option<(String, String, String)>,
     is_in_today: bool,
@@ -116,7 +114,7 @@ fn use_next(gaps: Vec<Gap>, leads_back: bool) -> Memo<Option<Option<Next>>> {
     Memo::new(move |_| {
         let next = course.get()?.and_then(|course| {
             let history = History::read(store::get(), &course);
-            let aside = |lead| Next { lead, shortcut: None, position: None, is_in_today: false };
+            let aside = |lead| Next { lead, position: None, is_in_today: false };
 
             let next = round.as_ref().map(|round| in_today(round, &history));
             next.or_else(|| history.close_gap(&gaps).map(aside))
@@ -130,7 +128,7 @@ fn use_next(gaps: Vec<Gap>, leads_back: bool) -> Memo<Option<Option<Next>>> {
 fn in_today(round: &Round, history: &History<'_>) -> Next {
     let place = format!("{} of {} in ", round.position + 1, round.turns.len());
     let position = Some((place, TODAY.path.to_owned(), TODAY.title.to_owned()));
-    Next { lead: round.onward(history), shortcut: None, position, is_in_today: true }
+    Next { lead: round.onward(history), position, is_in_today: true }
 }
 
 fn in_track(address: &str, history: &History<'_>) -> Option<Next> {
@@ -142,7 +140,7 @@ fn in_track(address: &str, history: &History<'_>) -> Option<Next> {
         format!("Page {} of {} in ", onward.number, onward.track.items.len())
     };
     let position = Some((place, format!("tracks/{}", onward.track.slug), onward.track.title));
-    Some(Next { lead: onward.lead, shortcut: onward.shortcut, position, is_in_today: false })
+    Some(Next { lead: onward.lead, position, is_in_today: false })
 }
 
 fn trail(progress: &TrackProgress<'_>) -> Trail {
@@ -154,7 +152,7 @@ fn trail(progress: &TrackProgress<'_>) -> Trail {
 #[component]
 fn NextLink(next: Next, takes_focus: bool) -> impl IntoView {
     let progress: Progress = expect_context();
-    let Next { lead, shortcut, position, is_in_today } = next;
+    let Next { lead, position, is_in_today } = next;
 
     let link = NodeRef::<html::A>::new();
     Effect::new(move || link.get().filter(|_| takes_focus).iter().for_each(|link| dom::focus_element(link)));
@@ -168,7 +166,6 @@ fn NextLink(next: Next, takes_focus: bool) -> impl IntoView {
     view! {
         <div class="track-nav">
             {position.map(|(place, path, text)| view! { <p>{place}<Link path text /></p> })}
-            {shortcut.map(|lead| view! { <Signpost lead /> })}
             <Signpost lead on_follow node_ref=link />
         </div>
     }

@@ -11,7 +11,6 @@ use crate::base::{
 use crate::link::store;
 use leptos::{ev, prelude::*};
 use lesson::data::Island;
-use lesson::site::ESSAY;
 use page::track::{Following, History, Standing, TrackProgress};
 use picture::map::mastery;
 use wasm_bindgen::JsCast;
@@ -21,7 +20,6 @@ pub fn TrackIslands(text: Text) -> impl IntoView {
     let course = use_course();
     let changes = use_progress_changes();
     let map = text.islands(|island| matches!(island, Island::Mastery).then_some(()));
-    let essay = text.islands(|island| matches!(island, Island::EssayCard).then_some(()));
     let cards = text.islands(|island| if let Island::TrackCard(slug) = island { Some(slug.clone()) } else { None });
     let pages = text.islands(|island| if let Island::Track(slug) = island { Some(slug.clone()) } else { None });
 
@@ -31,21 +29,18 @@ pub fn TrackIslands(text: Text) -> impl IntoView {
         let history = History::read(store::get(), &course);
         let progress_of = |slug: &str| Some(TrackProgress::new(course.track(slug)?, &history));
 
-        // The essay is the first page of a track, but has a card of its own.
         let way_back = history.way_back();
-        let is_at_essay = way_back.address.starts_with(ESSAY);
-        let current_track = way_back.following.track().filter(|_| !is_at_essay);
+        let current_track = way_back.following.track();
 
         for (place, ()) in &map {
             light_up(*place, &history);
         }
-        let essay = essay.iter().map(|(place, ())| essay_card(*place, &history, is_at_essay));
         let cards = cards
             .iter()
             .filter_map(|(place, slug)| Some(track_card(*place, &progress_of(slug)?, current_track == Some(slug))));
         let pages = pages.iter().filter_map(|(place, slug)| Some(track_page(*place, &progress_of(slug)?, &history)));
 
-        Some((essay.collect_view(), cards.collect_view(), pages.collect_view()))
+        Some((cards.collect_view(), pages.collect_view()))
     }
 }
 
@@ -67,20 +62,6 @@ fn light_up(place: Place, history: &History<'_>) {
     });
 }
 
-fn essay_card(place: Place, history: &History<'_>, is_current: bool) -> impl IntoView + use<> {
-    let standing = history.of_page(ESSAY);
-    let words = match history.open_step(ESSAY) {
-        Some((number, _)) if !standing.is_done() => Some(format!("You are at step {number}")),
-        _ => (standing != Standing::New).then(|| standing.words().to_owned()),
-    };
-
-    mark_current(place, is_current);
-    words.map(|words| {
-        let class = format!("track-progress standing {}", standing.class());
-        view! { <Mount at=place><p class=class>{words}</p></Mount> }
-    })
-}
-
 fn track_card(place: Place, progress: &TrackProgress<'_>, is_current: bool) -> impl IntoView + use<> {
     mark_current(place, is_current);
     progress_bar(progress).map(|bar| view! { <Mount at=place>{bar}</Mount> })
@@ -99,7 +80,7 @@ fn track_page(place: Place, progress: &TrackProgress<'_>, history: &History<'_>)
     let track = progress.track;
     let current = progress.current(history);
 
-    let items = place.all(".stages li").into_iter().zip(&track.items).zip(&progress.standings);
+    let items = place.all("li.standing").into_iter().zip(&track.items).zip(&progress.standings);
     let items = items.map(|((place, item), &standing)| {
         view! { <TrackItem place standing is_current=current == Some(item) following=Following::item(track, item) /> }
     });
@@ -128,7 +109,9 @@ fn TrackItem(place: Place, standing: Standing, is_current: bool, following: Foll
     mark_current(place, is_current);
 
     let facts = place.find(".lab-facts").filter(|_| standing != Standing::New);
-    facts.map(|at| view! { <Mount at>" · " <strong>{standing.words()}</strong></Mount> })
+    facts.map(
+        |at| view! { <Mount at><span class="standing-words">" · " <strong>{standing.words()}</strong></span></Mount> },
+    )
 }
 
 /// One segment for each item; `None` before the learner has begun.

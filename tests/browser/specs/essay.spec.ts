@@ -1,4 +1,4 @@
-import { expect, test } from '../support/site';
+import { expect, test, violations } from '../support/site';
 import { expectTask, taskBar, taskButton } from '../support/task';
 
 const ESSAY = 'notes/how-kubernetes-works';
@@ -47,6 +47,37 @@ test.describe('on a phone', () => {
   });
 });
 
+test('a chapter opens in its state, leads to the next, and is ticked off on Learn', { tag: '@gate' }, async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.open(`${ESSAY}#chapter-etcd-remembers-what-should-run`);
+  const headings = page.locator('.chapter').getByRole('heading', { level: 2 });
+  await expect(page.locator('#step-start-etcd')).toHaveAttribute('aria-current', 'step', { timeout: 120_000 });
+  await expect(headings).toHaveText(['etcd remembers what should run']);
+  await expect(page.locator('#step-start-etcd')).toBeInViewport();
+
+  await site.run('cp parts/etcd.yaml /etc/kubernetes/manifests');
+  await expectTask(page, 'done');
+  // A look at a later chapter does not finish this one for you.
+  await page.getByRole('navigation', { name: 'Chapters' }).getByRole('link', { name: /CoreDNS/ }).click();
+  await taskButton(page, 'Back to your step').click();
+  await site.run('source etcd.env; etcdctl put /desired/web "restartPolicy: Sometimes"');
+  await taskButton(page, 'Read on').click();
+  await expect(taskBar(page)).toContainText('Chapter 3 of');
+  expect(await violations(page, '.chapters-head')).toEqual([]);
+
+  await page.locator('.chapter-end:visible').scrollIntoViewIfNeeded();
+  await expect(taskButton(page, 'Next chapter')).toBeVisible();
+  await page.keyboard.press('Enter');
+  await expect(headings).toHaveText(['The API server guards the data']);
+  await expect(taskBar(page)).toContainText('Step 1 of 4');
+  await expect(site.input).toBeFocused();
+
+  await page.getByRole('link', { name: 'One page' }).click();
+  await expect(headings).toHaveCount(await page.locator('.chapter').count());
+  await site.open('learn');
+  await expect(page.locator('.checklist li', { hasText: 'done' })).toHaveText([/^etcd remembers/]);
+});
+
 test('the whole essay can be done from the prompt', async ({ site, page }) => {
   test.setTimeout(1_200_000);
   await page.setViewportSize({ width: 1366, height: 650 });
@@ -59,12 +90,15 @@ test('the whole essay can be done from the prompt', async ({ site, page }) => {
     await page.keyboard.press('Enter');
   };
 
-  const count = await page.locator('.note-step').count();
-  for (let number = 1; number <= count; number += 1) {
-    // A question on the way takes the panes once the text rests, and you can pass it.
-    await page.waitForTimeout(1_000);
-    if (await taskButton(page, 'Skip').isVisible()) await taskButton(page, 'Skip').press('Enter');
-    await expect(bar).toContainText(`Step ${number} of ${count}`);
+  for (const step of await page.locator('.note-step').all()) {
+    // Enter leads through the end of a chapter. A question on the way takes the panes once the text rests, and you can pass it.
+    await expect(async () => {
+      await page.waitForTimeout(1_000);
+      if (await taskButton(page, 'Skip').isVisible()) await taskButton(page, 'Skip').press('Enter');
+      else if (await bar.getByText(/^Chapter \d+ of/).isVisible()) await enter('');
+      await expect(bar).toContainText(/Step \d of \d/, { timeout: 500 });
+    }).toPass({ timeout: 60_000, intervals: [0] });
+    await expect(step).toBeVisible();
     await expect(bar).toBeInViewport({ ratio: 1 });
     if (await bar.getByText('Predict:').isVisible()) await enter('1');
     await expect(taskButton(page, 'Do it for me')).toBeVisible();

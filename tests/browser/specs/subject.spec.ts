@@ -69,7 +69,7 @@ for (const [number, slug] of NOTES.entries()) {
     test.slow(Boolean(process.env.KUBARIUM_ALL));
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await page.setViewportSize(PHONE);
-    await site.open(`notes/${slug}`);
+    await site.open(`notes/${slug}#one-page`);
     await expect(page.locator('.note-step[data-state]').first()).toBeAttached();
 
     const steps = await page.locator('.note-step').all();

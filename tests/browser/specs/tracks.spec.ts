@@ -56,7 +56,8 @@ test('Learn begins with the essay, and its parts light up with what you have don
   await page.reload();
   await expect(parts.getByRole('link', { name: /: seen$/ })).toHaveCount(6);
   await expect(parts.getByRole('link', { name: 'scheduler: done with help' })).toBeVisible();
-  await expect(page.getByText(/^3 of \d+ done, 1 of them alone$/)).toBeVisible();
+  await expect(page.locator('.checklist [aria-current]')).toContainText('Store keys and values');
+  await expect(page.getByText(/^2 of \d+ done, 1 of them alone$/).first()).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);
   await parts.getByRole('link', { name: 'kubelet: done alone' }).click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('kubelet');

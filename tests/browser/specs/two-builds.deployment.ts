@@ -145,7 +145,7 @@ test.describe('with a service worker', () => {
     await page.getByRole('radio', { name: /^keep its data/ }).check();
     await button(page, 'Check the answer').click();
 
-    await site.ready(ESSAY);
+    await site.ready(`${ESSAY}#one-page`);
     await page.locator('.note-step').nth(16).getByRole('button', { name: 'Skip to here' }).click();
     await expect.poll(doneSteps, { timeout: 180_000 }).toHaveLength(16);
     await site.outputOf('echo my work > ~/essay');

@@ -1,6 +1,7 @@
 //! Renders the notes as HTML fragments. Parsing Markdown in the browser would require every visitor to download a
 //! parser of about 45 kB. A page without its script uses the same fragments.
 
+mod chapters;
 mod cheat_sheet;
 mod components;
 mod design;
@@ -69,7 +70,13 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
 
 fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) -> String {
     let context = context.for_page();
-    let mut page = if note.is_overview() { overview::text(&context, note) } else { note_text(&context, note) };
+    let mut page = if note.is_overview() {
+        overview::text(&context, note)
+    } else if note.chapters.is_empty() {
+        note_text(&context, note)
+    } else {
+        chapters::text(&context, note)
+    };
     let _ = write!(
         page,
         "{}<footer class=\"note-footer\"{}>",

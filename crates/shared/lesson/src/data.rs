@@ -6,6 +6,7 @@
 use protocol::{EtcdRelease, LabSetup, decisions, objects::Packed};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
+use crate::chapter::Chapter;
 use crate::hints::HintLadder;
 use crate::lab_list::Subject;
 use crate::scene::Scene;
@@ -73,8 +74,8 @@ pub enum Island {
     Resume,
     /// The cluster whose parts light up with the learner's progress.
     Mastery,
-    /// The card of the essay, beside those of the tracks.
-    EssayCard,
+    /// A chapter of a note. It stays encoded, as a scene does.
+    Chapter(Packed<Chapter>),
     /// The goal of a lab, which its controls follow. See [`PageData::lab`].
     Goal,
     /// The list of all labs.

@@ -277,8 +277,10 @@ impl Content {
         for (path, track) in &self.tracks {
             checker.references(path, None, &track.references());
             for (line, page) in track.stages.iter().flat_map(|stage| &stage.pages) {
-                if matches!(page, Page::Question(_) | Page::Trial(_)) && self.title_of(page).is_none() {
-                    checker.problem(path, *line, "there is no such question or trial".into());
+                if matches!(page, Page::Chapter { .. } | Page::Question(_) | Page::Trial(_))
+                    && self.title_of(page).is_none()
+                {
+                    checker.problem(path, *line, "there is no such chapter, question or trial".into());
                 }
                 let names = page.drills().into_iter().flat_map(|names| names.split(','));
                 for name in names.filter(|name| self.drills.named(name).is_empty()) {

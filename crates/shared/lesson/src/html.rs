@@ -2,6 +2,7 @@
 //! and from the renderer of figures.
 
 use std::cell::RefCell;
+use std::ops::Range;
 
 use crate::block::{Align, Block, Choice, Inline, Prediction, Quiz, Run, Target};
 use crate::data::{Answer, Html, ISLAND, Island, PageData, Question, QuizData, RunBlock, RunWorld, SectionData};
@@ -71,12 +72,18 @@ pub fn blocks(context: &Context<'_>, blocks: &[Block]) -> String {
 
 /// Renders the body of a note. An empty element stands where each of its former ids leads.
 pub fn body(context: &Context<'_>, note: &Note) -> String {
+    passage(context, note, 0..note.body.len())
+}
+
+/// The same for the blocks at these positions.
+pub fn passage(context: &Context<'_>, note: &Note, positions: Range<usize>) -> String {
     let former = |heading: Option<&String>| -> String {
         let ids = note.former_ids.iter().filter(|former| former.heading.as_ref() == heading);
         ids.map(|former| format!("<span id=\"{}\"></span>", escape(&former.id))).collect()
     };
-    let mut out = format!("{}<div class=\"prose\">", former(None));
-    for block in &note.body {
+    let mut out = if positions.start == 0 { former(None) } else { String::new() };
+    out.push_str("<div class=\"prose\">");
+    for block in &note.body[positions] {
         match block {
             Block::Heading { level, id, text } => {
                 let section = note.sections.iter().find(|section| section.heading == *id);

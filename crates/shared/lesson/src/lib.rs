@@ -11,6 +11,7 @@
 
 mod attempt;
 mod block;
+pub mod chapter;
 mod component;
 pub mod data;
 pub mod drill;

@@ -4,6 +4,7 @@ use protocol::{EtcdRelease, LabSetup};
 use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Reference, Run};
+use crate::chapter::{self, Chapter};
 use crate::data::PageData;
 use crate::error::ParseError;
 use crate::overview::{self, Section};
@@ -46,6 +47,8 @@ pub struct Note {
     pub former_slugs: Vec<String>,
     /// Only an [overview](crate::overview) has any.
     pub sections: Vec<Section>,
+    /// Only a note with `layout: chapters` has any.
+    pub chapters: Vec<Chapter>,
 }
 
 /// An id that links from outside may still use.
@@ -171,6 +174,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         since: front.get("since").unwrap_or("").to_string(),
         setup,
         etcd_release,
+        chapters: chapter::divide(&front, &body.blocks)?,
         body: body.blocks,
         references: body.references,
         warnings: body.warnings,

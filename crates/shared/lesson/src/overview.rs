@@ -31,9 +31,9 @@ impl Section {
 pub(crate) fn take_sections(front: &Front, blocks: &mut Vec<Block>) -> Result<Vec<Section>, ParseError> {
     let error = |what: &str| ParseError::new(front.line("layout"), what);
     match front.get("layout") {
-        None => return Ok(Vec::new()),
+        None | Some("chapters") => return Ok(Vec::new()),
         Some("overview") => {}
-        Some(_) => return Err(error("the only `layout` is `overview`")),
+        Some(_) => return Err(error("`layout` is `overview` or `chapters`")),
     }
 
     let mut sections = Vec::new();

@@ -54,6 +54,7 @@ pub(crate) fn parse_any_note(path: &str, text: &str) -> Result<Note, ParseError>
         former_ids: Vec::new(),
         former_slugs: Vec::new(),
         sections: Vec::new(),
+        chapters: Vec::new(),
     })
 }
 

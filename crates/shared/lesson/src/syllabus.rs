@@ -11,6 +11,7 @@ pub mod predictions;
 #[cfg(not(target_family = "wasm"))]
 mod usage;
 
+use crate::chapter::Chapter;
 use crate::data;
 use protocol::decisions::Component;
 use serde::{Deserialize, Serialize};
@@ -35,6 +36,7 @@ pub struct NoteEntry {
     pub title: String,
     /// The last one is its closing task.
     pub steps: Vec<StepEntry>,
+    pub chapters: Vec<Chapter>,
 }
 
 /// A step of a note without its texts.
@@ -112,6 +114,21 @@ pub struct Remedy {
 }
 
 impl Syllabus {
+    /// The chapter with a name such as `etcdctl#chapter-versions`, and its note.
+    pub fn chapter(&self, name: &str) -> Option<(&NoteEntry, &Chapter)> {
+        let (slug, id) = name.split_once('#')?;
+        let note = self.note(slug)?;
+        Some((note, note.chapters.iter().find(|chapter| chapter.id == id)?))
+    }
+
+    /// The title of the note or the chapter with this name.
+    pub fn title(&self, name: &str) -> Option<&str> {
+        match self.chapter(name) {
+            Some((_, chapter)) => Some(&chapter.title),
+            None => Some(&self.note(name)?.title),
+        }
+    }
+
     pub fn note(&self, slug: &str) -> Option<&NoteEntry> {
         self.notes.iter().find(|note| note.slug == slug)
     }

@@ -17,8 +17,10 @@ use crate::{front, slugify};
 /// The address of a round of drills, before their names.
 pub const ROUND: &str = "drills#";
 
-/// The tracks that lead on from the essay, in their order. All others are side roads.
-pub const PATH: [&str; 3] = ["architecture", "etcd", "applications"];
+/// The track with which everybody begins.
+pub const ESSENTIALS: &str = "essentials";
+/// The tracks between which you then choose. All others are side roads.
+pub const CHOICES: [&str; 5] = ["applications", "architecture", "etcd", "cka", "ckad"];
 
 /// A track as in its file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,8 +31,6 @@ pub struct Track {
     /// The tracks and notes that teach what this one takes for granted.
     pub after: Vec<String>,
     pub stages: Vec<Stage>,
-    /// How many of the first stages are enough for its trial; 0 if it has no such short way.
-    pub short_stages: usize,
 }
 
 /// The pages below a heading.
@@ -49,6 +49,11 @@ pub struct Stage {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Page {
     Note(String),
+    /// With the slug of its note, and its [ID](crate::chapter::Chapter::id).
+    Chapter {
+        note: String,
+        id: String,
+    },
     Lab(String),
     /// A question that you answer with the picture.
     Question(String),
@@ -81,21 +86,13 @@ impl Track {
         self.stages.iter().flat_map(|stage| &stage.pages).map(|(_, page)| page)
     }
 
-    /// The track with only the pages of its short way and its trial; `None` if it has no short way.
-    pub fn short_way(&self) -> Option<Self> {
-        let first = self.stages.iter().take(self.short_stages);
-        let stages = first.chain(self.stages.last()).cloned().collect();
-
-        (self.short_stages > 0).then(|| Self { stages, short_stages: 0, ..self.clone() })
-    }
-
     /// The notes and labs that it names.
     pub fn references(&self) -> Vec<Reference> {
         let reference = |(line, page): &(u32, Page)| {
             let target = match page {
                 Page::Note(slug) => Target::Note { slug: slug.clone(), heading: None },
                 Page::Lab(slug) => Target::Lab(slug.clone()),
-                Page::Question(_) | Page::Trial(_) | Page::Link { .. } => return None,
+                Page::Chapter { .. } | Page::Question(_) | Page::Trial(_) | Page::Link { .. } => return None,
             };
             Some(Reference { line: *line, target })
         };
@@ -109,6 +106,7 @@ impl Track {
 /// The first mistake, with its line.
 pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
     let text = normalize(text)?;
+    // `short` has no effect, but the tracks of release 0.6 may have it.
     let (front, body, first_line) = front::split(&text, &["title", "summary", "after", "short"])?;
     let (_, slug) = number_and_name(path);
     if slug.is_empty() || slugify(slug) != slug {
@@ -116,7 +114,7 @@ pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
     }
     let (title, summary) = (front.require("title")?, front.require("summary")?);
     let after = front.list("after");
-    let mut track = Track { slug: slug.to_owned(), title, summary, after, stages: Vec::new(), short_stages: 0 };
+    let mut track = Track { slug: slug.to_owned(), title, summary, after, stages: Vec::new() };
     for (number, line) in (first_line..).zip(body.lines().map(str::trim)).filter(|(_, line)| !line.is_empty()) {
         if let Some(title) = line.strip_prefix("## ") {
             track.stages.push(Stage { title: title.to_owned(), about: String::new(), part: None, pages: Vec::new() });
@@ -140,12 +138,6 @@ pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
     if track.stages.is_empty() || track.stages.iter().any(|stage| stage.pages.is_empty()) {
         return Err(ParseError::new(first_line, "a track needs `##` headings, each with a list of pages"));
     }
-
-    if let Some(last) = front.get("short") {
-        let mut before_trial = track.stages.iter().take(track.stages.len() - 1);
-        let unknown = || ParseError::new(front.line("short"), "`short` is the heading of a stage before the last one");
-        track.short_stages = before_trial.position(|stage| stage.title == last).ok_or_else(unknown)? + 1;
-    }
     Ok(track)
 }
 
@@ -156,7 +148,10 @@ fn page(item: &str) -> Result<Page, &'static str> {
         Some(Page::Link { path: path.to_owned(), title: title.trim().to_owned() })
     };
     let page = match item.split_once(':') {
-        Some(("note", slug)) => Some(Page::Note(slug.to_owned())),
+        Some(("note", name)) => match name.split_once('#') {
+            Some((note, id)) => Some(Page::Chapter { note: note.to_owned(), id: id.to_owned() }),
+            None => Some(Page::Note(name.to_owned())),
+        },
         Some(("lab", slug)) => Some(Page::Lab(slug.to_owned())),
         Some(("question", slug)) => Some(Page::Question(slug.to_owned())),
         Some(("trial", slug)) => Some(Page::Trial(slug.to_owned())),
@@ -189,16 +184,11 @@ mod tests {
     }
 
     #[test]
-    fn a_short_way_has_the_first_stages_and_the_last() {
-        let stages = "## One\n- lab:a\n## Two\n- lab:b\n## End\n- trial:t\n";
-        let until = |last: &str| {
-            parse_track("tracks/1-t.md", &format!("---\ntitle: T\nsummary: S.\nshort: {last}\n---\n{stages}"))
-        };
+    fn a_track_with_a_short_way_is_still_read() {
+        let stages = "## One\n- lab:a\n## End\n- trial:t\n";
+        let track = parse_track("tracks/1-t.md", &format!("---\ntitle: T\nsummary: S.\nshort: One\n---\n{stages}"));
 
-        let short = until("One").unwrap().short_way().unwrap();
-        assert_eq!(Vec::from_iter(short.pages()), [&Page::Lab("a".into()), &Page::Trial("t".into())]);
-        assert_eq!(parse(stages).unwrap().short_way(), None);
-        assert_eq!(["End", "Three"].map(|last| until(last).unwrap_err().line), [4, 4]);
+        assert_eq!(Vec::from_iter(track.unwrap().pages()), [&Page::Lab("a".into()), &Page::Trial("t".into())]);
     }
 
     #[test]

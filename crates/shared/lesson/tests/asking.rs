@@ -8,14 +8,11 @@ fn notes() -> Vec<Note> {
 }
 
 #[test]
-fn outside_the_essay_two_in_five_steps_ask_for_your_own_answer() {
-    let notes = notes();
-    let others = notes.iter().filter(|note| format!("notes/{}", note.slug) != lesson::site::ESSAY);
-    let steps: Vec<&Step> = others.flat_map(Note::steps).collect();
-    let asked = steps.iter().filter(|step| step.task.is_asked).count();
+fn every_note_with_steps_asks_for_an_answer_of_your_own() {
+    let only_shows = |note: &Note| !note.steps().is_empty() && note.steps().iter().all(|step| !step.task.is_asked);
+    let slugs: Vec<String> = notes().into_iter().filter(only_shows).map(|note| note.slug).collect();
 
-    println!("{asked} of {} steps ask", steps.len());
-    assert!(asked > 0 && 5 * asked >= 2 * steps.len(), "turn more sections `do` into `solution`");
+    assert!(slugs.is_empty(), "turn a section `do` into `solution` in {slugs:?}");
 }
 
 #[test]

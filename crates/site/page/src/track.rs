@@ -8,8 +8,11 @@ pub use gaps::Gap;
 pub use history::{Course, History, Standing, TrackProgress};
 
 use crate::store::kinds::learning::{Level, Record};
-use lesson::site::{ESSAY, LEARN};
-use lesson::track::{Item, ItemKind, Outline, PATH};
+use lesson::site::LEARN;
+use lesson::track::{CHOICES, ESSENTIALS, Item, ItemKind, Outline};
+
+/// The ID of the heading on Learn below which you choose a track.
+pub const CHOOSE: &str = "choose";
 
 /// What following a link changes in the learner's record.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,7 +26,8 @@ pub struct Following {
 impl Following {
     /// A link to an item chooses its track.
     pub fn item(track: &Outline, item: &Item) -> Self {
-        Self { opens: Some((track.slug.clone(), (item.id.clone(), item.title.clone()))), seen: None }
+        let page = page_of(&item.id).to_owned();
+        Self { opens: Some((track.slug.clone(), (page, item.title.clone()))), seen: None }
     }
 
     /// The slug of the track that it chooses.
@@ -67,20 +71,15 @@ pub struct Onward {
     /// The page's place in the track, counted from 1.
     pub number: usize,
     pub lead: Lead,
-    /// The link to the trial, if the lead leaves the short way.
-    pub shortcut: Option<Lead>,
 }
 
 impl<'a> History<'a> {
-    /// The tracks of the path in their order, and then the side roads.
+    /// The essentials, the tracks to choose from, and then the side roads.
     fn tracks(&self) -> impl Iterator<Item = &'a Outline> + use<'a> {
-        let side_roads = self.course.tracks.iter().filter(|track| !PATH.contains(&track.slug.as_str()));
-        self.path().chain(side_roads)
-    }
-
-    fn path(&self) -> impl Iterator<Item = &'a Outline> + use<'a> {
         let course = self.course;
-        PATH.into_iter().filter_map(|slug| course.track(slug))
+        let main = || [ESSENTIALS].into_iter().chain(CHOICES);
+        let side_roads = course.tracks.iter().filter(move |track| main().all(|slug| slug != track.slug));
+        main().filter_map(|slug| course.track(slug)).chain(side_roads)
     }
 
     /// The track that the learner has begun from its page.
@@ -96,7 +95,7 @@ impl<'a> History<'a> {
     /// The first track with a note or a trial. Labs have an order of their own, so they lead into no track.
     fn home_of(&self, id: &str) -> Option<&'a Outline> {
         let leads_in = id.starts_with("notes/") || id.starts_with("trials/");
-        self.tracks().find(|track| leads_in && track.items.iter().any(|item| item.id == id))
+        self.tracks().find(|track| leads_in && has_page(track, id))
     }
 
     /// A link to an item, at the step where the learner has left it.
@@ -105,17 +104,23 @@ impl<'a> History<'a> {
     }
 
     fn resume(&self, id: &str, path: &str, reason: &str, title: &str) -> Lead {
-        match self.open_step(id) {
-            Some((number, step)) => {
-                Lead::new(&format!("{path}#step-{step}"), reason, &format!("{title}, step {number}"))
-            }
-            None => Lead::new(path, reason, title),
+        let Some((number, step)) = self.open_step(id) else { return Lead::new(path, reason, title) };
+        let page = page_of(path);
+        let note = page.strip_prefix("notes/").and_then(|slug| self.course.syllabus.note(slug));
+        let chapter = note.and_then(|note| note.chapters.iter().find(|it| it.steps.contains(&(number - 1))));
+
+        // Each chapter counts its own steps.
+        let (title, number) = chapter.map_or((title, number), |it| (it.title.as_str(), number - it.steps.start));
+        match chapter.filter(|_| number == 1) {
+            Some(chapter) => Lead::new(&format!("{page}#{}", chapter.id), reason, title),
+            None => Lead::new(&format!("{page}#step-{step}"), reason, &format!("{title}, step {number}")),
         }
     }
 
     /// Where the page with this address leads; `None` if it is not in the learner's track.
     ///
-    /// The address is below the site's base, and has its part after `#`.
+    /// The address is below the site's base, and has its part after `#`. A note in chapters leads on from the last
+    /// one that the track has.
     pub fn onward(&self, address: &str) -> Option<Onward> {
         let page = page_of(address);
         let track = self.chosen().or_else(|| self.home_of(page))?;
@@ -125,9 +130,10 @@ impl<'a> History<'a> {
         let is_here = |item: &Item| match item.kind() {
             ItemKind::Drills(_) | ItemKind::Question => item.path == address,
             ItemKind::Incident(_) => page_of(&item.path) == page && was_opened(item),
+            ItemKind::Chapter => page_of(&item.path) == page,
             _ => item.path == page,
         };
-        let at = track.items.iter().position(is_here)?;
+        let at = track.items.iter().rposition(is_here)?;
 
         let mut progress = TrackProgress::new(track, self);
         progress.standings[at] = progress.standings[at].max(Standing::Seen);
@@ -139,36 +145,26 @@ impl<'a> History<'a> {
             None => self.after_track(track),
         };
 
-        let ends_short_way = track.items[at].is_on_short_way
-            && next.is_some_and(|next| !next.is_on_short_way && next.kind() != ItemKind::Trial);
-        let trial = track.items.last().filter(|_| ends_short_way && !progress.is_passed());
-        let mut shortcut = trial.map(|trial| self.lead_to(track, trial, "The short way ends here"));
-        if shortcut.is_some() {
-            "Or go on with the whole track".clone_into(&mut lead.reason);
-        }
-
-        for lead in shortcut.iter_mut().chain([&mut lead]) {
-            lead.following.seen = Some(track.items[at].id.clone());
-        }
-        Some(Onward { track: track.clone(), number: at + 1, lead, shortcut })
+        lead.following.seen = Some(track.items[at].id.clone());
+        Some(Onward { track: track.clone(), number: at + 1, lead })
     }
 
-    /// The next track of the path that has something left. A side road leads to the beginning of the path.
+    /// What is left of the essentials, or else the choice between the other tracks.
     pub fn after_track(&self, finished: &Outline) -> Lead {
-        let later = self.path().skip_while(|track| track.slug != finished.slug);
-        let mut others = later.chain(self.path()).filter(|track| track.slug != finished.slug);
-
-        let next = others.find_map(|track| Some((track, TrackProgress::new(track, self).current(self)?)));
-        match next {
-            Some((track, item)) => self.lead_to(track, item, &format!("Next track: {}", track.title)),
-            None => Lead::new(LEARN.path, "You have reached the end of the path", "Choose what to learn next"),
+        if let Some(essentials) = self.course.track(ESSENTIALS).filter(|track| track.slug != finished.slug)
+            && let Some(item) = TrackProgress::new(essentials, self).current(self)
+        {
+            return self.lead_to(essentials, item, &format!("Next track: {}", essentials.title));
         }
+
+        let reason = format!("You have reached the end of “{}”", finished.title);
+        Lead::new(&format!("{}#{CHOOSE}", LEARN.path), &reason, "Choose what to learn next")
     }
 
     /// Where the learner was, for a visit that begins anywhere.
     pub fn continuation(&self) -> Lead {
         let followed = self.followed();
-        let is_in_track = |id: &str| followed.is_some_and(|track| track.items.iter().any(|item| item.id == id));
+        let is_in_track = |id: &str| followed.is_some_and(|track| has_page(track, id));
 
         if let Some((id, title)) = self.learning.last.as_ref().filter(|(id, _)| !is_in_track(id)) {
             let is_page = id.starts_with("notes/") || id.starts_with("labs/");
@@ -188,14 +184,14 @@ impl<'a> History<'a> {
         }
     }
 
-    /// The current page of the learner's track, or the beginning of the path if they follow none.
+    /// The current page of the learner's track, or of the essentials if they follow none.
     pub fn way_back(&self) -> Lead {
-        let Some(track) = self.followed().or_else(|| self.path().next()) else {
+        let Some(track) = self.followed().or_else(|| self.tracks().next()) else {
             return Lead::new(LEARN.path, "Start here", "Choose what to learn");
         };
 
         match TrackProgress::new(track, self).current(self) {
-            Some(item) if item.id == ESSAY && self.open_step(ESSAY).is_none() => {
+            Some(item) if track.slug == ESSENTIALS && *item == track.items[0] && !self.is_under_way(&item.id) => {
                 self.lead_to(track, item, "Start here")
             }
             Some(item) => self.lead_to(track, item, &format!("Continue “{}”", track.title)),
@@ -209,9 +205,15 @@ pub(crate) fn page_of(address: &str) -> &str {
     address.split_once(['?', '#']).map_or(address, |(page, _)| page)
 }
 
+/// Whether a track has the page with this ID, or a chapter of it.
+fn has_page(track: &Outline, id: &str) -> bool {
+    track.items.iter().any(|item| page_of(&item.id) == id)
+}
+
 fn announce(item: &Item) -> &'static str {
     match item.kind() {
         ItemKind::Note(_) => "Next note",
+        ItemKind::Chapter => "Next chapter",
         ItemKind::Lab(_) => "Next lab",
         ItemKind::Question => "Next question",
         _ => "Next",

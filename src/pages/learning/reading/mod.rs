@@ -1,6 +1,7 @@
 //! The steps or the run blocks of a note, with the states that [`page::reading`] gives them.
 
 mod blocks;
+mod chapters;
 mod overview;
 mod place;
 mod predict;
@@ -25,7 +26,7 @@ pub fn Reading(text: Text, runs: Vec<Run>) -> impl IntoView {
     let steps = text.islands(|island| if let Island::Step(step) = island { Some(step.clone()) } else { None });
 
     match page::note::own_cluster(&text.data()) {
-        Some(note) => EitherOf3::A(view! { <NoteSteps root=text.root() note steps /> }),
+        Some(note) => EitherOf3::A(view! { <NoteSteps text note steps /> }),
         None if !runs.is_empty() => EitherOf3::B(view! { <BlockVerdicts runs /> }),
         None => EitherOf3::C(()),
     }

@@ -1,5 +1,6 @@
 //! Leads a reader who comes back to the step where they were, or to a new try of the last one.
 
+use super::chapters::Chapters;
 use crate::base::island::{Mount, Place};
 use crate::base::{dom, router::Router};
 use crate::link::reading::FlowHandle;
@@ -10,10 +11,11 @@ use page::today::AGAIN;
 
 /// Scrolls to the reader's step, and links to it below the title.
 #[component]
-pub fn ReadersPlace(root: Place, steps: Vec<Place>, reading: FlowHandle<Steps>) -> impl IntoView {
+pub fn ReadersPlace(root: Place, steps: Vec<Place>, chapters: Chapters, reading: FlowHandle<Steps>) -> impl IntoView {
     let router: Router = expect_context();
     let status = reading.status();
-    let anchors = StoredValue::new(steps.iter().map(|step| step.element().id()).collect::<Vec<_>>());
+    let anchors = steps.iter().enumerate().map(|(index, step)| chapters.anchor(index, *step));
+    let anchors = StoredValue::new(Vec::from_iter(anchors));
     let place = Memo::new(move |_| status.read().place);
     let header = root.find("header");
 
@@ -36,7 +38,8 @@ pub fn ReadersPlace(root: Place, steps: Vec<Place>, reading: FlowHandle<Steps>) 
     // A link that appears while the reader is at the first step would move the text.
     let is_offered = place.get_untracked().is_some();
     let link = move || {
-        let index = place.get()?;
+        // A chapter is short, and its bar leads to your step.
+        let index = place.get().filter(|index| chapters.steps_around(*index).is_none())?;
         let step = steps[index];
         let focus = move |_| step.find(super::steps::CONTROLS).iter().for_each(|at| dom::focus_element(&at.element()));
         let href = format!("#{}", anchors.read_value()[index]);

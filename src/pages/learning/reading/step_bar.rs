@@ -1,5 +1,6 @@
 //! The step that you are at, in the task bar.
 
+use super::chapters::Chapters;
 use super::predict::Verdict;
 use super::steps::{CONTROLS, StepHandle};
 use crate::base::island::{Place, decorate};
@@ -37,6 +38,7 @@ pub fn help_selector(stage: HelpStage) -> &'static str {
 #[component]
 pub fn StepBar(
     steps: Vec<StepHandle>,
+    chapters: Chapters,
     reading: FlowHandle<Steps>,
     /// The index of the step to which the reader has gone on.
     turned_to: RwSignal<usize>,
@@ -68,6 +70,10 @@ pub fn StepBar(
             }
             Offer::Help(_) => step.open_help(reading),
             Offer::PassPrediction => step.has_passed.set(true),
+            Offer::ReadOn if !situation.read_untracked().is_last() => {
+                chapters.read_on();
+                read_on(step.place, layout, false);
+            }
             Offer::Next | Offer::ReadOn => {
                 turned_to.set(index + 1);
                 read_on(step.place, layout, offer == Offer::ReadOn);

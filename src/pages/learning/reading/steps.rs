@@ -1,13 +1,14 @@
 //! Gives each step of a note its state, its values, and the buttons that lead to it.
 
+use super::chapters::{Chapters, OpenChapter};
 use super::place::ReadersPlace;
 use super::predict::Predict;
 use super::status::mark_state;
 use super::step_bar::{StepBar, help_selector};
 use super::subject::StepSubject;
 use super::veil::{Veil, keep_tips_back};
-use crate::base::island::{Mount, Place};
-use crate::base::{dom, layout::Layout};
+use crate::base::island::{self, Mount, Place};
+use crate::base::{dom, layout::Layout, router::Router};
 use crate::link::reading::{FlowHandle, use_steps};
 use crate::link::world_link::NoteFacet;
 use crate::views::hooks::{Overridable, keep_focus, use_is_in_view};
@@ -21,26 +22,34 @@ use page::reading::{HelpStage, Offer, Request, Situation, StepState, Steps, Text
 /// The element of a step that the build has left empty for its status and its buttons.
 pub(super) const CONTROLS: &str = ".step-controls";
 
-/// All steps of a note, each with its place in the text, which is in `root`.
+/// All steps of a note, each with its place in the text.
 #[component]
-pub fn NoteSteps(root: Place, note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoView {
+pub fn NoteSteps(text: island::Text, note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoView {
     let layout: Layout = expect_context();
+    let router: Router = expect_context();
+    let root = text.root();
     layout.limit_tools(Tools::named_in(&root.element().text_content().unwrap_or_default()));
 
     let tasks = steps.iter().map(|(_, step)| step.task.clone()).collect();
     let reading = use_steps(Text::Note(note), tasks, None);
     let status = reading.status();
+    let chapters = Chapters::of(text, reading);
 
     let places: Vec<Place> = steps.iter().map(|(place, _)| *place).collect();
     let turned_to = use_turn(places.clone(), reading);
-    let readers_place = view! { <ReadersPlace root steps=places.clone() reading /> };
+    let readers_place = view! { <ReadersPlace root steps=places.clone() chapters reading /> };
     let on_show_current = Callback::new(move |()| {
-        let Some(place) = places.get(status.read_untracked().current) else { return };
+        let current = status.read_untracked().current;
+        let Some(place) = places.get(current) else { return };
+        if untrack(|| chapters.steps_around(current)).is_some() {
+            return router.go_to_fragment(&router.route.get_untracked(), &chapters.anchor(current, *place));
+        }
         dom::query(&place.element(), CONTROLS).iter().for_each(dom::focus_element);
         dom::keep_in_sight(&place.element());
     });
 
-    let handle = |(index, (place, step)): (usize, &(Place, StepData))| StepHandle::new(index, *place, step, reading);
+    let handle =
+        |(index, (place, step)): (usize, &(Place, StepData))| StepHandle::new(index, *place, step, chapters, reading);
     let handles: Vec<StepHandle> = steps.iter().enumerate().map(handle).collect();
     keep_tips_back(steps.iter().map(|(_, step)| step.clone()).collect(), handles.clone(), status);
 
@@ -53,7 +62,8 @@ pub fn NoteSteps(root: Place, note: NoteCluster, steps: Vec<(Place, StepData)>) 
         {readers_place}
         <StepSubject steps status turned_to />
         {in_text}
-        <StepBar steps=handles reading turned_to />
+        <StepBar steps=handles chapters reading turned_to />
+        <OpenChapter root chapters reading turned_to on_show_current />
     }
 }
 
@@ -182,7 +192,7 @@ pub struct StepHandle {
 }
 
 impl StepHandle {
-    fn new(index: usize, place: Place, step: &StepData, reading: FlowHandle<Steps>) -> Self {
+    fn new(index: usize, place: Place, step: &StepData, chapters: Chapters, reading: FlowHandle<Steps>) -> Self {
         let is_asked = step.task.is_asked;
         let has_values = step.task.draws.len() > 1;
         let has_prediction = step.prediction.is_some();
@@ -203,6 +213,7 @@ impl StepHandle {
                 state: status.states[index].clone(),
                 index,
                 count: status.states.len(),
+                shown: chapters.steps_around(index).unwrap_or(0..status.states.len()),
                 is_asked,
                 has_values,
                 level: status.levels[index],

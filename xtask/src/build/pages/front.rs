@@ -95,10 +95,8 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
 
 /// A card for each way to go on.
 fn doors(base: &str, content: &Content) -> String {
-    let notes = format!(
-        "Go on through the architecture, etcd and applications, or look up one of {} notes.",
-        content.notes.len()
-    );
+    let notes =
+        format!("Do the essentials in an evening, choose a track, or look up one of {} notes.", content.notes.len());
     let labs = format!("{} tasks with a goal that the site checks, however you reach it.", content.labs.len());
 
     let doors = [

@@ -10,12 +10,11 @@ use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::{Context, escape};
 use lesson::site::{ESSAY, TODAY, TRACKS};
-use lesson::track::{ItemKind, PATH, Page, Stage, Track, pace, write_outlines};
-use page::track::Standing;
+use lesson::track::{CHOICES, ESSENTIALS, ItemKind, Page, Stage, Track, pace, write_outlines};
+use page::track::{CHOOSE, Standing};
 use page::words::count;
 use picture::emblem::Emblem;
 use picture::map::mastery;
-use protocol::decisions::{COMPONENTS, Component};
 
 use super::{footer, head, index_head, opening, pictured_card, signpost, with_islands};
 
@@ -55,16 +54,18 @@ pub fn resume(context: &Context<'_>) -> String {
 /// The picture of a track. One that an author has added gets the map of the cluster.
 fn emblem(track: &Track) -> Emblem {
     match track.slug.as_str() {
+        ESSENTIALS => Emblem::Essay,
         "from-zero" => Emblem::FirstPod,
         "etcd" => Emblem::Etcd,
         "cka" => Emblem::Administration,
-        "applications" | "ckad" => Emblem::Application,
+        "applications" => Emblem::Application,
+        "ckad" => Emblem::KubectlDrill,
         "from-scratch" => Emblem::FromScratch,
         _ => Emblem::Architecture,
     }
 }
 
-/// The learner's cluster beside the path, and then the side roads. `head` is HTML.
+/// The learner's cluster beside the essentials, and then the other tracks. `head` is HTML.
 pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String {
     let base = context.base;
     let standings = [Standing::Alone, Standing::Helped, Standing::Seen, Standing::New];
@@ -77,63 +78,45 @@ pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String 
         mastery::markup(base, |_| Standing::New),
     );
 
-    let side_road = |(_, track): &(String, Track)| {
+    let card = |track: &Track| {
         let facts = format!("<p class=\"lab-facts\">{}</p>", extent(content, track));
         let address = format!("{base}tracks/{}", track.slug);
         let island = context.island(Island::TrackCard(track.slug.clone()));
         pictured_card(&island, &emblem(track), &address, &track.title, &track.summary, &facts)
     };
-    let others = content.tracks.iter().filter(|(_, track)| !PATH.contains(&track.slug.as_str()));
-    let side_roads: String = others.map(side_road).collect();
+    let tracks = || content.tracks.iter().map(|(_, track)| track);
+    let find = |slug: &str| tracks().find(|track| track.slug == slug);
+    let is_side_road = |track: &&Track| track.slug != ESSENTIALS && !CHOICES.contains(&track.slug.as_str());
+
+    let essentials = find(ESSENTIALS).map(|track| checklist(context, content, track)).unwrap_or_default();
+    let choices: String = CHOICES.into_iter().filter_map(find).map(card).collect();
+    let side_roads: String = tracks().filter(is_side_road).map(card).collect();
 
     format!(
-        "<div class=\"overview\"><div>{head}{resume}{cluster}</div><div><ol class=\"tiles path\" aria-label=\"The \
-         path\">{}</ol><p class=\"shortcuts\"><span>Never used a terminal? <a href=\"{base}tracks/from-zero\">Start \
-         with the shell</a></span> <span>Short of time? \
-         <a href=\"{base}notes/cluster-architecture\">Read the overview</a>\
-         </span> <span>Taking another course? <a href=\"{base}your-notes\">Open your own notes</a></span> \
-         <span>Some pages are in several tracks, and count in each.</span></p></div></div><h2 class=\"index-title\">Beside the path</h2><ul \
-         class=\"tiles pictured side-roads\">{side_roads}</ul>",
-        path(context, content),
+        "<div class=\"overview\"><div>{head}{resume}{cluster}</div><div>{essentials}<p class=\"shortcuts\"><span>Never \
+         used a terminal? <a href=\"{base}tracks/from-zero\">Start with the shell</a></span> <span>Short of time? <a \
+         href=\"{base}notes/cluster-architecture\">Read the overview</a></span> <span>Taking another course? <a \
+         href=\"{base}your-notes\">Open your own notes</a></span></p></div></div><h2 class=\"index-title\" \
+         id=\"{CHOOSE}\">Then choose</h2><ul class=\"tiles pictured\">{choices}</ul><h2 class=\"index-title\">Beside \
+         the path</h2><ul class=\"tiles pictured\">{side_roads}</ul>"
     )
 }
 
-/// The cards of the essay and of the tracks that follow it.
-fn path(context: &Context<'_>, content: &Content) -> String {
-    let card = |island: Island, picture: String, path: &str, title: &str, about: &str, facts: String| {
-        format!(
-            "<li{}>{picture}<a href=\"{}{path}\">{}</a><p>{}</p><p class=\"lab-facts\">{facts}</p></li>",
-            context.island(island),
-            context.base,
-            escape(title),
-            escape(about)
-        )
-    };
+/// All pages of a track in one card, to tick off.
+fn checklist(context: &Context<'_>, content: &Content, track: &Track) -> String {
+    let mut stages = String::new();
+    for stage in &track.stages {
+        let pages = page_list(content, context.base, track, stage, |_, minutes| format!("{minutes} min"));
+        let _ = write!(stages, "<div><h3>{}</h3><ol>{pages}</ol></div>", escape(&stage.title));
+    }
 
-    let essay = card(
-        Island::EssayCard,
-        mastery::thumbnail(&COMPONENTS.map(|(component, _)| component), Standing::Helped),
-        ESSAY,
-        ESSAY_TITLE,
-        "Do the job of each component by hand, and then start the real one. Everybody starts here.",
-        format!("The first page of the track below · about {}", essay_duration(content)),
-    );
-
-    let tracks = PATH.iter().filter_map(|slug| content.tracks.iter().find(|(_, track)| track.slug == *slug));
-    let tracks = tracks.map(|(_, track)| {
-        let parts: Vec<Component> = track.stages.iter().filter_map(|stage| stage.part).collect();
-        let picture = mastery::thumbnail(&parts, Standing::Alone);
-        let path = format!("tracks/{}", track.slug);
-        card(
-            Island::TrackCard(track.slug.clone()),
-            picture,
-            &path,
-            &track.title,
-            &track.summary,
-            extent(content, track),
-        )
-    });
-    std::iter::once(essay).chain(tracks).collect()
+    format!(
+        "<section class=\"checklist\"{}><h2>{} <span>about {}</span></h2><p>{}</p><div>{stages}</div></section>",
+        context.island(Island::Track(track.slug.clone())),
+        escape(&track.title),
+        duration(pace::of_track(content, track)),
+        escape(&track.summary),
+    )
 }
 
 fn page(context: &Context<'_>, content: &Content, track: &Track) -> String {
@@ -163,47 +146,36 @@ fn page(context: &Context<'_>, content: &Content, track: &Track) -> String {
     )
 }
 
-/// The cards of all stages, in two groups if the track has a short way.
+/// A card for each stage.
 fn stages(content: &Content, base: &str, track: &Track) -> String {
-    let cards = |stages: &[Stage], heading: &str| -> String {
-        stages.iter().map(|stage| stage_card(content, base, track, stage, heading)).collect()
+    let card = |stage: &Stage| {
+        let (title, about) = (escape(&stage.title), escape(&stage.about));
+        let pages = page_list(content, base, track, stage, |kind, minutes| format!("{kind} · {minutes} minutes"));
+        format!("<section><h2>{title}</h2><p>{about}</p><ol class=\"cards\">{pages}</ol></section>")
     };
-    let Some(short_way) = track.short_way() else {
-        return format!("<div class=\"learning stages\">{}</div>", cards(&track.stages, "h2"));
-    };
-
-    let (first, others) = track.stages.split_at(track.short_stages);
-    let short_minutes = pace::of_track(content, &short_way);
-    format!(
-        "<h2 class=\"index-title\">The short way, in about {}</h2><div class=\"learning stages\">{}<section><h3>Then \
-         the trial</h3><p>These pages are enough for the trial, whose {} minutes are included. <a \
-         href=\"{base}trials/{}\">Take it now</a>, or at the end of the track.</p></section></div><h2 \
-         class=\"index-title\">The rest of the track, in about {}</h2><div class=\"learning stages\">{}</div>",
-        duration(short_minutes),
-        cards(first, "h3"),
-        lesson::trial::MINUTES,
-        track.slug,
-        duration(pace::of_track(content, track) - short_minutes),
-        cards(others, "h3"),
-    )
+    format!("<div class=\"learning stages\">{}</div>", String::from_iter(track.stages.iter().map(card)))
 }
 
-/// `heading` is the name of the element with its title.
-fn stage_card(content: &Content, base: &str, track: &Track, stage: &Stage, heading: &str) -> String {
-    let (title, about) = (escape(&stage.title), escape(&stage.about));
-    let mut out = format!("<section><{heading}>{title}</{heading}><p>{about}</p><ol class=\"cards\">");
-
+/// A list item for each page of a stage. `describe` gets its kind and its minutes.
+fn page_list(
+    content: &Content,
+    base: &str,
+    track: &Track,
+    stage: &Stage,
+    describe: fn(&str, usize) -> String,
+) -> String {
+    let mut out = String::new();
     for (item, (_, page)) in content.items(track, stage).iter().zip(&stage.pages) {
         let address = escape(&format!("{base}{}", item.path));
         let kind = item.kind().noun();
-        let facts = pace::of_page(content, page).map_or(kind.to_owned(), |time| format!("{kind} · {time} minutes"));
+        let facts = pace::of_page(content, page).map_or(kind.to_owned(), |minutes| describe(kind, minutes));
         let _ = write!(
             out,
             "<li class=\"standing\"><a href=\"{address}\">{}</a><p class=\"lab-facts\">{facts}</p></li>",
             escape(&item.title)
         );
     }
-    out + "</ol></section>"
+    out
 }
 
 /// Links to the tracks and notes that a track builds on.
@@ -220,10 +192,7 @@ fn prerequisites(content: &Content, base: &str, track: &Track) -> String {
 /// The number of pages, which is also the total of the learner's progress, and their time.
 fn extent(content: &Content, track: &Track) -> String {
     let pages = count(track.pages().count() as u32, "page");
-    let time = |track: &Track| duration(pace::of_track(content, track));
-    let short_way = track.short_way().map(|short| format!(", or <strong>{} on the short way</strong>", time(&short)));
-
-    format!("{pages} · about {}{}", time(track), short_way.unwrap_or_default())
+    format!("{pages} · about {}", duration(pace::of_track(content, track)))
 }
 
 /// Such as `45 minutes`.

@@ -7,9 +7,9 @@ use crate::note::{FormerId, Note};
 use crate::syllabus::predictions::block_id;
 
 impl Note {
-    /// The IDs of its headings, steps, scenes, predictions and quizzes, as the table of moved content writes them.
+    /// The IDs of its chapters, headings, steps, scenes, predictions and quizzes, as the table writes them.
     pub fn ids(&self) -> Vec<String> {
-        let mut ids = Vec::new();
+        let mut ids = Vec::from_iter(self.chapters.iter().map(|chapter| chapter.id.clone()));
         for block in &self.body {
             match block {
                 Block::Heading { id, .. } => ids.push(id.clone()),

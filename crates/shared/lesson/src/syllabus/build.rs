@@ -74,7 +74,7 @@ fn note_entry(note: &Note, examples: &Examples<'_>) -> NoteEntry {
         examples,
     };
     let steps = note.steps().into_iter().zip(examples.of_note(note)).map(entry).collect();
-    NoteEntry { slug: note.slug.clone(), title: note.title.clone(), steps }
+    NoteEntry { slug: note.slug.clone(), title: note.title.clone(), steps, chapters: note.chapters.clone() }
 }
 
 /// Nearly every step passes the API server, so that only counts where it comes first.

@@ -25,14 +25,13 @@ pub struct Item {
     pub title: String,
     /// See [`super::Stage::part`].
     pub part: Option<Component>,
-    /// Whether it is one of the first pages, which are enough for the trial. See [`super::Track::short_stages`].
-    pub is_on_short_way: bool,
 }
 
 /// What an [`Item`] leads to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ItemKind<'a> {
     Note(&'a str),
+    Chapter,
     Lab(&'a str),
     Question,
     Trial,
@@ -51,6 +50,7 @@ impl Item {
         }
 
         match self.path.split_once(['/', '#', '?']).unwrap_or((&self.path, "")) {
+            ("notes", name) if name.contains('#') => ItemKind::Chapter,
             ("notes", slug) if !slug.is_empty() => ItemKind::Note(slug),
             ("labs", slug) if !slug.is_empty() => ItemKind::Lab(slug),
             ("questions", _) => ItemKind::Question,
@@ -67,6 +67,7 @@ impl ItemKind<'_> {
     pub fn noun(self) -> &'static str {
         match self {
             Self::Note(_) => "note",
+            Self::Chapter => "chapter",
             Self::Lab(_) => "lab",
             Self::Question => "question",
             Self::Trial => "trial",
@@ -91,10 +92,11 @@ pub fn read_outlines(text: &str) -> Option<Vec<Outline>> {
 #[cfg(not(target_family = "wasm"))]
 mod build {
     use super::{Item, Outline};
+    use crate::chapter::Chapter;
     use crate::folder::Content;
-    use crate::slugify;
     use crate::track::{Page, Stage, Track};
     use crate::trial::Trial;
+    use crate::{Block, slugify};
 
     impl Content {
         pub fn outline(&self, track: &Track) -> Outline {
@@ -105,26 +107,34 @@ mod build {
         /// One for each page of the stage. A page that does not exist, which [`Content::check`] reports, has its
         /// address as its title.
         pub fn items(&self, track: &Track, stage: &Stage) -> Vec<Item> {
-            let is_on_short_way = track.stages.iter().take(track.short_stages).any(|short| short == stage);
             let item = |(_, page): &(u32, Page)| {
                 let same = |path: String| (path.clone(), path);
                 let (id, path) = match page {
                     Page::Note(slug) => same(format!("notes/{slug}")),
+                    Page::Chapter { note, id } => same(format!("notes/{note}#{id}")),
                     Page::Lab(slug) => same(format!("labs/{slug}")),
                     Page::Trial(slug) => same(format!("trials/{slug}")),
                     Page::Question(slug) => (format!("questions/{slug}"), format!("questions#{slug}")),
                     Page::Link { path, title } => (format!("{}/{}", track.slug, slugify(title)), path.clone()),
                 };
                 let title = self.title_of(page).unwrap_or_else(|| path.clone());
-                Item { id, path, title, part: stage.part, is_on_short_way }
+                Item { id, path, title, part: stage.part }
             };
             stage.pages.iter().map(item).collect()
+        }
+
+        /// A chapter of the note with this slug, and its text.
+        pub fn chapter(&self, slug: &str, id: &str) -> Option<(&Chapter, &[Block])> {
+            let (_, note) = self.notes.iter().find(|(_, note)| note.slug == slug)?;
+            let chapter = note.chapters.iter().find(|chapter| chapter.id == id)?;
+            Some((chapter, &note.body[chapter.blocks.clone()]))
         }
 
         /// `None` if there is no such page.
         pub(crate) fn title_of(&self, page: &Page) -> Option<String> {
             match page {
                 Page::Note(slug) => self.notes.iter().find(|(_, it)| it.slug == *slug).map(|(_, it)| it.title.clone()),
+                Page::Chapter { note, id } => self.chapter(note, id).map(|(chapter, _)| chapter.title.clone()),
                 Page::Lab(slug) => self.labs.iter().find(|(_, it)| it.slug == *slug).map(|(_, it)| it.title.clone()),
                 Page::Question(slug) => self.questions.get(slug).map(|question| question.title.clone()),
                 Page::Trial(slug) => self.trials.iter().find(|trial| trial.track == *slug).map(Trial::title),

@@ -20,14 +20,20 @@ pub fn of_page(content: &Content, page: &Page) -> Option<usize> {
     match page {
         Page::Note(slug) => {
             let (_, note) = content.notes.iter().find(|(_, note)| note.slug == *slug)?;
-            Some(note.body.iter().map(seconds).sum::<usize>().div_ceil(60))
+            Some(of_text(&note.body))
         }
+        Page::Chapter { note, id } => content.chapter(note, id).map(|(_, text)| of_text(text)),
         Page::Lab(slug) => content.labs.iter().find(|(_, lab)| lab.slug == *slug).map(|(_, lab)| lab.minutes as usize),
         Page::Question(_) => Some(QUESTION_MINUTES),
         Page::Trial(_) => Some(crate::trial::MINUTES as usize),
         Page::Link { .. } if page.drills().is_some() => Some(ROUND_MINUTES),
         Page::Link { path, .. } => path.starts_with("incidents").then_some(INCIDENT_MINUTES),
     }
+}
+
+/// The minutes for a note or a chapter.
+pub fn of_text(blocks: &[Block]) -> usize {
+    blocks.iter().map(seconds).sum::<usize>().div_ceil(60)
 }
 
 /// The time to read a block, and to do what it asks for.

@@ -47,7 +47,11 @@ pub(crate) fn trial(track: &Track, sources: &Sources<'_>, text: &str) -> Result<
         Some(_) => return Err(ParseError::new(front.line("hosts"), "`hosts` is `yes` or left out")),
     };
 
-    let note = |page: &Page| if let Page::Note(slug) = page { Some(slug.clone()) } else { None };
+    let note = |page: &Page| match page {
+        Page::Note(slug) => Some(slug.clone()),
+        Page::Chapter { note, id } => Some(format!("{note}#{id}")),
+        _ => None,
+    };
     let mut trial = Trial {
         track: track.slug.clone(),
         track_title: track.title.clone(),

@@ -1,5 +1,6 @@
 //! A track uses no term, command or kind of fault before a step has taught it. `content/README.md` has the rules.
 
+mod choices;
 mod trials;
 mod vocabulary;
 
@@ -9,9 +10,9 @@ use std::sync::LazyLock;
 
 use lesson::folder::{self, Content};
 use lesson::site::ESSAY;
-use lesson::track::{Item, Outline, PATH, Page, Track, pace, parse_track, read_outlines, write_outlines};
-use lesson::{Block, Move, Note, inline_text};
-use protocol::decisions::{COMPONENTS, Component};
+use lesson::track::{CHOICES, ESSENTIALS, Outline, Page, Track, pace, parse_track, read_outlines, write_outlines};
+use lesson::{Block, Move, Note};
+use protocol::decisions::COMPONENTS;
 use vocabulary::{Terms, Wording, commands};
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../content");
@@ -32,6 +33,10 @@ fn track(slug: &str) -> Option<&'static Track> {
 #[derive(Default)]
 struct Learner {
     notes: BTreeSet<String>,
+    /// The notes and chapters that they have read.
+    texts: Vec<&'static [Block]>,
+    /// The terms that those teach.
+    terms: BTreeSet<&'static str>,
     commands: BTreeSet<String>,
     /// The terms that a link has offered to explain.
     previews: BTreeSet<&'static str>,
@@ -49,6 +54,7 @@ impl Learner {
         let take = |page: &Page| {
             let (name, lacks) = match page {
                 Page::Note(slug) => (slug, self.read(slug)),
+                Page::Chapter { note, id } => (id, self.read_text(note, CONTENT.chapter(note, id).unwrap().1)),
                 Page::Lab(slug) => (slug, self.solve(slug)),
                 // A question needs no command, and the trials have a test of their own.
                 Page::Question(slug) | Page::Trial(slug) => (slug, Vec::new()),
@@ -62,8 +68,7 @@ impl Learner {
     }
 
     fn unknown_terms(&self, text: &str) -> BTreeSet<&'static str> {
-        let is_unknown = |term: &&str| !TERMS.teachers[*term].iter().any(|note| self.notes.contains(note));
-        TERMS.within(text).into_iter().filter(is_unknown).collect()
+        &TERMS.within(text) - &self.terms
     }
 
     fn understand(&mut self, page: Wording) -> Vec<String> {
@@ -81,7 +86,15 @@ impl Learner {
 
     fn read(&mut self, slug: &str) -> Vec<String> {
         self.notes.insert(slug.to_owned());
-        self.understand(Wording::of(&note(slug).body))
+        self.read_text(slug, &note(slug).body)
+    }
+
+    /// A chapter only teaches those terms of its note that it mentions.
+    fn read_text(&mut self, slug: &str, text: &'static [Block]) -> Vec<String> {
+        let is_taught = |term: &&str| TERMS.teachers[*term].iter().any(|note| note == slug);
+        self.terms.extend(TERMS.within(&lesson::plain_text(text)).into_iter().filter(is_taught));
+        self.texts.push(text);
+        self.understand(Wording::of(text))
     }
 
     fn solve(&mut self, slug: &str) -> Vec<String> {
@@ -101,7 +114,7 @@ impl Learner {
 
     /// A round of drills needs notes that mention their commands and options.
     fn practice(&self, names: &str) -> Vec<String> {
-        let taught: String = self.notes.iter().map(|slug| lesson::plain_text(&note(slug).body) + "\n").collect();
+        let taught: String = self.texts.iter().map(|text| lesson::plain_text(text) + "\n").collect();
         let drills = CONTENT.drills.named(names).into_iter().map(|(_, drill)| drill);
 
         drills.flat_map(|drill| drill.untaught_words(&taught)).map(|word| format!("drill with {word}")).collect()
@@ -156,8 +169,12 @@ fn every_term_of_the_glossary_has_a_note_that_teaches_it() {
 #[test]
 fn every_teaching_note_is_in_a_track() {
     let pages: Vec<&Page> = CONTENT.tracks.iter().flat_map(|(_, track)| track.pages()).collect();
-    let slugs = CONTENT.notes.iter().map(|(_, note)| note.slug.clone());
-    let outside: Vec<String> = slugs.filter(|slug| !pages.contains(&&Page::Note(slug.clone()))).collect();
+    let is_inside = |note: &Note| {
+        let has_chapter = |id: &String| pages.contains(&&Page::Chapter { note: note.slug.clone(), id: id.clone() });
+        let has_all_chapters = !note.chapters.is_empty() && note.chapters.iter().all(|it| has_chapter(&it.id));
+        has_all_chapters || pages.contains(&&Page::Note(note.slug.clone()))
+    };
+    let outside: Vec<&String> = CONTENT.notes.iter().filter(|(_, it)| !is_inside(it)).map(|(_, it)| &it.slug).collect();
 
     assert_eq!(outside, ["what-is-simulated", "etcd-playground"], "only these references belong to no track");
 }
@@ -173,23 +190,29 @@ fn the_time_of_a_track_adds_up_its_steps() {
 }
 
 #[test]
-fn the_path_begins_with_the_essay_and_has_all_components_before_the_installation_of_etcd() {
-    let path = PATH.map(|slug| track(slug).unwrap());
-    let items = CONTENT.outline(path[0]).items;
-    assert!(path[0].after.is_empty() && items[0].path == ESSAY, "the essay needs no earlier note");
+fn the_essentials_begin_with_the_essay_and_fit_into_an_evening() {
+    let essentials = track(ESSENTIALS).unwrap();
+    assert!(essentials.after.is_empty() && CONTENT.outline(essentials).items[0].path.starts_with(ESSAY));
 
-    let installation = items.iter().position(|item| item.id == "notes/etcd-quick-start").unwrap();
-    for (component, name) in COMPONENTS {
-        let is_taught = |items: &[Item]| items.iter().any(|item| item.part == Some(component));
-        assert!(path.iter().any(|track| is_taught(&CONTENT.outline(track).items)), "nothing lights up {name}");
-        assert!(component == Component::Dns || is_taught(&items[..installation]), "{name} comes too late");
+    let minutes = pace::of_track(&CONTENT, essentials);
+    assert!(minutes <= 135, "they take {minutes} minutes");
+    for page in essentials.pages().filter(|page| !matches!(page, Page::Trial(_))) {
+        assert!(pace::of_page(&CONTENT, page).unwrap() <= 10, "{page:?}");
     }
 }
 
 #[test]
-fn the_short_way_through_the_architecture_fits_into_an_afternoon() {
-    let minutes = pace::of_track(&CONTENT, &track(PATH[0]).unwrap().short_way().unwrap());
-    assert!(minutes <= 4 * 60, "it takes {minutes} minutes");
+fn the_first_three_choices_come_in_any_order_and_have_all_components() {
+    let choices = Vec::from_iter(CHOICES[..3].iter().map(|slug| track(slug).unwrap()));
+    for choice in &choices {
+        let earlier_tracks = Vec::from_iter(choice.after.iter().filter(|name| track(name).is_some()));
+        assert_eq!(earlier_tracks, [ESSENTIALS], "{}", choice.slug);
+    }
+
+    for (component, name) in COMPONENTS {
+        let mut stages = choices.iter().flat_map(|track| &track.stages);
+        assert!(stages.any(|stage| stage.part == Some(component)), "nothing lights up {name}");
+    }
 }
 
 #[test]
@@ -197,16 +220,4 @@ fn an_outline_can_be_read_again() {
     let outlines: Vec<Outline> = CONTENT.tracks.iter().map(|(_, track)| CONTENT.outline(track)).collect();
     assert_eq!(read_outlines(&write_outlines(&outlines)), Some(outlines));
     assert_eq!(read_outlines("<!doctype html>"), None);
-}
-
-#[test]
-fn choosing_the_longest_answer_is_no_better_than_guessing() {
-    let (mut longest, mut guessed) = (0.0, 0.0);
-    for block in CONTENT.notes.iter().flat_map(|(_, note)| &note.body) {
-        let Block::Quiz(quiz) = block else { continue };
-        let choice = quiz.choices.iter().max_by_key(|choice| inline_text(&choice.text).len()).unwrap();
-        longest += f64::from(choice.right);
-        guessed += quiz.choices.iter().filter(|choice| choice.right).count() as f64 / quiz.choices.len() as f64;
-    }
-    assert!(longest <= guessed, "the longest choice is right {longest} times, and a guess {guessed:.0} times");
 }

@@ -6,7 +6,7 @@ use lesson::question;
 use lesson::trial::{MINUTES, Trial, Variant, question_of};
 
 use super::vocabulary::{Wording, commands, options};
-use super::{CONTENT, Learner, note, track};
+use super::{CONTENT, Learner, track};
 
 /// How far the estimate of a draw may be from [`MINUTES`].
 const LEEWAY_MINUTES: u32 = 5;
@@ -17,13 +17,12 @@ fn every_track_has_a_trial() {
     assert_eq!(CONTENT.trials.iter().map(|trial| &trial.track).collect::<Vec<_>>(), tracks);
 }
 
-/// The commands and options that the notes of a track or of its short way show, with those of the tracks before it.
+/// The commands and options that the notes and chapters of a track show, with those of the tracks before it.
 fn shown_by_notes(slug: &str) -> BTreeSet<String> {
-    let whole = track(slug).unwrap();
     let mut learner = Learner::default();
-    learner.follow(whole.short_way().as_ref().unwrap_or(whole));
+    learner.follow(track(slug).unwrap());
 
-    let pages = learner.notes.iter().map(|slug| Wording::of(&note(slug).body));
+    let pages = learner.texts.iter().map(|text| Wording::of(text));
     pages.flat_map(|page| page.options().into_iter().chain(page.named).chain(page.run)).collect()
 }
 

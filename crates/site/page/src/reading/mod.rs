@@ -4,6 +4,7 @@
 //! of the world as an [`Event`], answer with [`Effect`]s, and report a [`Trouble`] with its repair.
 
 mod blocks;
+pub mod chapters;
 mod discretion;
 mod fast_forward;
 mod flow;

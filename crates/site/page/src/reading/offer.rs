@@ -3,6 +3,7 @@
 use super::{Progress, Request, StepState};
 use crate::store::kinds::learning::Level;
 use crate::task_bar::{Bar, Button, TaskState};
+use std::ops::Range;
 
 /// All that decides on the sentences and the buttons of a step.
 #[derive(Clone, Debug, PartialEq)]
@@ -11,6 +12,8 @@ pub struct Situation {
     /// Its position among the `count` steps of the note.
     pub index: usize,
     pub count: usize,
+    /// The steps that are on the page with it: those of its chapter, or all.
+    pub shown: Range<usize>,
     pub is_asked: bool,
     pub has_values: bool,
     pub level: Option<Level>,
@@ -122,7 +125,7 @@ impl Situation {
 
     /// The task bar for this step. `can_undo` says whether a command has been entered for it.
     pub fn bar(&self, title: String, can_undo: bool) -> Bar<Offer> {
-        let mut bar = Bar::open(title, format!("Step {} of {}", self.index + 1, self.count));
+        let mut bar = Bar::open(title, format!("Step {} of {}", self.number(self.index), self.shown.len()));
         (bar.state, bar.reply) = self.reply();
 
         if bar.state == TaskState::Wrong && can_undo {
@@ -134,13 +137,17 @@ impl Situation {
         bar.help.extend(self.way_out().map(Offer::button));
 
         if bar.state == TaskState::Done {
-            let way_on = if self.is_last() { Offer::ReadOn } else { Offer::Next };
+            let way_on = if self.index + 1 == self.shown.end { Offer::ReadOn } else { Offer::Next };
             bar.next = Some(way_on.button());
         }
         bar
     }
 
-    fn is_last(&self) -> bool {
+    fn number(&self, index: usize) -> usize {
+        index + 1 - self.shown.start
+    }
+
+    pub fn is_last(&self) -> bool {
         self.index + 1 == self.count
     }
 
@@ -148,7 +155,11 @@ impl Situation {
         use TaskState::{Done, Open, Waiting, Wrong};
 
         if let Some(tried) = self.too_early.filter(|_| self.is_readers_turn() && !self.is_troubled()) {
-            return (Wrong, format!("That command belongs to step {}, which builds on this one.", tried + 1));
+            let later = match self.shown.contains(&tried) {
+                true => format!("step {}", self.number(tried)),
+                false => "a later chapter".to_owned(),
+            };
+            return (Wrong, format!("That command belongs to {later}, which builds on this one."));
         }
         match &self.state {
             StepState::Done => (Done, self.when_done()),
@@ -269,6 +280,7 @@ mod tests {
             state,
             index: 1,
             count: 3,
+            shown: 0..3,
             is_asked: true,
             has_values: false,
             level: None,

@@ -3,7 +3,7 @@
 use super::{History, Lead, Standing};
 use crate::route::Route;
 
-/// A note that teaches a task which the learner has missed.
+/// A note or a chapter that teaches a task which the learner has missed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gap {
     pub note: String,
@@ -16,7 +16,7 @@ impl History<'_> {
     pub fn close_gap(&self, gaps: &[Gap]) -> Option<Lead> {
         let notes = gaps.iter().filter_map(|gap| {
             let path = Route::Note(gap.note.clone()).path();
-            Some((self.of_page(&path), path, &self.course.syllabus.note(&gap.note)?.title, gap.task))
+            Some((self.of_page(&path), path, self.course.syllabus.title(&gap.note)?, gap.task))
         });
         let (standing, path, title, task) = notes.min_by_key(|(standing, ..)| *standing == Standing::Alone)?;
 

@@ -1,8 +1,10 @@
 //! How well the learner knows each page of the course, from all of their records.
 
+use super::page_of;
 use crate::store::kinds::learning::{self, Level};
 use crate::store::kinds::{drills, exams, incidents, labs};
 use crate::store::{Kind, Records};
+use lesson::chapter::Chapter;
 use lesson::site::ESSAY;
 use lesson::syllabus::{NoteEntry, StepEntry, Syllabus};
 use lesson::track::{Item, ItemKind, Outline, read_outlines};
@@ -126,9 +128,13 @@ impl<'a> History<'a> {
         practice.max(self.of_page(&item.id))
     }
 
-    /// The standing of the page with an ID such as `notes/pods`.
+    /// The standing of the page with an ID such as `notes/pods`. All chapters of a finished note are done.
     pub fn of_page(&self, id: &str) -> Standing {
         let recorded = self.recorded(id);
+        if let Some((note, chapter)) = self.chapter(id) {
+            let own = recorded.max(self.of_chapter(note, chapter));
+            return if self.of_page(page_of(id)).is_done() { own.max(Standing::Done) } else { own };
+        }
 
         match id.split_once('/') {
             Some(("labs", lab)) if self.solved_labs.iter().any(|solved| solved == lab) => recorded.max(Standing::Done),
@@ -158,17 +164,39 @@ impl<'a> History<'a> {
             return closing;
         }
 
-        let done = note.steps.iter().filter(|step| level(step) >= Some(Level::Helped)).count();
-        let asked = note.steps.iter().filter(|step| step.is_asked).count();
-        let alone = note.steps.iter().filter(|step| level(step) == Some(Level::Alone)).count();
+        closing.min(self.borne_out(note, &note.steps))
+    }
 
-        if 2 * done <= note.steps.len() {
-            closing.min(Standing::Seen)
+    /// The highest standing that these steps of a note justify.
+    fn borne_out(&self, note: &NoteEntry, steps: &[StepEntry]) -> Standing {
+        let level = |step: &StepEntry| self.learning.levels.of_step(&note.slug, &step.id);
+        let done = steps.iter().filter(|step| level(step) >= Some(Level::Helped)).count();
+        let asked = steps.iter().filter(|step| step.is_asked).count();
+        let alone = steps.iter().filter(|step| level(step) == Some(Level::Alone)).count();
+
+        if 2 * done <= steps.len() {
+            Standing::Seen
         } else if 2 * alone < asked {
-            closing.min(Standing::Helped)
+            Standing::Helped
         } else {
-            closing
+            Standing::Alone
         }
+    }
+
+    fn chapter(&self, id: &str) -> Option<(&'a NoteEntry, &'a Chapter)> {
+        self.course.syllabus.chapter(id.strip_prefix("notes/")?)
+    }
+
+    /// What the steps of a chapter add up to, once you have done its last one or gone past it.
+    fn of_chapter(&self, note: &NoteEntry, chapter: &Chapter) -> Standing {
+        let from_last = &note.steps[chapter.steps.end - 1..];
+        if from_last.iter().all(|step| self.learning.levels.of_step(&note.slug, &step.id).is_none()) {
+            return Standing::New;
+        }
+
+        let steps = &note.steps[chapter.steps.clone()];
+        let best = if steps.iter().any(|step| step.is_asked) { Standing::Alone } else { Standing::Done };
+        best.min(self.borne_out(note, steps))
     }
 
     /// A round counts as much as its weakest drill.
@@ -216,8 +244,14 @@ impl<'a> History<'a> {
         self.open_step(id).is_some() && !self.of_page(id).is_done()
     }
 
-    /// The number and the ID of the step at which the learner has left a note, unless that is its beginning or its end.
+    /// The number and the ID of the step at which the learner has left a note or a chapter, unless that is its
+    /// beginning or its end. The number counts from the beginning of the note.
     pub fn open_step(&self, id: &str) -> Option<(usize, &'a str)> {
+        if let Some((_, chapter)) = self.chapter(id) {
+            let later_numbers = chapter.steps.start + 2..=chapter.steps.end;
+            return self.open_step(page_of(id)).filter(|(number, _)| later_numbers.contains(number));
+        }
+
         let note = self.course.syllabus.note(id.strip_prefix("notes/")?)?;
         let levels = &self.learning.levels;
 
@@ -276,8 +310,8 @@ impl<'a> TrackProgress<'a> {
     /// The note that the learner has left in its middle, or else the first unfinished page; `None` if the track is over.
     pub fn current(&self, history: &History<'_>) -> Option<&'a Item> {
         let is_followed = history.followed().is_some_and(|followed| followed.slug == self.track.slug);
-        let last = history.learning.last.as_ref().filter(|(id, _)| is_followed && history.is_under_way(id));
-        let begun = last.and_then(|(id, _)| self.track.items.iter().find(|item| item.id == *id));
+        let is_last = |item: &Item| history.learning.last.as_ref().is_some_and(|(id, _)| id == page_of(&item.id));
+        let begun = self.track.items.iter().find(|item| is_followed && is_last(item) && history.is_under_way(&item.id));
         if begun.is_some() || self.is_passed() {
             return begun;
         }

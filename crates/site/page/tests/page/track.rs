@@ -4,7 +4,7 @@ use crate::drills::CONTENT;
 use crate::today::with_history;
 use lesson::site::ESSAY;
 use lesson::syllabus::{NoteEntry, StepEntry, Syllabus};
-use lesson::track::{Item, ItemKind, Outline, PATH};
+use lesson::track::{CHOICES, ESSENTIALS, Item, ItemKind, Outline};
 use page::store::{Kind, kinds::learning::Level};
 use page::track::{Course, Gap, Standing, TrackProgress};
 use protocol::decisions::{COMPONENTS, Component};
@@ -18,17 +18,16 @@ pub static COURSE: LazyLock<Course> = LazyLock::new(|| Course {
 /// A note whose steps all ask.
 pub fn note_entry(slug: &str, steps: &[&str]) -> NoteEntry {
     let step = |id: &&str| StepEntry { id: (*id).into(), is_asked: true, ..StepEntry::default() };
-    NoteEntry { slug: slug.into(), title: slug.to_uppercase(), steps: steps.iter().map(step).collect() }
+    NoteEntry {
+        slug: slug.into(),
+        title: slug.to_uppercase(),
+        steps: steps.iter().map(step).collect(),
+        chapters: Vec::new(),
+    }
 }
 
 fn course() -> Course {
-    let link = |id: &str, path: &str| Item {
-        id: id.into(),
-        path: path.into(),
-        title: "T".into(),
-        part: None,
-        is_on_short_way: false,
-    };
+    let link = |id: &str, path: &str| Item { id: id.into(), path: path.into(), title: "T".into(), part: None };
     let page = |id| link(id, id);
     let track = |slug: &str, items| Outline { slug: slug.into(), title: "T".into(), items };
 
@@ -49,32 +48,28 @@ fn records<'a>(learning: &'a str, levels: &'a str) -> [(Kind, &'a str); 2] {
 }
 
 #[test]
-fn going_on_leads_once_through_the_whole_path_and_earns_nothing_but_seen() {
-    let course = COURSE.clone();
-    with_history(&course, &[], |mut history| {
-        let mut lead = history.continuation();
-        assert_eq!(lead.address, ESSAY);
+fn going_on_leads_once_through_a_track_to_the_choice_and_earns_nothing_but_seen() {
+    for slug in CHOICES {
+        with_history(&COURSE, &records(&format!("track {slug}"), "alone trials/essentials"), |mut history| {
+            let mut lead = history.continuation();
+            let mut visited = Vec::new();
+            loop {
+                lead.following.apply(&mut history.learning);
+                let Some(onward) = history.onward(&lead.address) else { break };
+                assert!(!visited.contains(&lead.address), "{} comes twice", lead.address);
+                visited.push(std::mem::replace(&mut lead, onward.lead).address);
+            }
+            assert_eq!(lead.address, "learn#choose");
 
-        let mut visited = Vec::new();
-        loop {
-            lead.following.apply(&mut history.learning);
-            let Some(onward) = history.onward(&lead.address) else { break };
-            assert!(!visited.contains(&lead.address), "{} comes twice", lead.address);
-            visited.push(std::mem::replace(&mut lead, onward.lead).address);
-        }
-
-        let trials = visited.iter().filter_map(|address| address.strip_prefix("trials/"));
-        assert_eq!((Vec::from_iter(trials), lead.address.as_str()), (PATH.to_vec(), "learn"));
-        for slug in PATH {
-            let progress = TrackProgress::new(course.track(slug).unwrap(), &history);
+            let progress = TrackProgress::new(COURSE.track(slug).unwrap(), &history);
             for (item, standing) in progress.track.items.iter().zip(&progress.standings) {
-                // The overview asks nothing, so reading finishes it.
-                let expected = if item.id == lesson::site::ARCHITECTURE { Standing::Done } else { Standing::Seen };
+                // Reading finishes a note that asks nothing.
+                let note = item.id.strip_prefix("notes/").and_then(|slug| COURSE.syllabus.note(slug));
+                let expected = if note.is_some_and(|it| it.steps.is_empty()) { Standing::Done } else { Standing::Seen };
                 assert_eq!(*standing, expected, "{}", item.id);
             }
-        }
-        assert!(COMPONENTS.iter().all(|(part, _)| history.of_part(*part) == Standing::Seen));
-    });
+        });
+    }
 }
 
 #[test]
@@ -99,25 +94,58 @@ fn a_result_leads_to_a_note_that_is_not_done_alone_and_says_why() {
 }
 
 #[test]
-fn only_the_end_of_the_short_way_offers_the_trial() {
-    let course = COURSE.clone();
-    let items = &course.track("architecture").unwrap().items;
-    let last = items.iter().rfind(|item| item.is_on_short_way).unwrap();
+fn the_essentials_lead_from_chapter_to_chapter_and_then_to_the_choice() {
+    let items = &COURSE.track(ESSENTIALS).unwrap().items;
 
-    with_history(&course, &records("track architecture", ""), |mut history| {
-        let offering = items.iter().filter(|item| history.onward(&item.path).unwrap().shortcut.is_some());
-        assert_eq!(Vec::from_iter(offering), [last]);
+    with_history(&COURSE, &[], |mut history| {
+        for (item, next) in items.iter().zip(&items[1..]) {
+            assert_eq!(history.continuation().address, item.path);
+            let (note, chapter) = COURSE.syllabus.chapter(item.id.trim_start_matches("notes/")).unwrap();
+            for step in &note.steps[chapter.steps.clone()] {
+                assert_eq!(history.standing(item), Standing::New);
+                history.learning.levels.reach_step(&note.slug, &step.id, Level::Helped);
+            }
+            assert!(history.standing(item).is_done());
 
-        let onward = history.onward(&last.path).unwrap();
-        let shortcut = onward.shortcut.unwrap();
-        assert_eq!([shortcut.address, onward.lead.address], ["trials/architecture", "notes/kube-apiserver"]);
-
-        shortcut.following.apply(&mut history.learning);
-        assert_eq!(history.standing(last), Standing::Seen);
+            let page = format!("notes/{}", note.slug);
+            if !next.path.starts_with(&format!("{page}#")) {
+                assert_eq!(history.onward(&page).unwrap().lead.address, next.path);
+            }
+        }
+        assert_eq!(history.onward("trials/essentials").unwrap().lead.address, "learn#choose");
+        assert_eq!(history.of_page("notes/etcdctl"), Standing::New, "one chapter does not finish its note");
     });
+}
 
-    let passed = records("track architecture", "alone trials/architecture");
-    assert_eq!(with_history(&course, &passed, |history| history.onward(&last.path).unwrap().shortcut), None);
+#[test]
+fn an_essay_that_was_begun_before_it_had_chapters_keeps_its_place_and_ticks_them_off() {
+    let done = ["run-container", "visit", "crash", "restart-by-hand", "start-kubelet"];
+    let levels =
+        done.map(|step| format!("helped {ESSAY}#{step}\n")).concat() + "place how-kubernetes-works crash-again 6 35";
+
+    for track in ["", "track architecture\n"] {
+        with_history(&COURSE, &records(&format!("{track}last {ESSAY} How Kubernetes works"), &levels), |history| {
+            let lead = history.continuation();
+            assert_eq!(lead.address, format!("{ESSAY}#step-crash-again"));
+            assert_eq!(lead.title, "The kubelet restarts containers, step 2");
+
+            let progress = TrackProgress::new(COURSE.track(ESSENTIALS).unwrap(), &history);
+            assert_eq!(progress.standings[..2], [Standing::Done, Standing::New]);
+        });
+    }
+}
+
+#[test]
+fn a_finished_note_that_was_merged_gives_its_level_to_the_new_one() {
+    for (old, new) in [
+        ("replication-controller", "replica-sets"),
+        ("scheduling-step-by-step", "kube-scheduler"),
+        ("life-of-a-request", "taking-it-apart"),
+    ] {
+        let levels = format!("alone notes/{old}#on-your-own");
+        let standing = with_history(&COURSE, &records("", &levels), |it| it.of_page(&format!("notes/{new}")));
+        assert_eq!(standing, Standing::Alone, "{old}");
+    }
 }
 
 #[test]
@@ -141,7 +169,7 @@ fn a_visit_continues_where_you_were() {
         ("track architecture\nlast labs/b B", "alone labs/b", "notes/a"),
         ("track architecture\nlast labs/b B", "seen notes/a\nplace a second 2 3", "notes/a#step-second"),
         ("track architecture\nlast trials/architecture T", "seen trials/architecture", "notes/a"),
-        ("track architecture", "alone trials/architecture\nalone notes/a", "notes/c"),
+        ("track architecture", "alone trials/architecture\nalone notes/a", "learn#choose"),
         ("track architecture\nlast notes/z Z", "", "notes/a"),
         ("track architecture\nlast notes/z Z", "place z end 2 2", "notes/z#step-end"),
         ("last labs/other O", "", "labs/other"),
@@ -324,7 +352,8 @@ fn what_an_earlier_release_has_finished_stays_finished() {
 
     with_history(&course, &[(Kind::Learning, &learning), (Kind::Labs, "solved first-pod")], |history| {
         let summary = |slug| TrackProgress::new(course.track(slug).unwrap(), &history).summary().unwrap();
-        assert!(summary("architecture").starts_with("6 of ") && summary("architecture").ends_with(" done"));
+        assert!(summary(ESSENTIALS).starts_with("11 of "));
+        assert!(summary("architecture").starts_with("5 of ") && summary("architecture").ends_with(" done"));
         assert!(summary("applications").starts_with("2 of "));
     });
 }

@@ -22,21 +22,6 @@ pub fn markup(base: &str, standing: impl Fn(Component) -> Standing) -> String {
     map.svg(link).with("role", "group").with("aria-label", "What you know of each component").markup()
 }
 
-/// A small map without words, in which the components of a track have the look of `standing`.
-pub fn thumbnail(components: &[Component], standing: Standing) -> String {
-    let map = Map::new(None, &[]);
-    let shape = |place: Place| match place.component().filter(|component| components.contains(component)) {
-        Some(component) => part(&map, place, component, standing),
-        None => map.shape(place),
-    };
-    without_words(map.svg(shape)).with("aria-hidden", "true").markup()
-}
-
-fn without_words(mut node: Node) -> Node {
-    node.kids = node.kids.into_iter().filter(|kid| kid.tag != "text").map(without_words).collect();
-    node
-}
-
 /// The slug of the note whose closing task lights a component up.
 fn note_of(component: Component) -> &'static str {
     match component {

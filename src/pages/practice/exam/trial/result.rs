@@ -1,11 +1,10 @@
 //! The result of the latest attempt: what you can do, and what to repeat. It prints on one page.
 
 use super::{DeskLink, Eyebrow, offer::StartButton};
-use crate::base::{dom, flow::FlowLink};
+use crate::base::{dom, flow::FlowLink, router::Router};
 use crate::link::store::kinds::exams::Sheet;
-use crate::pages::learning::NextUp;
+use crate::pages::learning::{NextUp, use_course};
 use crate::pages::practice::exam::{result::day, sheet::SheetResult};
-use crate::pages::practice::titles::LinkToNote;
 use crate::pages::questions::{PictureQuestion, TrialAnswer};
 use crate::views::hooks::in_next_frame;
 use leptos::{context::Provider, either::Either, html::H1, prelude::*};
@@ -136,17 +135,25 @@ fn Skills(
     })
 }
 
-/// Links to notes, as a part of a sentence.
+/// Links to notes and chapters, as a part of a sentence.
 #[component]
 fn Notes(slugs: Vec<String>) -> impl IntoView {
+    let router: Router = expect_context();
+    let course = use_course();
     let count = slugs.len();
-    let link = |(at, slug)| {
+
+    let link = |(at, slug): (usize, String)| {
         let before = match at {
             0 => "",
             _ if at + 1 == count => " and ",
             _ => ", ",
         };
-        view! { {before}<LinkToNote slug /> }
+        let href = router.asset(&format!("notes/{slug}"));
+        let title = move || {
+            let course = course.get().flatten();
+            course.as_ref().and_then(|course| course.syllabus.title(&slug)).unwrap_or(&slug).to_owned()
+        };
+        view! { {before}<a href=href>{title}</a> }
     };
     slugs.into_iter().enumerate().map(link).collect_view()
 }

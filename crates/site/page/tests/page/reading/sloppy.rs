@@ -166,7 +166,8 @@ fn a_sloppy_reader_gets_the_result_or_a_repair_that_works() {
     let content = lesson::folder::read("../../../content".as_ref()).unwrap();
     let pages: Vec<&Page> = content.tracks.iter().flat_map(|(_, track)| track.pages()).collect();
     let notes = content.notes.iter().map(|(_, note)| note);
-    let notes: Vec<&Note> = notes.filter(|note| pages.contains(&&Page::Note(note.slug.clone()))).collect();
+    let notes: Vec<&Note> =
+        notes.filter(|note| !note.chapters.is_empty() || pages.contains(&&Page::Note(note.slug.clone()))).collect();
 
     let mut seeds = sample::seeds(SAMPLE_SIZE);
     if sample::is_all() {

@@ -1,0 +1,81 @@
+//! What the task bar says about the open chapter while it has no step for you.
+
+use super::{StepState, StepsStatus};
+use crate::store::kinds::learning::Level;
+use crate::task_bar::{Bar, Button, TaskState};
+use lesson::chapter::Chapter;
+
+/// Where the cluster is, seen from a chapter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reach {
+    /// It lacks earlier steps.
+    Before,
+    /// It is at one of the chapter's steps, or on its way there.
+    Within,
+    /// It has all of them behind it.
+    Past,
+}
+
+/// A button of a chapter's bar.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Brings the cluster to the chapter's first step.
+    Start,
+    BackToStep,
+    ReadOn,
+    NextChapter,
+}
+
+/// `in_bar` is the index of [the step in the bar](StepsStatus::step_in_bar).
+pub fn reach(chapter: &Chapter, status: &StepsStatus, in_bar: usize, has_read_on: bool) -> Reach {
+    // That step's bar offers to open the note's cluster.
+    if status.states.contains(&StepState::OtherCluster) {
+        Reach::Within
+    } else if in_bar < chapter.steps.start {
+        Reach::Before
+    } else if in_bar >= chapter.steps.end || has_read_on && status.current >= chapter.steps.end {
+        Reach::Past
+    } else {
+        Reach::Within
+    }
+}
+
+/// Whether opening a chapter does the earlier steps without asking. It never finishes a chapter that you have begun.
+pub fn starts_by_itself(chapters: &[Chapter], opened: &Chapter, status: &StepsStatus) -> bool {
+    status.current < opened.steps.start && chapters.iter().any(|chapter| chapter.steps.start == status.current)
+}
+
+/// Whether you have got through a chapter, in whichever cluster, and have done most of it yourself.
+pub fn is_ticked(chapter: &Chapter, status: &StepsStatus) -> bool {
+    let levels = &status.levels[chapter.steps.clone()];
+    let done = levels.iter().filter(|level| **level >= Some(Level::Helped)).count();
+    status.levels[chapter.steps.end - 1..].iter().any(Option::is_some) && 2 * done > levels.len()
+}
+
+/// The bar of the chapter with the index `open`, unless the cluster is [within](Reach::Within) it. The way on only leads
+/// to the next chapter once the reader `sees_end`, so that Enter skips no text.
+pub fn bar(chapters: &[Chapter], open: usize, status: &StepsStatus, reach: Reach, sees_end: bool) -> Bar<Action> {
+    let chapter = &chapters[open];
+    let mut bar = Bar::open(&chapter.title, format!("Chapter {} of {}", open + 1, chapters.len()));
+
+    if !status.is_ready {
+        bar.state = TaskState::Waiting;
+        bar.reply = "Starting the cluster…".into();
+    } else if reach == Reach::Before {
+        bar.reply = "Your cluster is in an earlier chapter. If you start here, the page does the steps between.".into();
+        bar.help.push(Button::new("Back to your step", Action::BackToStep));
+        bar.next = Some(Button::new("Start here", Action::Start));
+    } else {
+        bar.state = TaskState::Done;
+        bar.reply = match is_ticked(chapter, status) {
+            true => "You have done the steps of this chapter.".into(),
+            false => "The page has done steps of this chapter for you. Do them yourself to tick it off.".into(),
+        };
+        bar.help.push(Button::new("Redo it in a new cluster", Action::Start));
+        bar.next = Some(match sees_end {
+            true => Button::new("Next chapter", Action::NextChapter),
+            false => Button::new("Read on", Action::ReadOn),
+        });
+    }
+    bar
+}
