@@ -14,7 +14,7 @@ use crate::views::prose::Prose;
 use leptos::{html, prelude::*};
 use page::task_bar::{Bar, Button, TaskState};
 use wasm_bindgen::JsCast;
-use web_sys::{HtmlElement, MouseEvent};
+use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 
 /// Where a bar stands.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -109,6 +109,16 @@ fn draw(
     let root = NodeRef::<html::Section>::new();
     keep_focus(root, move || bar.track());
 
+    // The bar itself has the focus once the button that you have pressed is gone.
+    let go_on = move |event: KeyboardEvent| {
+        let way_on = bar.read_untracked().way_on().map(|button| button.label.clone());
+        let is_for_bar = event.key() == "Enter" && event.target() == event.current_target();
+        if let Some(label) = way_on.filter(|_| is_for_bar) {
+            event.prevent_default();
+            on_press.run(label);
+        }
+    };
+
     let task_text = move || match on_pick {
         Some(on_pick) => view! { <Prose text=task.get() on_pick /> }.into_any(),
         None => view! { <Prose text=task.get() /> }.into_any(),
@@ -139,6 +149,7 @@ fn draw(
             data-state=move || state.get().name()
             hidden=move || is_in_front.is_some_and(|it| !it.get())
             node_ref=root
+            on:keydown=go_on
             on:mousedown=leave_focus_in_prompt
         >
             <p class="task-title" aria-live="polite" aria-atomic="true">

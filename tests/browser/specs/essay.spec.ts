@@ -62,7 +62,7 @@ test('a chapter opens in its state, leads to the next, and is ticked off on Lear
   await taskButton(page, 'Back to your step').click();
   await site.run('source etcd.env; etcdctl put /desired/web "restartPolicy: Sometimes"');
   await taskButton(page, 'Read on').click();
-  await expect(taskBar(page)).toContainText('Chapter 3 of');
+  await expect(taskBar(page)).toContainText('End of the chapter');
   expect(await violations(page, '.chapters-head')).toEqual([]);
 
   await page.locator('.chapter-end:visible').scrollIntoViewIfNeeded();
@@ -95,7 +95,7 @@ test('the whole essay can be done from the prompt', async ({ site, page }) => {
     await expect(async () => {
       await page.waitForTimeout(1_000);
       if (await taskButton(page, 'Skip').isVisible()) await taskButton(page, 'Skip').press('Enter');
-      else if (await bar.getByText(/^Chapter \d+ of/).isVisible()) await enter('');
+      else if (await bar.getByText('End of the chapter').isVisible()) await enter('');
       await expect(bar).toContainText(/Step \d of \d/, { timeout: 500 });
     }).toPass({ timeout: 60_000, intervals: [0] });
     await expect(step).toBeVisible();

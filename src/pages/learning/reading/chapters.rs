@@ -103,7 +103,7 @@ pub fn OpenChapter(
         let reach = chapters::reach(chapter, &status.read(), in_bar.get(), chapters.has_read_on.get());
         (reach != Reach::Within).then_some((open, reach))
     });
-    let bar = move |(open, reach)| view! { <ChapterBar chapters open reach reading on_show_current /> };
+    let bar = move |(open, reach)| view! { <ChapterBar root chapters open reach reading on_show_current /> };
 
     Some(view! {
         {move || without_step.get().map(bar)}
@@ -186,6 +186,7 @@ fn follow_reader(chapters: Chapters, reading: FlowHandle<Steps>, in_bar: Memo<us
 /// Stands in front of the step's bar.
 #[component]
 fn ChapterBar(
+    root: Place,
     chapters: Chapters,
     open: usize,
     reach: Reach,
@@ -194,7 +195,8 @@ fn ChapterBar(
 ) -> impl IntoView {
     let layout: Layout = expect_context();
     let place = chapters.places.read_value()[open];
-    let sees_end = place.find(".chapter-end").map(|end| use_is_in_view(end.element()));
+    let end = place.find(".chapter-end").or_else(|| root.find(".note-footer"));
+    let sees_end = end.map(|end| use_is_in_view(end.element()));
     let bar = Signal::derive(move || {
         let sees_end = sees_end.is_some_and(|it| it.get());
         chapters::bar(&chapters.all.read_value(), open, &reading.status().read(), reach, sees_end)
@@ -208,13 +210,11 @@ fn ChapterBar(
                 reading.ask(Request::GoTo(chapters.all.with_value(|all| all[open].steps.start)));
             }
             Action::BackToStep => on_show_current.run(()),
-            Action::ReadOn => {
-                if let Ok(Some(pane)) = place.element().closest(".note-scroll") {
-                    pane.scroll_by_with_x_and_y(0.0, SCROLLED_SHARE * f64::from(pane.client_height()));
-                }
-            }
+            Action::ReadOn => scroll_on(place),
             Action::NextChapter => {
-                if let Some(link) = dom::query(&place.element(), ".chapter-end a") {
+                if let Some(end) = end.map(Place::element)
+                    && let Some(link) = dom::query(&end, ".signpost").or_else(|| dom::query(&end, ".after"))
+                {
                     link.unchecked_into::<HtmlElement>().click();
                 }
             }
@@ -224,6 +224,13 @@ fn ChapterBar(
         }
     };
     view! { <TaskBar bar on_press=Callback::new(on_press) /> }
+}
+
+/// Scrolls the text that has this place a part of a screen further.
+pub fn scroll_on(place: Place) {
+    if let Ok(Some(pane)) = place.element().closest(".note-scroll") {
+        pane.scroll_by_with_x_and_y(0.0, SCROLLED_SHARE * f64::from(pane.client_height()));
+    }
 }
 
 /// Puts the next page of your track before the next chapter, if the track leaves the note there.

@@ -29,7 +29,11 @@ pub fn ReadersPlace(root: Place, steps: Vec<Place>, chapters: Chapters, reading:
 
     in_next_frame(move || {
         let has_scrolled = header.is_some_and(|header| header.element().get_bounding_client_rect().top() < 0.0);
-        let has_target = !router.fragment.read_untracked().is_empty() || router.has_returned.get_untracked();
+        // The address of the chapter that you are in is no other place.
+        let chapter = untrack(|| chapters.steps_around(place.get()?));
+        let fragment = router.fragment.get_untracked();
+        let is_own_chapter = chapter.is_some_and(|steps| anchors.read_value()[steps.start] == fragment);
+        let has_target = !fragment.is_empty() && !is_own_chapter || router.has_returned.get_untracked();
         if let Some(index) = place.get_untracked().filter(|_| !has_scrolled && !has_target) {
             router.fragment.set(anchors.read_value()[index].clone());
         }

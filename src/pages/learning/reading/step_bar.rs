@@ -1,6 +1,6 @@
 //! The step that you are at, in the task bar.
 
-use super::chapters::Chapters;
+use super::chapters::{Chapters, scroll_on};
 use super::predict::Verdict;
 use super::steps::{CONTROLS, StepHandle};
 use crate::base::island::{Place, decorate};
@@ -70,9 +70,14 @@ pub fn StepBar(
             }
             Offer::Help(_) => step.open_help(reading),
             Offer::PassPrediction => step.has_passed.set(true),
-            Offer::ReadOn if !situation.read_untracked().is_last() => {
+            // A closing task keeps the bar, which offers to do it again.
+            Offer::ReadOn if untrack(|| chapters.steps_around(index).is_some() && !situation.read().has_values) => {
                 chapters.read_on();
                 read_on(step.place, layout, false);
+            }
+            Offer::ReadOn if turned_to.get_untracked() > index => {
+                layout.reveal(Pane::Notes);
+                scroll_on(step.place);
             }
             Offer::Next | Offer::ReadOn => {
                 turned_to.set(index + 1);

@@ -73,7 +73,7 @@ pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String 
     let resume = resume(context);
     let cluster = format!(
         "<figure class=\"mastery\"><div{}>{}</div><figcaption><ul \
-         aria-label=\"Legend\">{legend}</ul></figcaption></figure>",
+         aria-label=\"Legend\">{legend}<li class=\"standing is-ticked\">chapter done</li></ul></figcaption></figure>",
         context.island(Island::Mastery),
         mastery::markup(base, |_| Standing::New),
     );

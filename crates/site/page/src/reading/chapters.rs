@@ -67,6 +67,8 @@ pub fn bar(chapters: &[Chapter], open: usize, status: &StepsStatus, reach: Reach
         bar.next = Some(Button::new("Start here", Action::Start));
     } else {
         bar.state = TaskState::Done;
+        // The next chapter of a track can be in another note.
+        bar.position = "End of the chapter".into();
         bar.reply = match is_ticked(chapter, status) {
             true => "You have done the steps of this chapter.".into(),
             false => "The page has done steps of this chapter for you. Do them yourself to tick it off.".into(),

@@ -147,7 +147,7 @@ impl Situation {
         index + 1 - self.shown.start
     }
 
-    pub fn is_last(&self) -> bool {
+    fn is_last(&self) -> bool {
         self.index + 1 == self.count
     }
 
