@@ -45,6 +45,9 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
+      - name: Let git name the commit for `kubarium --version`, although the checkout belongs to another user
+        if: matrix.container
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: cargo xtask release --tag "$GITHUB_REF_NAME" --only-program
       - name: Check that the glibc of Ubuntu 22.04 is enough
         if: runner.os == 'Linux'
