@@ -25,7 +25,11 @@ const loader = (part) => (callback, data) => {
   Promise.all(parts[part].map((name) => file(name)))
     .then(() => tell(1))
     .catch((error) => {
-      if (globalThis.document) return tell(0);
+      if (globalThis.document) {
+        // The callback only learns that the part is missing.
+        console.warn(error);
+        return tell(0);
+      }
       // No command waits for these, so the world goes on, and they are tried again.
       if (part === 'tips' || part === 'gloss') return setTimeout(loader(part), 5_000, callback, data);
       return setTimeout(() => { throw error; });
