@@ -1,8 +1,16 @@
-// Decides when the browser stores the site for use without a network (service-worker.js). That takes about 9 MB, so it
+// Decides when the browser stores the site for use without a network (service-worker/). That takes about 12 MB, so it
 // waits until somebody works with the site, or asks for it.
 
 /** How long the answer to a request stays on the page, in milliseconds. */
 const ANSWER_LIFETIME = 8_000;
+/** How often the page asks the service worker to go on saving, in milliseconds. */
+const ASKING_INTERVAL = 1_000;
+/** Saving has failed when this many requests in a row get no answer. */
+const UNANSWERED_MAX = 30;
+/** The pause after saving in the background has failed, in milliseconds. It doubles each time. */
+const [FIRST_RESUME_DELAY, LONGEST_RESUME_DELAY] = [30_000, 3_600_000];
+
+const offlineScript = document.querySelector('meta[name="kubarium-offline"]')?.getAttribute('content');
 
 /** @param {string} type */
 const next = (type) => new Promise((done) => addEventListener(type, done, { once: true }));
@@ -14,20 +22,67 @@ const beginsToWork = () =>
     addEventListener('click', ({ target }) => target instanceof Element && target.closest('button') && done(undefined), true);
   });
 
+/** Fetches the service worker of a new deployment, if there is a network and an earlier one. */
+const updateServiceWorker = async () => {
+  try {
+    if (navigator.onLine) await (await navigator.serviceWorker.getRegistration(document.baseURI))?.update();
+  } catch {
+    // The earlier one stays.
+  }
+};
+
 /**
- * Resolves when the copy is complete.
- * @throws {Error} With a sentence for the visitor.
+ * Browsers stop a service worker that gets no events, so the page keeps asking, which also restarts a stopped one.
+ * @param {ServiceWorkerRegistration} registration
+ * @returns {Promise<boolean>} Whether the copy is complete.
  */
-const storeCopy = async () => {
-  const script = document.querySelector('meta[name="kubarium-offline"]')?.getAttribute('content');
-  if (!script || !navigator.serviceWorker) throw new Error('This copy of the site cannot work offline.');
+const askUntilSaved = async (registration) => {
+  /** @type {'saved' | 'failed' | undefined} */
+  let outcome;
+  let unanswered = 0;
 
-  const failure = new Error('The site could not be saved. Check your connection, and try again.');
-  const { installing } = await navigator.serviceWorker.register(new URL(script, document.baseURI)).catch(() => Promise.reject(failure));
-  if (installing?.state !== 'installing') return;
+  while (!outcome && unanswered < UNANSWERED_MAX) {
+    if (!registration.installing) {
+      const { port1, port2 } = new MessageChannel();
+      port1.onmessage = ({ data }) => {
+        unanswered = 0;
+        if (data !== 'saving') outcome = data;
+      };
+      unanswered++;
+      // After a deployment, the one that waits knows the new files.
+      (registration.waiting ?? registration.active)?.postMessage('save', [port2]);
+    }
+    await new Promise((done) => setTimeout(done, ASKING_INTERVAL));
+  }
+  return outcome === 'saved';
+};
 
-  const hasSucceeded = await new Promise((done) => installing.addEventListener('statechange', () => done(installing.state !== 'redundant')));
-  if (!hasSucceeded) throw failure;
+/**
+ * @param {string} script
+ * @returns {Promise<boolean>} Whether the copy is complete.
+ */
+const storeCopy = async (script) => {
+  try {
+    await updateServiceWorker();
+    return await askUntilSaved(await navigator.serviceWorker.register(new URL(script, document.baseURI)));
+  } catch {
+    return false;
+  }
+};
+
+/** @param {string} script */
+const storeInBackground = async (script) => {
+  for (let delay = FIRST_RESUME_DELAY; ; delay *= 2) {
+    const reconnected = next('online');
+    if (await storeCopy(script)) return;
+    await Promise.race([reconnected, new Promise((done) => setTimeout(done, Math.min(delay, LONGEST_RESUME_DELAY)))]);
+  }
+};
+
+const storeAndReport = async () => {
+  if (!offlineScript || !('serviceWorker' in navigator)) return 'This copy of the site cannot work offline.';
+  if (await storeCopy(offlineScript)) return 'Saved. The site now works without a network.';
+  return 'The site could not be saved. Check your connection, and try again.';
 };
 
 const storeOnRequest = async () => {
@@ -38,17 +93,20 @@ const storeOnRequest = async () => {
   document.body.append(status);
 
   status.textContent = 'Saving the site for offline use…';
-  status.textContent = await storeCopy().then(() => 'Saved. The site now works without a network.', (error) => error.message);
+  status.textContent = await storeAndReport();
   setTimeout(() => status.remove(), ANSWER_LIFETIME);
 };
 
 /** Call it before the site's code starts, which sends both events (src/pages/startup.rs and header.rs). */
 export const offerOfflineCopy = () => {
   addEventListener('kubarium-save-offline', storeOnRequest);
+  if (!offlineScript) return;
+
+  // The browser would only look once the page has loaded. Until then, a copy of release 0.6 has no page that starts it.
+  void updateServiceWorker();
 
   // oxlint-disable-next-line compat/compat -- Only some browsers say so.
   const savesData = /** @type {{ connection?: { saveData: boolean } }} */ (navigator).connection?.saveData;
   const isWanted = Promise.race([beginsToWork(), next('appinstalled')]);
-  // If this fails, nothing else is affected.
-  if (!savesData) Promise.all([isWanted, next('kubarium-stands')]).then(storeCopy).catch(() => {});
+  if (!savesData) void Promise.all([isWanted, next('kubarium-stands')]).then(() => storeInBackground(offlineScript));
 };

@@ -56,7 +56,7 @@ const fetchOrCached = (address, options) =>
   });
 
 /**
- * Keeps the copy for offline use off the line until a download has ended (service-worker.js).
+ * Keeps the copy for offline use off the line until a download has ended (service-worker/save.js).
  * @param {Promise<unknown>} download
  */
 const claimLine = (download) => {

@@ -11,14 +11,18 @@ const SLOW_AFTER = 3;
 
 /** @typedef {{ address: string, bytes: number, silentSeconds: number }} Progress */
 
+/**
+ * How long to wait after the status 429, in milliseconds.
+ * @param {string | null} retryAfter The header of that name.
+ */
+export const throttledPause = (retryAfter) => Math.min(Number(retryAfter) || THROTTLED_PAUSE.usual, THROTTLED_PAUSE.longest) * 1_000;
+
 /** The host has asked for fewer requests, as GitHub Pages does. */
 class Throttled extends Error {
   /** @param {Response} response */
   constructor(response) {
     super('the server has too many requests, so try again in a minute');
-    const seconds = Number(response.headers.get('Retry-After')) || THROTTLED_PAUSE.usual;
-    /** In milliseconds. */
-    this.pause = Math.min(seconds, THROTTLED_PAUSE.longest) * 1_000;
+    this.pause = throttledPause(response.headers.get('Retry-After'));
   }
 }
 
@@ -43,8 +47,9 @@ const reportProgress = (progress) => {
  * @param {string} address
  * @param {RequestInit} options
  * @param {typeof fetch} send
+ * @param {typeof reportProgress} report
  */
-const attempt = async (address, options, send) => {
+const attempt = async (address, options, send, report) => {
   const deadline = new AbortController();
   const progress = { address, bytes: 0, silentSeconds: 0 };
 
@@ -52,7 +57,7 @@ const attempt = async (address, options, send) => {
   let seconds = 0;
   const timer = setInterval(() => {
     if (++progress.silentSeconds >= STALL_TIMEOUT) deadline.abort(new Error('the download has stalled'));
-    if (++seconds >= SLOW_AFTER) reportProgress(progress);
+    if (++seconds >= SLOW_AFTER) report(progress);
   }, 1_000);
 
   try {
@@ -77,8 +82,8 @@ const attempt = async (address, options, send) => {
  * @param {RequestInit} options
  * @param {typeof fetch} send
  */
-export const transfer = (address, options = {}, send = fetch) => {
-  const start = () => attempt(address, options, send);
+export const transfer = (address, options = {}, send = fetch, report = reportProgress) => {
+  const start = () => attempt(address, options, send, report);
 
   let arrival = start();
   for (const delay of RETRY_DELAYS) {
@@ -87,6 +92,13 @@ export const transfer = (address, options = {}, send = fetch) => {
   }
   return arrival;
 };
+
+/**
+ * The same for a download that nobody waits for, whose progress the page does not show.
+ * @param {string} address
+ * @param {RequestInit} options
+ */
+export const transferQuietly = (address, options) => transfer(address, options, fetch, () => {});
 
 /**
  * Passes on a response with code, or fails with a reason for the learner.

@@ -5,8 +5,8 @@ test.use({ serviceWorkers: 'allow' });
 
 test('what was visited opens again without a network, and its cluster lives', async ({ site, page, context }) => {
   await site.ready();
-  // The service worker is ready once it has cached all files.
-  await page.evaluate(() => navigator.serviceWorker.ready.then((registration) => registration.active?.state));
+  // The service worker takes over the page of a first visit once it has saved all files.
+  await page.waitForFunction(() => navigator.serviceWorker.controller, undefined, { timeout: 180_000 });
   await context.setOffline(true);
   await page.reload();
   await site.answers();
@@ -29,7 +29,7 @@ test('the first visit works without a network, without a reload', async ({ site,
 
 test('with a network the page is that of the network', async ({ site, page, context }) => {
   await site.ready();
-  await page.evaluate(() => navigator.serviceWorker.ready);
+  await page.waitForFunction(() => navigator.serviceWorker.controller, undefined, { timeout: 180_000 });
   const asked: string[] = [];
   context.on('request', (request) => {
     if (request.isNavigationRequest() || request.serviceWorker()) asked.push(request.url());

@@ -2,6 +2,7 @@
 import { expect, type Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { SAVED, clearHttpCache, leaveSite, saveCopy, storedKeys, visitAfterDeployment } from '../support/offline';
 import { PagesHost } from '../support/pages-host';
 import { Site, button, seededTest } from '../support/site';
 
@@ -32,7 +33,6 @@ const test = seededTest.extend<{ host: PagesHost; site: Site }>({
 });
 
 const expectBuild = (page: Page, build: Build) => expect(page.locator('meta[name=kubarium-worker]')).toHaveAttribute('content', workerScript(build));
-const clearHttpCache = async (page: Page) => (await page.context().newCDPSession(page)).send('Network.clearBrowserCache');
 
 async function beginWork(site: Site) {
   await site.ready(START);
@@ -125,15 +125,41 @@ test.describe('with a service worker', () => {
     await page.reload();
     await expectWork(site, 'NEW');
     expect((await fetchText()) === read('NEW', 'content/search.txt'), 'the new tab has new content').toBe(true);
-    await expect.poll(() => page.evaluate(async () => (await navigator.serviceWorker.ready).waiting?.state)).toBe('installed');
+    expect(await saveCopy(page)).toBe(SAVED);
 
-    // The new service worker takes over when no tab is open, and deletes the old copy.
-    await page.goto('/elsewhere');
-    await expect.poll(() => page.evaluate(() => caches.keys())).toHaveLength(1);
+    await leaveSite(page);
+    await clearHttpCache(page);
+    host.disconnect();
+    await site.open(START);
+    await expectWork(site, 'NEW');
+
+    // No tab needs the old copy any more.
+    await expect.poll(() => storedKeys(page)).not.toContainEqual(expect.stringContaining(workerScript('OLD')));
+  });
+
+  test('the old build opens offline until the new one is complete', async ({ site, page, host }) => {
+    await beginWork(site);
+    await page.waitForFunction(() => navigator.serviceWorker.controller);
+
+    host.folder = folder('NEW');
+    host.stalled = /_rest\.wasm/;
+    await visitAfterDeployment(page);
+    await expectBuild(page, 'NEW');
+    host.disconnect();
+    await leaveSite(page);
 
     await clearHttpCache(page);
-    host.isReachable = false;
     await site.open(START);
+    await expectWork(site, 'OLD');
+
+    host.reconnect();
+    await page.reload();
+    await expectWork(site, 'NEW');
+    expect(await saveCopy(page)).toBe(SAVED);
+
+    host.disconnect();
+    await clearHttpCache(page);
+    await page.reload();
     await expectWork(site, 'NEW');
   });
 

@@ -15,9 +15,12 @@ const TYPES: Record<string, string> = {
 const BLOG = `<!doctype html><title>A blog</title><iframe src="${BASE}embed?console" width="900" height="700"></iframe>`;
 
 export class PagesHost {
-  isReachable = true;
+  /** Whether the site answers. The pages outside it always do. */
+  private isReachable = true;
   /** Files of which only the first half is sent. */
   stalled?: RegExp;
+  /** The paths that were requested while the host was reachable, from the root of the site. */
+  requested: string[] = [];
   private readonly server = createServer((request, response) => this.answer(request, response));
 
   /** `folder` has the deployed build, which is made for the root of a host. */
@@ -33,12 +36,23 @@ export class PagesHost {
     this.server.close().closeAllConnections();
   }
 
-  private answer(request: IncomingMessage, response: ServerResponse) {
-    if (!this.isReachable) return response.destroy();
+  /** Also ends the downloads that are under way. */
+  disconnect() {
+    this.isReachable = false;
+    this.server.closeAllConnections();
+  }
 
+  reconnect() {
+    this.isReachable = true;
+    this.stalled = undefined;
+  }
+
+  private answer(request: IncomingMessage, response: ServerResponse) {
     const { pathname } = new URL(request.url ?? '', 'http://localhost');
     if (!pathname.startsWith(BASE)) return response.setHeader('Content-Type', TYPES['.html']).end(pathname === '/blog' ? BLOG : 'Another site');
+    if (!this.isReachable) return response.destroy();
 
+    this.requested.push(pathname.slice(BASE.length));
     const path = join(this.folder, pathname.slice(BASE.length) || 'index');
     const found = [path, `${path}.html`].find((candidate) => statSync(candidate, { throwIfNoEntry: false })?.isFile());
     const file = found ?? join(this.folder, '404.html');

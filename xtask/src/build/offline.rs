@@ -1,10 +1,12 @@
 //! The service worker, which caches files in the browser, so that the site works without a network.
 
 use anyhow::Result;
-use fnv1a::Fnv64;
-use std::path::{Path, PathBuf};
+use sha2::{Digest, Sha256};
+use std::collections::BTreeMap;
+use std::path::Path;
 
-use crate::build::postbuild::{plain_files, read, write};
+use crate::build::minify::Minifier;
+use crate::build::postbuild::{plain_files, write};
 use crate::build::{file_scripts, worker};
 use crate::sh;
 
@@ -13,15 +15,8 @@ pub const SCRIPT: &str = "service-worker.js";
 
 /// Writes the script for the finished folder.
 pub fn write_script(out: &Path) -> Result<()> {
-    let files: Vec<PathBuf> = plain_files(out)?.into_iter().filter(|file| is_kept(file)).collect();
-    // The name of the build, which changes with the cached files.
-    let mut hash = Fnv64::EMPTY;
-    for file in &files {
-        hash = hash.bytes(file.to_string_lossy().as_bytes());
-        hash = hash.bytes(&sh::files().read_binary_file(out.join(file))?);
-    }
-    let text = read(&sh::root().join("js").join(SCRIPT))?;
-    write(&out.join(SCRIPT), &script(&text, hash.0, &files))
+    let code = Minifier::Esbuild.script(&sh::root().join("js/service-worker/main.js"))?;
+    write(&out.join(SCRIPT), &format!("const currentBuild = {};\n{code}", describe(out)?))
 }
 
 /// Whether to cache a file for every visitor. The pages of routes are cached when they are visited: the front page can
@@ -34,15 +29,22 @@ pub fn is_kept(file: &Path) -> bool {
     shown || hashed && !file_scripts::is_bundle(file) || file.starts_with("content") && !is_source || worker::owns(file)
 }
 
-fn script(text: &str, build: u64, files: &[PathBuf]) -> String {
-    let mut script = format!("const build = '{build:016x}';\nconst files = [\n");
-    for file in files {
+/// The `Build` of `js/service-worker/build.d.ts`.
+fn describe(out: &Path) -> Result<serde_json::Value> {
+    let mut files = BTreeMap::new();
+    for file in plain_files(out)?.into_iter().filter(|file| is_kept(file)) {
         // The front page is cached under the address that visitors open.
-        let address = if file == Path::new("index.html") { "./".to_owned() } else { file.display().to_string() };
-        script.push_str(&format!("  '{address}',\n"));
+        let path = if file == Path::new("index.html") { "./".to_owned() } else { file.display().to_string() };
+        files.insert(path, digest(&sh::files().read_binary_file(out.join(file))?));
     }
-    script.push_str("];\n");
-    script + text
+
+    let name = digest(&serde_json::to_vec(&files)?);
+    Ok(serde_json::json!({ "name": name, "files": files }))
+}
+
+/// The beginning of the SHA-256, which a browser can compute too.
+fn digest(content: &[u8]) -> String {
+    Sha256::digest(content).iter().take(8).map(|byte| format!("{byte:02x}")).collect()
 }
 
 #[cfg(test)]
@@ -76,10 +78,20 @@ mod tests {
     }
 
     #[test]
-    fn the_service_worker_starts_with_the_build_and_its_files() {
-        let files = ["content/index.json", "index.html"].map(PathBuf::from);
-        let expected =
-            "const build = '000000000000002a';\nconst files = [\n  'content/index.json',\n  './',\n];\n// text\n";
-        assert_eq!(script("// text\n", 42, &files), expected);
+    fn a_changed_file_changes_its_own_digest_and_the_name_of_the_build() {
+        let scratch = tempfile::tempdir().unwrap();
+        let out = scratch.path();
+        for file in ["index.html", "404.html", "content/index.json"] {
+            write(&out.join(file), "abc").unwrap();
+        }
+
+        let before = describe(out).unwrap();
+        write(&out.join("content/index.json"), "").unwrap();
+        let after = describe(out).unwrap();
+
+        let files = |index: &str| serde_json::json!({ "./": "ba7816bf8f01cfea", "content/index.json": index });
+        assert_eq!(before["files"], files("ba7816bf8f01cfea"));
+        assert_eq!(after["files"], files("e3b0c44298fc1c14"));
+        assert_ne!(before["name"], after["name"]);
     }
 }

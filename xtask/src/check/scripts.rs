@@ -8,8 +8,9 @@ use crate::{setup, sh};
 use anyhow::Result;
 
 /// Each tool with its arguments.
-const TOOLS: [(&str, &[&str]); 3] = [
+const TOOLS: [(&str, &[&str]); 4] = [
     ("tsc", &["--noEmit", "--project", "tests/browser"]),
+    ("tsc", &["--noEmit", "--project", "js/service-worker"]),
     ("oxlint", &["--deny-warnings", "--config", "tests/browser/oxlint.json"]),
     ("stylelint", &["--config", "tests/browser/stylelint.config.mjs", "style/*.css"]),
 ];
