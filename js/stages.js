@@ -1,5 +1,6 @@
 // Fetches the later files of the worker's modules, into which the build has moved the code that the first commands do
 // not call (xtask/ship/src/stages). A build for development has none.
+import { throttledPause } from './transfer.js';
 
 /** The stages, in the order in which visitors need them. */
 export const STAGE = { first: 0, common: 1, lessons: 2, rest: 3 };
@@ -47,6 +48,15 @@ const linkNext = (name, { exports, missing }, code) => {
 };
 
 /**
+ * A timer cannot fire during a call from wasm, and `Atomics.wait` needs headers that GitHub Pages does not send.
+ * @param {number} milliseconds
+ */
+const pauseBlocking = (milliseconds) => {
+  const end = performance.now() + milliseconds;
+  while (performance.now() < end);
+};
+
+/**
  * @param {URL} address
  * @returns {ArrayBuffer}
  */
@@ -63,8 +73,10 @@ const fetchBlocking = (address, attempts = BLOCKING_ATTEMPTS) => {
 
   if (request.status === 200) return request.response;
   if (request.status === 404) throw new Error('the site has probably been updated, so reload the page');
-  if (attempts > 1) return fetchBlocking(address, attempts - 1);
-  throw new Error(`${address} could not be fetched (${request.status})`);
+  if (attempts === 1) throw new Error(`${address} could not be fetched (${request.status})`);
+
+  if (request.status === 429) pauseBlocking(throttledPause(request.getResponseHeader('Retry-After')));
+  return fetchBlocking(address, attempts - 1);
 };
 
 /**
