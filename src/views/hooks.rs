@@ -3,6 +3,7 @@
 use crate::base::dom;
 use leptos::{ev, html::ElementType, prelude::*};
 use leptos_use_intersection_observer::use_intersection_observer;
+use leptos_use_resize_observer::use_resize_observer;
 use std::time::Duration;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
@@ -23,6 +24,17 @@ pub fn use_is_in_view(element: Element) -> Signal<bool> {
         }
     });
     is_in_view.into()
+}
+
+/// The width of an element in pixels; 0 while it is hidden.
+pub fn use_width(element: NodeRef<leptos::html::Div>) -> RwSignal<f64> {
+    let width = RwSignal::new(0.0);
+    use_resize_observer(element, move |entries, _| {
+        if let Some(entry) = entries.last() {
+            width.set(entry.target().client_width().into());
+        }
+    });
+    width
 }
 
 /// Calls a function once after `milliseconds`.

@@ -13,6 +13,7 @@ pub mod hooks;
 pub mod insides;
 pub mod lending;
 pub mod map;
+pub mod mechanism;
 pub mod new_cluster;
 pub mod objects;
 pub mod panel;

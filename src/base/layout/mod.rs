@@ -122,7 +122,7 @@ impl ClusterView {
 /// The tab and the inside that make up a view.
 fn parts_of(view: &View) -> (ClusterView, Option<&protocol::decisions::Target>) {
     match view {
-        View::Diagram => (ClusterView::Diagram, None),
+        View::Diagram | View::Mechanism(_) => (ClusterView::Diagram, None),
         View::Objects => (ClusterView::Objects, None),
         View::Raft => (ClusterView::Raft, None),
         View::Keys => (ClusterView::Keys, None),

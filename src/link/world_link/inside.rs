@@ -25,6 +25,8 @@ pub struct InsideSignals {
     /// The insides on the page, once for each view that shows one; `None` until the first opens.
     pub targets: RwSignal<Option<Packed<Vec<Target>>>>,
     pub decisions: RwSignal<Option<Packed<Vec<Report>>>>,
+    /// The latest report for the drawing of a mechanism.
+    pub mechanism: RwSignal<Packed<protocol::mechanisms::Report>>,
     /// Whether the next panel of a component opens with its log.
     pub asks_log: RwSignal<bool>,
     pub objects: RwSignal<Packed<ObjectsView>>,
@@ -55,6 +57,7 @@ impl InsideSignals {
             keys_query: RwSignal::default(),
             direct_call: RwSignal::default(),
             targets: RwSignal::default(),
+            mechanism: RwSignal::default(),
             asks_log: RwSignal::default(),
             decisions: RwSignal::default(),
             objects: RwSignal::default(),
@@ -74,6 +77,7 @@ impl InsideSignals {
             Inside::Raft(view) => self.raft.set(view),
             Inside::Keys(view) => self.keys.set(view),
             Inside::Decisions(report) => self.decisions.set(Some(report)),
+            Inside::Mechanism(report) => self.mechanism.set(report),
             Inside::Objects(view) => self.objects.set(view),
             Inside::Watches(watches) => self.watches.set(watches),
             Inside::Restores(chains) => self.restores.set(chains),

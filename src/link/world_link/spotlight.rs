@@ -15,6 +15,8 @@ pub enum Narrator {
     Step,
     /// A tip in the console, on request.
     Tip,
+    /// A drawing that you have asked for. It stays while you type commands.
+    Drawing,
     /// A story or a followed command.
     Player,
 }
@@ -23,7 +25,7 @@ pub enum Narrator {
 #[derive(Clone, Copy)]
 pub struct SpotlightSignals {
     /// The subject of each narrator.
-    subjects: RwSignal<[Option<Spotlight>; 6]>,
+    subjects: RwSignal<[Option<Spotlight>; 7]>,
     /// Whose subject it is.
     pub narrator: Memo<Option<Narrator>>,
     /// Whether the reader has asked for the whole cluster. That lasts until the next subject.
@@ -36,12 +38,19 @@ pub struct SpotlightSignals {
 
 impl SpotlightSignals {
     pub(super) fn new() -> Self {
-        let subjects = RwSignal::<[Option<Spotlight>; 6]>::default();
+        let subjects = RwSignal::<[Option<Spotlight>; 7]>::default();
         let shows_all = RwSignal::new(false);
 
         let has_subject = move |narrator: &Narrator| subjects.read()[*narrator as usize].is_some();
-        let narrators =
-            [Narrator::Player, Narrator::Tip, Narrator::Step, Narrator::Section, Narrator::Lab, Narrator::Text];
+        let narrators = [
+            Narrator::Player,
+            Narrator::Drawing,
+            Narrator::Tip,
+            Narrator::Step,
+            Narrator::Section,
+            Narrator::Lab,
+            Narrator::Text,
+        ];
         let narrator = Memo::new(move |_| narrators.into_iter().find(has_subject));
         let chosen = Memo::new(move |_| subjects.get().into_iter().flatten().next_back().unwrap_or_default());
         let shown = Memo::new(move |_| if shows_all.get() { Spotlight::default() } else { chosen.get() });
@@ -54,6 +63,10 @@ impl SpotlightSignals {
             self.subjects.update(|subjects| {
                 // A tip has no end of its own, so it gives way to any other subject.
                 subjects[Narrator::Tip as usize] = None;
+                // So does a drawing, but not to the end of the story that it has interrupted.
+                if narrator != Narrator::Player || spotlight.is_some() {
+                    subjects[Narrator::Drawing as usize] = None;
+                }
                 subjects[narrator as usize] = spotlight;
             });
             self.shows_all.set(false);

@@ -7,6 +7,10 @@ use crate::views::{lending::Borrower, prose::sentence_from, task_bar::TaskBar};
 use leptos::prelude::*;
 use page::scene::{Action, Event, Pace, Stage, wording};
 use page::session;
+use web_sys::HtmlInputElement;
+
+/// The number of steps in which you can drag back.
+const STEPS: u64 = 100;
 
 #[component]
 pub fn SceneBar(link: SceneLink, borrower: Borrower, position: String) -> impl IntoView {
@@ -75,8 +79,43 @@ pub fn Clock(link: SceneLink) -> impl IntoView {
             <span class="scene-clock" class:is-ticking=is_ticking class:is-skipping=move || pace.get() == Pace::Skipping>
                 {link.select(wording::clock)}
             </span>
+            <Rewind link />
             <button type="button" on:click=move |_| link.send(Event::ToggleClock)>{toggle}</button>
             <button type="button" disabled=move || !has_cluster.get() on:click=open>"Open in the console"</button>
         </div>
+    }
+}
+
+/// Drags the picture back in time.
+#[component]
+fn Rewind(link: SceneLink) -> impl IntoView {
+    let is_past = link.select(|stage| stage.looks_at.is_some());
+    let failed_at = link.select(|stage| stage.main_run().failed_at());
+    let step = link.select(|stage| {
+        let (first, now) = stage.main_run().span().into_inner();
+        stage.looks_at.map_or(STEPS, |at| (at.saturating_sub(first) * STEPS).div_ceil((now - first).max(1)))
+    });
+
+    let drag = move |event| {
+        let step = event_target::<HtmlInputElement>(&event).value_as_number() as u64;
+        let (first, now) = link.peek(|stage| stage.main_run().span().into_inner());
+        link.send(Event::LookAt(Some(first + (now - first) * step / STEPS)));
+    };
+    let jump = move |_| link.send(Event::LookAt(failed_at.get_untracked().filter(|_| !is_past.get_untracked())));
+
+    view! {
+        <span class="scene-rewind">
+            <input
+                type="range"
+                aria-label="The moment shown"
+                max=STEPS
+                prop:value=move || step.get().to_string()
+                aria-valuetext=link.select(|stage| if stage.looks_at.is_some() { wording::clock(stage) } else { "now".into() })
+                on:input=drag
+            />
+            <button type="button" disabled=move || !is_past.get() && failed_at.get().is_none() on:click=jump>
+                {move || if is_past.get() { "Back to now" } else { "Show the failure" }}
+            </button>
+        </span>
     }
 }

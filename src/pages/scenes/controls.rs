@@ -2,7 +2,7 @@
 
 use super::link::SceneLink;
 use crate::base::flow::FlowLink;
-use leptos::{either::EitherOf3, prelude::*};
+use leptos::{either::EitherOf4, prelude::*};
 use lesson::scene::{Choice, Control, ControlKind};
 use page::scene::Event;
 use web_sys::HtmlInputElement;
@@ -17,10 +17,10 @@ pub fn Controls(link: SceneLink) -> impl IntoView {
         let choose = Callback::new(move |position| link.send(Event::Choose(Choice { control: index, position })));
 
         match control.kind {
-            ControlKind::Button => EitherOf3::A(view! {
+            ControlKind::Button => EitherOf4::A(view! {
                 <button type="button" class="button" on:click=move |_| choose.run(0)>{control.label}</button>
             }),
-            ControlKind::Switch => EitherOf3::B(view! {
+            ControlKind::Switch => EitherOf4::B(view! {
                 <button
                     type="button"
                     class="button scene-switch"
@@ -31,11 +31,23 @@ pub fn Controls(link: SceneLink) -> impl IntoView {
                     {control.label}
                 </button>
             }),
-            ControlKind::Slider => EitherOf3::C(view! { <Slider control position choose /> }),
+            ControlKind::Slider if control.has_names() => EitherOf4::C(view! { <Names control position choose /> }),
+            ControlKind::Slider => EitherOf4::D(view! { <Slider control position choose /> }),
         }
     });
 
     view! { <fieldset class="scene-controls" aria-label="Controls" disabled=has_failed>{controls.collect_view()}</fieldset> }
+}
+
+#[component]
+fn Names(control: Control, position: Memo<usize>, choose: Callback<usize>) -> impl IntoView {
+    let buttons = control.positions.into_iter().enumerate().map(|(index, name)| {
+        let is_chosen = move || (position.get() == index).to_string();
+        view! { <button type="button" aria-pressed=is_chosen on:click=move |_| choose.run(index)>{name.value}</button> }
+    });
+    let label = control.label.clone();
+
+    view! { <div class="scene-slider scene-names" role="group" aria-label=label><span>{control.label}</span>{buttons.collect_view()}</div> }
 }
 
 /// Its value follows the thumb at once, but its commands only run when you let go.

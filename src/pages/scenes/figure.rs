@@ -3,7 +3,7 @@
 use super::bar::{Clock, SceneBar};
 use super::{console::Console, controls::Controls, link::SceneLink};
 use crate::base::{dom, flow::FlowLink, layout::Pane, paint::use_painter};
-use crate::views::hooks::use_is_in_view;
+use crate::views::hooks::{use_is_in_view, use_width};
 use crate::views::lending::{Borrower, Lent, ToPanes};
 use leptos::{html, prelude::*};
 use leptos_use_document_visibility::use_document_visibility;
@@ -66,7 +66,7 @@ pub fn SceneFigure(
             <Controls link />
             <ToPanes borrower label="Go to its cluster" />
             <Lent borrower=Some(borrower) pane=Pane::Cluster title="The cluster of this figure">
-                <div class="scene-picture" class:is-ticking=link.select(Stage::is_ticking)>{still}<Picture link /></div>
+                <div class="scene-picture" tabindex=move || is_in_pane.get().then_some(0) class:is-ticking=link.select(Stage::is_ticking)>{still}<Picture link /></div>
                 <Clock link />
             </Lent>
             <SceneBar link borrower position />
@@ -81,6 +81,7 @@ pub fn SceneFigure(
 fn Picture(link: SceneLink) -> impl IntoView {
     let replay = use_replay(link);
     let host = NodeRef::<html::Div>::new();
+    let width = use_width(host);
     let mut easel = (0, Easel::default());
 
     let painted = use_painter(host, move || {
@@ -90,7 +91,11 @@ fn Picture(link: SceneLink) -> impl IntoView {
         }
 
         let is_complete = stage.runs.iter().all(|run| run.has_picture);
-        Some(if is_complete { easel.1.draw(&stage, &replay.packets(dom::now())) } else { Vec::new() })
+        Some(if is_complete {
+            easel.1.draw(&stage, &replay.packets(dom::now()), width.get() as f32)
+        } else {
+            Vec::new()
+        })
     });
 
     let press = move |event: &web_sys::Event| {

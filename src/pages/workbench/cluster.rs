@@ -16,6 +16,7 @@ use crate::views::{
     diagram::lazy_diagram,
     etcd_view::{has_store, lazy_etcd_view, lazy_side_store},
     insides::lazy_insides,
+    mechanism::lazy_mechanism,
     new_cluster::NewClusterButton,
     objects::lazy_objects,
     panel::Panel,
@@ -25,6 +26,7 @@ use crate::views::{
     timeline::Timeline,
 };
 use leptos::{html, prelude::*};
+use lesson::spotlight::View;
 use page::viewpoint::Viewpoint;
 use protocol::Subscription;
 use protocol::decisions::{Component, Target};
@@ -158,7 +160,12 @@ fn Views(
     let is_chosen = move |view| layout.view.get().tab() == view;
     let has_inside = move || inside.with(Option::is_some);
     let shows_pane = Signal::derive(move || layout.shows(Pane::Cluster));
-    let shows_diagram = Signal::derive(move || shows_pane.get() && is_chosen(ClusterView::Diagram) && !has_inside());
+    let subject = WorkbenchFacet::from_context().spotlight.shown;
+    let has_mechanism = Memo::new(move |_| {
+        is_chosen(ClusterView::Diagram) && !has_inside() && matches!(subject.read().view, Some(View::Mechanism(_)))
+    });
+    let has_diagram = move || is_chosen(ClusterView::Diagram) && !has_inside() && !has_mechanism.get();
+    let shows_diagram = Signal::derive(move || shows_pane.get() && has_diagram());
     let shows_objects = Signal::derive(move || shows_pane.get() && is_chosen(ClusterView::Objects));
     let shows_etcd = Signal::derive(move || shows_pane.get() && is_chosen(ClusterView::Raft));
 
@@ -173,7 +180,7 @@ fn Views(
             tab=DIAGRAM
             class="stage-picture"
             attr:translate="no"
-            attr:hidden=move || !is_chosen(ClusterView::Diagram) || has_inside()
+            attr:hidden=move || !has_diagram()
         >
             // The cluster itself takes longer than this code, and the page already says that it is starting.
             <OnceShown shown=needs_diagram><Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () /></OnceShown>
@@ -183,6 +190,9 @@ fn Views(
         </Show>
         <Show when=has_inside>
             <Lazy view=lazy_insides />
+        </Show>
+        <Show when=move || has_mechanism.get()>
+            <Lazy view=lazy_mechanism />
         </Show>
         <TabPanel tab=OBJECTS class="object-pane" attr:translate="no" attr:hidden=move || !is_chosen(ClusterView::Objects)>
             <OnceShown shown=shows_objects><Lazy view=move || lazy_objects(shows_objects) /></OnceShown>

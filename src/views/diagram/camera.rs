@@ -106,7 +106,7 @@ impl Operator {
             Some(Narrator::Text | Narrator::Lab) => {
                 self.router.route.with_untracked(|route| matches!(route, Route::Lab(_)))
             }
-            Some(Narrator::Section) | None => false,
+            Some(Narrator::Section | Narrator::Drawing) | None => false,
         };
         let size = window.get_bounding_client_rect();
 

@@ -16,7 +16,7 @@ use crate::base::{
     lazy::{Lazy, LazyView, wasm_split},
 };
 use crate::link::world_link::{PanelFacet, Scene};
-use crate::views::{about::About, hooks::after};
+use crate::views::{about::About, hooks::after, mechanism::Offers};
 use actions::Actions;
 use commands::Commands;
 use leptos::{either::EitherOf3, html, prelude::*};
@@ -74,6 +74,7 @@ fn Open(name: Part) -> impl IntoView {
     let has_inside = move || inside().is_some() && (is_known.get() || is_group(&part.read_value(), &scene(world)));
     let enter = move |_| layout.inside.set(inside());
     let sections = subject.is_some().then(|| view! { <Sections chosen=section /> });
+    let offers = subject.is_some().then(|| view! { <Offers part=part.get_value() /> });
     let content = move || match (subject.clone(), section.get()) {
         (Some(subject), Section::Why) => EitherOf3::A(view! { <Causes subject /> }),
         (Some(subject), section) if section != Section::Status || matches!(*part.read_value(), Part::Object(_)) => {
@@ -125,6 +126,7 @@ fn Open(name: Part) -> impl IntoView {
             </div>
             {sections}
             <div class="panel-body" id=BODY tabindex="0" role="group" aria-label="What it is and does" node_ref=body>
+                {offers}
                 {content}
             </div>
             <Show when=move || has_faults.get()>

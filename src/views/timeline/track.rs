@@ -2,9 +2,9 @@
 
 use crate::base::{dom, paint::use_painter};
 use crate::link::world_link::TimelineFacet;
+use crate::views::hooks::use_width;
 use crate::views::story::TRACK;
-use leptos::{html, prelude::*, svg};
-use leptos_use_resize_observer::use_resize_observer;
+use leptos::{prelude::*, svg};
 use page::time::seconds_text;
 use picture::timeline::track::{self, Action, moved};
 use picture::timeline::{axis::Axis, words};
@@ -20,24 +20,13 @@ pub fn back_to_now(world: TimelineFacet) {
     dom::focus(TRACK);
 }
 
-/// The width of an element, now and after each change.
-fn width_of(element: NodeRef<html::Div>) -> RwSignal<f64> {
-    let width = RwSignal::new(0.0);
-    use_resize_observer(element, move |entries, _| {
-        if let Some(entry) = entries.last() {
-            width.set(entry.target().client_width().into());
-        }
-    });
-    width
-}
-
 #[component]
 pub fn Track(report: Memo<Timeline>) -> impl IntoView {
     let world = TimelineFacet::from_context();
     let cursor = world.history.looked_at;
     let report = Memo::new(move |_| page::timeline::for_track(report.get(), world.history.undrawn_since.get()));
     let slider = NodeRef::new();
-    let width = width_of(slider);
+    let width = use_width(slider);
     let axis = Memo::new(move |_| {
         report.with(|report| {
             let times: Vec<u64> = report.marks.iter().map(|mark| mark.at).collect();

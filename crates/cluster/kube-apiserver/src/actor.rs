@@ -10,11 +10,12 @@ use crate::decisions::RequestLog;
 use crate::options;
 use crate::server::state::Server;
 use kube_runtime::connection::{ConnectError, Listener, Network, Target};
-use kube_runtime::decisions::Inquiry;
+use kube_runtime::decisions::{AccessInquiry, Inquiry};
 use kube_runtime::flags::{ETCD_PATIENCE, NO_ETCD};
 use kube_runtime::{Daemon, Invocation, Log, Msg, Note, Summary};
 use protocol::Part;
 use protocol::decisions::Decisions;
+use protocol::mechanisms::Access;
 use protocol::store::ObjectWrite;
 
 /// The API server of a machine: its flags, and the process while it is running. It stores nothing on disk.
@@ -199,6 +200,10 @@ impl Daemon for ApiServer {
 
     fn writer(&self, revision: i64, key: &str) -> Option<Part> {
         self.request_log().writer(revision, key)
+    }
+
+    fn access(&self, inquiry: &AccessInquiry) -> Option<Access> {
+        self.server.as_ref()?.access(inquiry)
     }
 
     fn object_writes(&self) -> Vec<&ObjectWrite> {

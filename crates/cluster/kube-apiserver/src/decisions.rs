@@ -1,7 +1,7 @@
 //! The record of the latest requests: how far each has come, who wrote which revision, and which watchers were told.
 
 use crate::task::Task;
-use kube_api::{Request, Status, Verb, Words};
+use kube_api::{Request, Status, User, Verb, Words};
 use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, WORKLOADS, is_routine_key, remember};
 use net::HttpRequest;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, ObjectName};
@@ -9,6 +9,7 @@ use protocol::store::{ObjectWrite, WriteVerb};
 use protocol::{Part, Program};
 use sim::Time;
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 /// The most requests that are kept, and the most in a report.
 const REQUESTS_MAX: usize = 96;
@@ -40,6 +41,8 @@ pub(crate) struct RequestLog {
     object_writes: VecDeque<ObjectWrite>,
     /// The watchers of the latest revisions, because etcd's event can arrive before its response.
     notifications: VecDeque<(i64, Vec<Words>)>,
+    /// The latest request of a command that was not an administrator's, without its body, and the user that it had.
+    pub(crate) guest: Option<Box<(HttpRequest, Option<Arc<User>>)>>,
 }
 
 impl RequestLog {
@@ -106,6 +109,15 @@ impl RequestLog {
             watchers: Vec::new(),
         };
         self.add(Record { request, watchers: Vec::new() }, true);
+    }
+
+    /// Records the credentials of a command. `user` is `None` if they are not valid.
+    pub(crate) fn record_caller(&mut self, http: &HttpRequest, user: Option<&Arc<User>>) {
+        let is_admin = |group: &String| matches!(group.as_str(), "kubeadm:cluster-admins" | "system:masters");
+        if !user.is_some_and(|user| user.groups.iter().any(is_admin)) {
+            let head = HttpRequest { target: http.target.clone(), headers: http.headers.clone(), ..Default::default() };
+            self.guest = Some(Box::new((head, user.cloned())));
+        }
     }
 
     fn add(&mut self, record: Record, is_from_command: bool) {

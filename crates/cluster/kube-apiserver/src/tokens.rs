@@ -230,7 +230,7 @@ fn of_secret(cache: &Cache, token: &str) -> Option<User> {
     Some(account_user(secret.namespace(), name))
 }
 
-fn account_user(namespace: &str, name: &str) -> User {
+pub(super) fn account_user(namespace: &str, name: &str) -> User {
     let groups = vec![
         "system:serviceaccounts".into(),
         format!("system:serviceaccounts:{namespace}"),

@@ -2,13 +2,14 @@
 
 use crate::Invocation;
 use crate::connection::Listener;
-use crate::decisions::Inquiry;
+use crate::decisions::{AccessInquiry, Inquiry};
 use crate::journal::{Journal, Load};
 use crate::netfilter::Ruleset;
 use crate::{Log, Msg, Note};
 use machine_api::node::{Request, Response, RuntimeVerb};
 use protocol::Part;
 use protocol::decisions::Decisions;
+use protocol::mechanisms::Access;
 use protocol::store::ObjectWrite;
 use sim::{Actor, Input, NodeId, Out, Time};
 use std::sync::Arc;
@@ -54,6 +55,11 @@ pub trait Daemon {
     /// Its latest writes for commands of the learner, if it is an API server.
     fn object_writes(&self) -> Vec<&ObjectWrite> {
         Vec::new()
+    }
+
+    /// What an identity may do, if it is a running API server.
+    fn access(&self, _inquiry: &AccessInquiry) -> Option<Access> {
+        None
     }
 
     /// The packets that it has routed and the loads that it sends, if it is a node's host.

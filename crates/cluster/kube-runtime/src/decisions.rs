@@ -32,6 +32,15 @@ pub struct Inquiry {
     pub wants_example: bool,
 }
 
+/// Asks an API server what an identity may do. It changes nothing.
+pub struct AccessInquiry<'a> {
+    /// A `User`, a `Group` or a `ServiceAccount`; `None` for the latest one of a command that was not an administrator's.
+    pub identity: Option<&'a protocol::Subject>,
+    pub requests: &'a [protocol::mechanisms::Permission],
+    /// The bindings to report even if they do not apply.
+    pub bindings: &'a [protocol::Subject],
+}
+
 /// How well an object suits as an example for a beginner, from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Familiarity {

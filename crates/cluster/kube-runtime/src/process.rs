@@ -173,6 +173,10 @@ impl Daemon for Process {
         self.component.writer(revision, key)
     }
 
+    fn access(&self, inquiry: &crate::decisions::AccessInquiry) -> Option<protocol::mechanisms::Access> {
+        self.component.access(inquiry)
+    }
+
     fn object_writes(&self) -> Vec<&ObjectWrite> {
         self.component.object_writes()
     }

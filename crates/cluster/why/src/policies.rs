@@ -113,7 +113,11 @@ pub fn from_node(case: &mut Case, node: &Object, server: &Object) {
 
 /// Says what the policies that isolate a pod allow, and returns them.
 pub fn explain(case: &mut Case, pod: &Object, direction: Direction) -> Vec<Object> {
-    let policies = case.select("NetworkPolicy", pod.namespace(), &|policy| isolates(policy, pod, direction.name()));
+    let policies = isolating(case, pod, direction);
     policies.iter().take(POLICIES_MAX).for_each(|policy| case.add(Cause::Allows(policy.clone(), direction)));
     policies
+}
+
+pub fn isolating(case: &Case, pod: &Object, direction: Direction) -> Vec<Object> {
+    case.select("NetworkPolicy", pod.namespace(), &|policy| isolates(policy, pod, direction.name()))
 }

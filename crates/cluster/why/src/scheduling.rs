@@ -147,7 +147,7 @@ fn amount<'a>(all: Entries<'a, &'a Value>, resource: &str) -> i128 {
 }
 
 /// What a pod reserves on its node, in thousandths.
-fn requests(pod: &Object, resource: &str) -> i128 {
+pub fn requests(pod: &Object, resource: &str) -> i128 {
     let (spec, request) = (pod.as_pod().spec(), |one: Container| amount(one.resources().requests(), resource));
     let init = spec.init_containers().iter().map(request).max().unwrap_or(0);
     init.max(spec.containers().iter().map(request).sum()).max(amount(spec.resources().requests(), resource))

@@ -4,6 +4,7 @@
 mod capture;
 mod completion;
 mod help;
+mod mechanisms;
 mod proof;
 mod serving;
 mod stepping;
@@ -262,6 +263,7 @@ impl Driver {
                 self.observer.set_view(look);
             }
             ToWorld::Insides(targets) => self.inspector.subscribe(&targets),
+            ToWorld::Mechanism(query) => self.record_mechanism(&query),
             ToWorld::Debrief(lab) => out.push(FromWorld::Debrief(self.world.debrief(&lab))),
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
@@ -407,6 +409,7 @@ impl Driver {
             out.extend(self.inspector.report(&self.world, objects, self.time.past, wall));
         }
         present.into_iter().for_each(|present| self.world.cluster.show_present(present));
+        out.extend(self.report_mechanism(wall));
         if with_frame {
             self.report_timeline(out);
         }

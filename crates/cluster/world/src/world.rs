@@ -262,6 +262,11 @@ impl World {
 
     /// Sets the clock forward to a time before which nothing happens.
     fn move_to(&mut self, time: u64) {
+        if let Some(history) = self.history.as_ref().filter(|history| history.due < time)
+            && let Some(recorder) = &history.recorder
+        {
+            recorder.borrow_mut().sample(self, history.due);
+        }
         if let Some(history) = self.history.as_mut().filter(|history| history.due < time) {
             history.sample(&self.cluster, time);
         }

@@ -62,6 +62,8 @@ pub enum Inside {
     Decisions(Packed<Vec<Report>>),
     /// The latest command that has called anything, if that was etcd. Sent regardless of the current view.
     DirectCall(Option<DirectCall>),
+    /// The answer to [`crate::ToWorld::Mechanism`].
+    Mechanism(Packed<crate::mechanisms::Report>),
 }
 
 /// The cluster in the Raft view.

@@ -17,6 +17,7 @@ mod inside;
 mod kubernetes;
 mod lab;
 mod machines;
+pub mod mechanisms;
 mod migration;
 mod nodes;
 pub mod objects;
@@ -26,6 +27,7 @@ pub mod raft;
 pub mod record;
 pub mod release;
 pub mod restore;
+pub mod selection;
 mod session;
 pub mod store;
 mod story;
@@ -106,6 +108,8 @@ pub enum ToWorld {
     Insides(objects::Packed<Vec<decisions::Target>>),
     /// Asks for the disks; answered by [`FromWorld::Capture`].
     Capture(capture::Request),
+    /// Selects the mechanism that the page draws, so that [`Inside::Mechanism`] is sent. The default selects none.
+    Mechanism(objects::Packed<mechanisms::Query>),
 }
 
 impl ToWorld {

@@ -20,6 +20,7 @@ pub mod lab;
 pub mod lab_list;
 pub mod lab_source;
 pub mod lending;
+pub mod mechanism;
 pub mod moved;
 pub mod new_cluster;
 pub mod note;

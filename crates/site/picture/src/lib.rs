@@ -25,6 +25,7 @@ pub mod layers;
 pub mod layout;
 pub mod machines;
 pub mod map;
+pub mod mechanisms;
 pub mod objects;
 pub mod outline;
 pub mod panel;

@@ -13,7 +13,7 @@ use crate::views::console::{
     Output,
     log::{TypedRow, add_words},
 };
-use crate::views::help::TipCard;
+use crate::views::{help::TipCard, mechanism};
 use leptos::{either::Either, prelude::*};
 use lesson::spotlight::{Spotlight, View};
 use page::help::{ShownTips, WantsTips, place, subject_of, subscription};
@@ -142,7 +142,7 @@ fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoVi
     let dialogs = use_dialogs();
     let quote = tip.text.clone();
     let report = move |_| dialogs.open(SiteDialog::Report { quote: Some(quote.clone()) });
-    let show = subject_of(&tip).map(|part| view! { <ShowSubject world=tips.world part /> });
+    let show = subject_of(&tip).map(|part| view! { <ShowSubject world=tips.world part note=tip.explanation.as_ref().and_then(|why| why.note.clone()) /> });
 
     let alias = tip.alias.clone().map(|line| {
         let title = line.clone();
@@ -166,11 +166,15 @@ fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoVi
     }
 }
 
-/// The button that makes a part the subject of the picture.
+/// The button that makes a part the subject of the picture. `note` is the one that teaches its fault.
 #[component]
-fn ShowSubject(world: ConsoleFacet, part: Part) -> impl IntoView {
+fn ShowSubject(world: ConsoleFacet, part: Part, note: Option<String>) -> impl IntoView {
     let layout: Layout = expect_context();
     let show = move |_| {
+        if let Some(drawing) = note.as_ref().and_then(|note| page::mechanism::of_cause(&part, note)) {
+            return mechanism::show(*world, layout, part.clone(), drawing);
+        }
+
         world.spotlight.set(Narrator::Tip, Some(Spotlight::on([part.clone()])));
         world.spotlight.shows_all.set(false);
         if layout.view.get_untracked() != ClusterView::Objects {

@@ -10,7 +10,7 @@ use kube_api::{Reason, Request, Resource, Status, User};
 use protocol::decisions::Grant;
 
 pub(super) use escalation::check as check_escalation;
-pub(super) use rbac::{cache_grants, rules_of};
+pub(super) use rbac::{cache_grants, describe_bindings, rules_of};
 
 /// The attributes of a request.
 #[derive(Clone, Copy, Debug)]

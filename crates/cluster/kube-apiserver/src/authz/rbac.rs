@@ -6,6 +6,8 @@ use super::Attributes;
 use crate::cache::{Cache, Grants};
 use kube_api::rbac::{covers_resource, has};
 use kube_api::{Object, User};
+use protocol::Subject;
+use protocol::mechanisms::{Binding, Permission};
 
 const CLUSTER_BINDINGS: &str = "/registry/clusterrolebindings/";
 const BINDINGS: &str = "/registry/rolebindings/";
@@ -43,9 +45,65 @@ pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
 
 /// The first binding that allows a request, with its subject for the user.
 pub(super) fn granting_binding<'a>(cache: &'a Cache, attributes: &Attributes<'a>) -> Option<(&'a Object, &'a Value)> {
-    let allows = |role: &Object| role.list("/rules").iter().any(|rule| rule_allows(rule, attributes));
+    granting_bindings(cache, attributes).next()
+}
+
+fn granting_bindings<'a>(
+    cache: &'a Cache,
+    attributes: &Attributes<'a>,
+) -> impl Iterator<Item = (&'a Object, &'a Value)> {
+    let allows = move |role: &Object| role.list("/rules").iter().any(|rule| rule_allows(rule, attributes));
     bindings(cache, attributes.user, attributes.namespace)
-        .find(|(binding, _)| role_of(cache, binding).is_some_and(allows))
+        .filter(move |(binding, _)| role_of(cache, binding).is_some_and(allows))
+}
+
+/// The bindings of a user in all namespaces, and the `wanted` ones. Those that come with Kubernetes for whole groups only
+/// count if they allow one of the requests.
+pub(crate) fn describe_bindings(
+    cache: &Cache,
+    user: &User,
+    requests: &[(&Permission, Attributes)],
+    wanted: &[Subject],
+) -> Vec<Binding> {
+    let named = |kind: &str, namespace: &str, name: &str| Subject {
+        kind: kind.into(),
+        namespace: namespace.into(),
+        name: name.into(),
+    };
+    let words = |list: &Value| list.items().iter().map(|word| word.text().to_owned()).collect::<Vec<_>>();
+    let rule =
+        |rule: &Value| (words(&rule["verbs"]), [words(&rule["resources"]), words(&rule["nonResourceURLs"])].concat());
+
+    let mut granting = Vec::new();
+    for (permission, attributes) in requests {
+        granting.extend(granting_bindings(cache, attributes).map(|(binding, _)| (binding, *permission)));
+    }
+
+    let mut described = Vec::new();
+    for (_, binding) in cache.range(BINDINGS, "").chain(cache.range(CLUSTER_BINDINGS, "")) {
+        let name = named(binding.kind(), binding.namespace(), binding.name());
+        let subjects = binding.list("/subjects");
+        let own = subjects.iter().find(|subject| is_subject(subject, user, binding));
+        let is_personal =
+            own.is_some_and(|subject| subject["kind"] != "Group" || !binding.name().starts_with("system:"));
+        let grants: Vec<Permission> =
+            granting.iter().filter(|(by, _)| by.is(binding)).map(|(_, it)| (*it).clone()).collect();
+
+        if is_personal || !grants.is_empty() || wanted.contains(&name) {
+            described.push(Binding {
+                binding: name,
+                subjects: subjects
+                    .iter()
+                    .map(|it| named(it["kind"].text(), home(it, binding), it["name"].text()))
+                    .collect(),
+                applies: own.is_some(),
+                role: named(binding.text("/roleRef/kind"), "", binding.text("/roleRef/name")),
+                rules: role_of(cache, binding).map(|role| role.list("/rules").iter().map(rule).collect()),
+                grants,
+            });
+        }
+    }
+    described
 }
 
 /// The rules that apply to a user in a namespace.

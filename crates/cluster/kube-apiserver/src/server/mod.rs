@@ -1,6 +1,7 @@
 //! The running process. Each module adds methods to [`state::Server`], and calls only those of the modules below it:
 //! `input` is at the top, `process` in the middle, and `reply` near the bottom. `xtask/src/check/tidy/modules.rs` has the order.
 
+mod access;
 mod admission;
 mod audit;
 mod authn;

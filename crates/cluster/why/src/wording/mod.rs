@@ -23,7 +23,7 @@ pub mod notes;
 mod others;
 mod overview;
 mod pods;
-mod policies;
+pub mod policies;
 mod processes;
 mod repairs;
 mod requests;

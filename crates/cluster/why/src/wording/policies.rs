@@ -30,20 +30,14 @@ impl Link for Cause {
             }
             Self::DroppedFromNode { node, server } => dropped(node, &title(server), server.namespace()),
             Self::Allows(policy, direction) => {
-                let rules: Vec<String> =
-                    direction.rules(policy).iter().map(|one| rule(one, *direction, policy.namespace())).collect();
-                let allowed = match rules.as_slice() {
+                let allowed = match rules(policy, *direction).as_slice() {
                     [] => format!("isolates the pod and allows no {} connections", way(*direction)),
                     rules => format!("only allows connections {}", rules.join(", and ")),
                 };
                 show(format!("{} {allowed}.", title(policy)), describe(policy))
             }
             Self::PeerLabels(peer) => {
-                let mut labels = peer.object_meta().labels().json().clone();
-                if let Some(labels) = labels.as_object_mut() {
-                    labels.retain(|name, _| !name.ends_with("-hash"));
-                }
-                let (namespace, labels) = (peer.namespace(), selector::show_labels(&labels));
+                let (namespace, labels) = (peer.namespace(), own_labels(peer));
                 let text = format!("{} is in the namespace {namespace} and has the labels {labels}.", title(peer));
                 show(text, get(peer) + " --show-labels")
             }
@@ -52,6 +46,20 @@ impl Link for Cause {
             }
         }
     }
+}
+
+/// What each rule of a policy allows.
+pub fn rules(policy: &Object, direction: Direction) -> Vec<String> {
+    direction.rules(policy).iter().map(|one| rule(one, direction, policy.namespace())).collect()
+}
+
+/// The labels of a pod or a namespace, without those that Kubernetes adds.
+pub fn own_labels(object: &Object) -> String {
+    let mut labels = object.object_meta().labels().json().clone();
+    if let Some(labels) = labels.as_object_mut() {
+        labels.retain(|name, _| !name.ends_with("-hash") && !name.ends_with("/metadata.name"));
+    }
+    selector::show_labels(&labels)
 }
 
 pub fn way(direction: Direction) -> &'static str {

@@ -12,6 +12,7 @@ use calendar::micros::SECOND;
 use etcd::server::Server;
 use protocol::timeline::{Event, Mark, Requests};
 use protocol::{Fault, Input, Power, Role};
+use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -36,6 +37,15 @@ pub(crate) trait Witness {
     fn count(&mut self, cluster: &Cluster, now: u64, requests: &mut VecDeque<Requests>);
 }
 
+/// Collects the facts for the drawing of a mechanism. Worlds with only etcd are linked without it.
+pub(crate) trait Recorder {
+    /// Is called with each sample, so that a fast clock leaves no gaps.
+    fn sample(&mut self, world: &World, at: u64);
+
+    /// What is new, if a report is due. `wall` is the wall time since the last call.
+    fn report(&mut self, world: &World, past: Option<u64>, wall: u64) -> Option<protocol::Inside>;
+}
+
 /// What has happened since the preparation of a world.
 pub(crate) struct History {
     /// All marks but those of commands, which the terminals remember.
@@ -56,6 +66,8 @@ pub(crate) struct History {
     /// Oldest first, and never empty.
     moments: VecDeque<Arc<Moment>>,
     witness: Option<Box<dyn Witness>>,
+    /// Only while the page draws a mechanism. It reads the world that holds it.
+    pub recorder: Option<RefCell<Box<dyn Recorder>>>,
     /// Whether the world is a lab's, whose faults you are meant to find yourself.
     pub is_lab: bool,
     pulse: Vec<Pulse>,
@@ -90,6 +102,7 @@ impl History {
             leader: leader(&first),
             moments: [Arc::new(first)].into(),
             witness,
+            recorder: None,
             is_lab,
             pulse: Vec::new(),
             input_at: 0,

@@ -22,11 +22,13 @@ mod unreported;
 mod visitors;
 mod witness;
 
+use crate::history::Recorder;
 use crate::{World, cluster::Cluster, quiet::written, view};
 pub(crate) use failures::{failed_calls, ways};
 use protocol::{
     ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Program, ServiceView, Session,
 };
+use protocol::{mechanisms::Query, objects::Packed};
 use registry::Registry;
 pub(crate) use registry::{store, stored, stored_revision};
 use routing::Rules;
@@ -126,6 +128,9 @@ pub(crate) trait Reporter {
     /// Notes which view the page shows.
     fn subscribe(&mut self, view: &protocol::Subscription);
 
+    /// What collects the facts for a drawing; `None` without a query.
+    fn recorder(&self, query: &Packed<Query>) -> Option<Box<dyn Recorder>>;
+
     /// Notes the earlier time that the page shows, or that it shows the present again.
     fn look_at(&mut self, past: Option<u64>);
 
@@ -213,6 +218,10 @@ impl Reporter for Observer {
     fn subscribe(&mut self, view: &protocol::Subscription) {
         self.viewer.subscribe(view);
         self.flows.refresh();
+    }
+
+    fn recorder(&self, query: &Packed<Query>) -> Option<Box<dyn Recorder>> {
+        Some(Box::new(graph::Record::new(query.open()?)))
     }
 
     fn look_at(&mut self, past: Option<u64>) {

@@ -40,6 +40,14 @@ fn control(control: &Control) -> String {
             "<button type=\"button\" class=\"button scene-switch\" role=\"switch\" aria-checked=\"{}\">{label}</button>",
             start == 1
         ),
+        ControlKind::Slider if control.has_names() => {
+            let mut buttons = String::new();
+            for (index, position) in control.positions.iter().enumerate() {
+                let (is_chosen, name) = (index == start, escape(&position.value));
+                buttons += &format!("<button type=\"button\" aria-pressed=\"{is_chosen}\">{name}</button>");
+            }
+            format!("<div class=\"scene-slider scene-names\"><span>{label}</span>{buttons}</div>")
+        }
         ControlKind::Slider => format!(
             "<label class=\"scene-slider\"><span>{label}</span><input type=\"range\" max=\"{}\" value=\"{start}\">\
              <b>{}</b></label>",

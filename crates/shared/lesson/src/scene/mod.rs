@@ -15,6 +15,7 @@ pub use html::{STILL, still_marker};
 pub const SETUP_ERRORS: &str = "/tmp/.scene-setup";
 /// What a slider's commands have in the place of its value.
 const VALUE: &str = "{{value}}";
+const NAMES_MAX: usize = 5;
 
 /// A scene with its texts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -175,6 +176,14 @@ impl Scene {
 
     pub fn has_kubernetes(&self) -> bool {
         self.sides.iter().any(|side| side.world.kubernetes.is_some())
+    }
+}
+
+impl Control {
+    /// Whether it is a slider whose values are a few names. They get a button each, because a track would hide them.
+    pub fn has_names(&self) -> bool {
+        let is_name = |position: &Position| position.value.starts_with(char::is_alphabetic);
+        self.kind == ControlKind::Slider && self.positions.len() <= NAMES_MAX && self.positions.iter().all(is_name)
     }
 }
 

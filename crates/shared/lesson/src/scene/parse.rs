@@ -21,7 +21,7 @@ const EXPERIMENTS: [(&str, &str); 3] = [
     ("autoscaler", include_str!("experiments/autoscaler.txt")),
 ];
 
-const SECTIONS: &str = "world, show, setup, compare, traffic, button, switch, off, slider, chart, watch, goal, \
+const SECTIONS: &str = "world, view, show, setup, compare, traffic, button, switch, off, slider, chart, watch, goal, \
                         solution, also right, wrong, result, speed or within";
 const MAY_FAIL: &str = " (may fail)";
 const WITHIN: u64 = 20 * SECOND;
@@ -119,7 +119,8 @@ impl Draft {
     fn add_setting(&mut self, name: &str, rest: &str, text: &str, first_line: u32) -> Result<(), String> {
         let scene = &mut self.block.scene;
         let is_builtin_chart = name == "chart" && matches!(rest, "requests" | "pods");
-        let is_one_line = matches!(name, "world" | "show" | "traffic" | "speed" | "within") || is_builtin_chart;
+        let is_one_line =
+            matches!(name, "world" | "view" | "show" | "traffic" | "speed" | "within") || is_builtin_chart;
         let needs_rest = is_one_line || matches!(name, "compare" | "button" | "switch" | "slider" | "chart" | "goal");
 
         if needs_rest && rest.is_empty() {
@@ -132,6 +133,7 @@ impl Draft {
         match name {
             "" | "result" => {}
             "world" => self.world = world(rest)?,
+            "view" => scene.spotlight.view = Some(focus::view(rest, first_line).map_err(|error| error.what)?),
             "show" => self.show(rest),
             "traffic" => scene.traffic = Some(traffic(rest)?),
             "speed" => scene.speed = speed(rest)?,
@@ -233,6 +235,12 @@ fn is_complete(scene: &Scene) -> Result<(), String> {
         if scene.controls[..index].iter().any(|other| other.label == control.label) {
             return Err(format!("two controls have the label `{}`", control.label));
         }
+    }
+
+    match scene.spotlight.view {
+        Some(View::Objects | View::Files | View::Inside(_)) => return Err("a scene cannot have this view".into()),
+        Some(View::Mechanism(_)) if !scene.has_kubernetes() => return Err("this view needs Kubernetes".into()),
+        _ => {}
     }
 
     let is_diagram = scene.spotlight.view == Some(View::Diagram);

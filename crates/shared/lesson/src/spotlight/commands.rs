@@ -57,7 +57,7 @@ fn view_for(step: &Step, subject: &Spotlight, page: &Spotlight, setup: &LabSetup
         View::Raft => View::Raft,
         View::Keys if has_button && setup.kubernetes.is_none() => View::Raft,
         _ if has_button => View::Diagram,
-        View::Objects if !has_objects => View::Diagram,
+        View::Objects | View::Mechanism(_) if !has_objects => View::Diagram,
         view => view,
     }
 }

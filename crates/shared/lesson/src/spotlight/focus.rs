@@ -1,20 +1,36 @@
 //! The words of `focus` and `view`, with which the Markdown of a note, a step or a lab chooses its subject.
 
+use protocol::mechanisms::{Mechanism, Permission};
 use protocol::{Nodes, Part, decisions};
 
 use super::{CONTAINERS, ETCD, Objects, Target, View, named, objects};
 use crate::error::ParseError;
 
-const VIEWS: [(&str, View); 5] = [
+const VIEWS: [(&str, View); 10] = [
     ("diagram", View::Diagram),
     ("objects", View::Objects),
     ("raft", View::Raft),
     ("keys", View::Keys),
     ("files", View::Files),
+    ("reach", View::Mechanism(Mechanism::Reach)),
+    ("access", View::Mechanism(Mechanism::Access(Vec::new()))),
+    ("amounts", View::Mechanism(Mechanism::Amounts)),
+    ("contents", View::Mechanism(Mechanism::Contents)),
+    ("lives", View::Mechanism(Mechanism::Lives)),
 ];
 
-/// Reads the name of a view, or `inside scheduler`.
+/// The kinds that only the drawings of mechanisms can have as their subject.
+const DRAWN_KINDS: [&str; 6] =
+    ["User", "Group", "ServiceAccount", "RoleBinding", "ClusterRoleBinding", "PodDisruptionBudget"];
+
+/// Reads the name of a view, `inside scheduler`, or `access get pods, delete pods in prod`.
 pub(crate) fn view(text: &str, line: u32) -> Result<View, ParseError> {
+    if let Some(requests) = text.strip_prefix("access ") {
+        let requests: Option<Vec<Permission>> = requests.split(',').map(permission).collect();
+        let what = "write the requests as in `access get pods, delete pods in prod`";
+        return Ok(View::Mechanism(Mechanism::Access(requests.ok_or_else(|| ParseError::new(line, what))?)));
+    }
+
     let inside = text.strip_prefix("inside ").and_then(decisions::Target::parse).map(View::Inside);
     let view = VIEWS.into_iter().find(|(name, _)| *name == text).map(|(_, view)| view);
 
@@ -22,6 +38,15 @@ pub(crate) fn view(text: &str, line: u32) -> Result<View, ParseError> {
         let names = VIEWS.map(|(name, _)| name).join(", ");
         ParseError::new(line, format!("there is no view `{text}`; use one of {names}, or inside COMPONENT"))
     })
+}
+
+fn permission(words: &str) -> Option<Permission> {
+    let (verb, resource, namespace) = match words.split_whitespace().collect::<Vec<_>>()[..] {
+        [verb, resource] => (verb, resource, None),
+        [verb, resource, "in", namespace] => (verb, resource, Some(namespace.to_owned())),
+        _ => return None,
+    };
+    Some(Permission { verb: verb.to_owned(), resource: resource.to_owned(), namespace })
 }
 
 /// What the words of a `focus` name. A word that names nothing becomes a target that no picture has.
@@ -54,6 +79,7 @@ fn target(word: &str) -> Target {
 pub fn is_valid(word: &str, is_component: impl Fn(&str) -> bool) -> bool {
     match (target(word), word.split_once('/')) {
         (Target::File(_), _) | (_, Some((ETCD, _))) => true,
+        (Target::Objects(objects), _) if DRAWN_KINDS.contains(&objects.kind.as_str()) => true,
         (Target::Objects(objects), _) => objects::kind_of(&objects.kind) == Some(&objects.kind),
         (Target::Part(part), Some((_, node))) => part.program().is_some() && Nodes::is_name(node),
         (Target::Part(_), None) => word == CONTAINERS || Nodes::is_name(word) || is_component(word),

@@ -1,6 +1,6 @@
 //! What the task bar says about a scene.
 
-use super::{Pace, Stage};
+use super::{Pace, Stage, wording};
 use crate::task_bar::{Bar, Button, TaskState};
 use lesson::scene::{Choice, Goal};
 
@@ -28,6 +28,10 @@ impl Stage {
             _ => "Reach the goal of this figure",
         };
         let (state, reply) = self.reply();
+        let reply = match self.looks_at {
+            Some(_) => format!("The picture shows the cluster {}.", wording::clock(self)),
+            None => reply,
+        };
 
         let mut help = Vec::new();
         if state == TaskState::Wrong && self.before.is_some() {
@@ -71,7 +75,10 @@ impl Stage {
         let is_untouched = run.acted.is_empty() && !run.is_busy();
         let says = run.verdict.as_deref().unwrap_or_default();
         let (state, reply) = match (&self.scene.goal, self.pace()) {
-            _ if self.solved_after == Some(run.acted.len()) => (TaskState::Done, "You have reached the goal."),
+            _ if run.meets_goal => (TaskState::Done, "You have reached the goal."),
+            _ if run.is_solved && !says.is_empty() => {
+                return (TaskState::Done, format!("You reached this goal earlier. {says}"));
+            }
             _ if run.is_solved || self.is_ticked && is_untouched => (TaskState::Done, "You reached this goal earlier."),
             _ if is_untouched => (TaskState::Open, "Use the controls in the text."),
 

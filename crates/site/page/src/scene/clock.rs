@@ -11,6 +11,8 @@ const DULL: u64 = 3 * SECOND / 2;
 const OVERTIME: u64 = 2;
 /// The number of skips that the scene's `within` takes if nothing happens.
 const SKIPS: u64 = 8;
+/// For how long the clock runs at half its speed when something goes wrong, in your time.
+const SLOW_MOTION: u64 = 4 * SECOND;
 
 /// What the clock does, from busiest to calmest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,9 +36,9 @@ pub(super) struct Clock {
     changed_at: u64,
     /// Until when it runs even if nothing changes.
     awake_until: u64,
-    /// The time at which the current skip began, and the time that skips have taken since the latest control.
+    /// The time at which the current skip began.
     pub skipping_since: Option<u64>,
-    pub skipped: u64,
+    slow_until: u64,
     /// Whether you have asked it to hurry since the latest control.
     pub is_hurried: bool,
 }
@@ -51,7 +53,7 @@ impl Clock {
             changed_at: 0,
             awake_until: 0,
             skipping_since: None,
-            skipped: 0,
+            slow_until: 0,
             is_hurried: false,
         }
     }
@@ -71,11 +73,20 @@ impl Clock {
         self.acted_at = now;
         self.changed_at = now;
         self.awake_until = now + self.within;
-        self.skipped = 0;
     }
 
     pub fn change(&mut self, now: u64) {
         self.changed_at = now;
+    }
+
+    /// Gives you time to see a failure.
+    pub fn slow_down(&mut self, now: u64) {
+        self.slow_until = now + self.scaled(SLOW_MOTION) / 2;
+        self.change(now);
+    }
+
+    pub fn is_slow(&self, now: u64) -> bool {
+        now < self.slow_until && !self.is_hurried
     }
 
     /// Stops waiting for effects, because the one that counts is there.
@@ -91,14 +102,10 @@ impl Clock {
     /// By how much to hurry now, if at all. `is_busy` says that a command is running.
     pub fn skip(&self, now: u64, is_busy: bool) -> Option<u64> {
         // Slow motion is for watching timers.
-        let is_dull = self.speed >= 1_000 && now >= self.changed_at + self.scaled(DULL);
+        let is_dull = self.speed >= 1_000 && now >= self.changed_at.max(self.slow_until) + self.scaled(DULL);
         let stride = (self.within / SKIPS).max(3 * SECOND);
         let left = if is_busy { stride } else { self.awake_until.saturating_sub(now) };
 
         ((is_dull || self.is_hurried) && self.skipping_since.is_none() && left > SECOND).then_some(stride.min(left))
-    }
-
-    pub fn end_skip(&mut self, now: u64) {
-        self.skipped += self.skipping_since.take().map_or(0, |since| now.saturating_sub(since));
     }
 }

@@ -51,6 +51,8 @@ pub enum Event {
     SkipAhead,
     /// Pauses the clock, resumes it, or lets a scene at rest run on.
     ToggleClock,
+    /// Shows an earlier world time and holds the clock, or returns to the present.
+    LookAt(Option<u64>),
     /// Takes back the latest choice or line.
     Undo,
     Restart,
@@ -84,8 +86,10 @@ pub struct Stage {
     pub restarts: u32,
     /// Whether you have ever reached the goal, also on an earlier visit.
     pub is_ticked: bool,
-    /// How many acts it took to reach the goal since the latest start.
-    solved_after: Option<usize>,
+    /// Whether the goal has been recorded since the latest start.
+    is_recorded: bool,
+    /// The earlier world time that the picture shows.
+    pub looks_at: Option<u64>,
     /// The stages of help that you have opened.
     hints: u8,
     /// Your latest choices, since you last typed a line or pressed the picture.
@@ -108,7 +112,8 @@ impl Stage {
             scene,
             restarts: 0,
             is_ticked: false,
-            solved_after: None,
+            is_recorded: false,
+            looks_at: None,
             hints: 0,
             choices: Vec::new(),
             earlier: Vec::new(),
@@ -142,8 +147,14 @@ impl Stage {
             Event::Hint => self.hints = self.hints.saturating_add(1),
             Event::SkipAhead => {
                 self.is_paused = false;
+                self.looks_at = None;
                 self.runs.iter_mut().for_each(Run::hurry);
             }
+            Event::LookAt(time) => {
+                let (first, now) = self.main_run().span().into_inner();
+                self.looks_at = time.filter(|time| *time < now).map(|time| time.max(first));
+            }
+            Event::ToggleClock if self.looks_at.is_some() => self.looks_at = None,
             Event::ToggleClock if self.can_run_on() => self.runs.iter_mut().for_each(Run::wake),
             Event::ToggleClock => self.is_paused = !self.is_paused,
             Event::Undo => {
@@ -156,13 +167,13 @@ impl Stage {
             Event::Died(side, reason) => self.runs[side].fail(reason),
         }
 
-        if self.main_run().is_solved && self.solved_after.is_none() {
-            self.solved_after = Some(self.main_run().acted.len());
+        if self.main_run().is_solved && !self.is_recorded {
+            self.is_recorded = true;
             self.is_ticked = true;
             effects.push(Effect::Record(if self.hints > 0 { Level::Helped } else { Level::Alone }));
         }
 
-        let may_tick = self.is_seen && !self.is_paused;
+        let may_tick = self.is_seen && !self.is_paused && self.looks_at.is_none();
         for run in &mut self.runs {
             effects.extend(run.go_on(self.has_turn, may_tick));
         }
@@ -178,6 +189,7 @@ impl Stage {
 
     /// Acts that you queue while a command runs are undone together with it.
     fn remember(&mut self) {
+        self.looks_at = None;
         if self.runs.iter().any(Run::is_busy) {
             return;
         }
@@ -251,7 +263,7 @@ impl Stage {
     /// What the clock does: that of the busiest side.
     pub fn pace(&self) -> Pace {
         let busiest = self.runs.iter().map(Run::pace).min().unwrap_or(Pace::AtRest);
-        if self.is_paused { Pace::Paused } else { busiest }
+        if self.is_paused || self.looks_at.is_some() && busiest != Pace::AtRest { Pace::Paused } else { busiest }
     }
 
     /// Whether its clocks have stopped by themselves. A worker can still be starting, or answering a check.

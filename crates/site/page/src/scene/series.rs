@@ -38,10 +38,6 @@ impl Series {
         }
     }
 
-    pub fn latest(&self) -> Option<Column> {
-        self.values.values().next_back().copied()
-    }
-
     /// The columns up to the world time `now`, each with its first second. They begin with the first value.
     pub fn columns(&self, now: u64) -> Vec<(u64, Column)> {
         let Some(earliest) = self.values.keys().next() else { return Vec::new() };

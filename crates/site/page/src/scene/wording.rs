@@ -19,21 +19,20 @@ pub fn transcript(stage: &Stage) -> Vec<Line> {
     lines
 }
 
-/// What the clock does, and how much it has skipped.
+/// What the clock does, or which moment you are looking at.
 pub fn clock(stage: &Stage) -> String {
-    let skipped = match (stage.main_run().skipped() / SECOND) as u32 {
-        0 => String::new(),
-        seconds @ ..120 => format!(" · {seconds} s skipped"),
-        seconds => format!(" · {} skipped", count(seconds / 60, "minute")),
-    };
+    if let Some(at) = stage.looks_at {
+        return format!("{} ago", count(stage.main_run().now.saturating_sub(at).div_ceil(SECOND) as u32, "second"));
+    }
 
     match (stage.pace(), stage.scene.speed) {
         (Pace::Starting, _) => "Starting its cluster…".to_owned(),
         (Pace::Paused, _) => "Paused".to_owned(),
-        (Pace::Skipping, _) => format!("Hurrying{skipped}"),
-        (Pace::AtRest, _) => format!("Waiting for you{skipped}"),
-        (Pace::Running, 1_000) => format!("Live{skipped}"),
-        (Pace::Running, speed @ 1_001..) => format!("Live at {}× speed{skipped}", speed / 1_000),
+        (Pace::Skipping, _) => "Hurrying".to_owned(),
+        (Pace::AtRest, _) => "Waiting for you".to_owned(),
+        (Pace::Running, _) if stage.main_run().is_slow => "Slowed down".to_owned(),
+        (Pace::Running, 1_000) => "Live".to_owned(),
+        (Pace::Running, speed @ 1_001..) => format!("Live at {}× speed", speed / 1_000),
         (Pace::Running, speed) => format!("Live at 1/{} speed", 1_000 / speed.max(1)),
     }
 }

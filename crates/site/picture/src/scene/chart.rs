@@ -48,7 +48,7 @@ pub(super) fn draw(chart: &Chart, series: &Series, run: &Run) -> Node {
         .kid(el("path", "scene-acted").with("d", &marks))
         .kids_after(limit.map(|limit| el("path", "scene-limit").with("d", &line(HEIGHT - height(limit)))));
 
-    let (class, label, fine, bad) = words(chart, series, &columns);
+    let (class, label, fine, bad) = words(chart, &series.columns(run.now));
     let head = el("p", "")
         .kid(el("span", "").text(&format!("{label}, over {}", span(series))))
         .kid(el("b", "").text(&fine))
@@ -70,9 +70,9 @@ fn span(series: &Series) -> String {
 }
 
 /// The class of a chart, its name, and its values: what is fine, and what is not.
-fn words<'a>(chart: &'a Chart, series: &Series, columns: &[(u64, Column)]) -> (&'static str, &'a str, String, String) {
+fn words<'a>(chart: &'a Chart, columns: &[(u64, Column)]) -> (&'static str, &'a str, String, String) {
     let unless_zero = |number: u32, words: &str| if number == 0 { String::new() } else { format!("{number} {words}") };
-    let latest = series.latest();
+    let latest = columns.last().map(|(_, value)| *value);
 
     match chart {
         Chart::Requests => {

@@ -4,12 +4,17 @@ mod chart;
 mod objects;
 
 use crate::element::el;
+use crate::mechanisms::{self, Period};
 use crate::raft::{self, Overlay, Packet, members::Clusters};
 use crate::store;
 use lesson::scene::{Act, Scene};
 use lesson::spotlight::View;
+use page::mechanism::Film;
 use page::scene::{Pace, Run, Stage};
 use protocol::{Fault, Power};
+
+/// A picture from the build has to fit a phone.
+const STILL_WIDTH: f32 = 360.0;
 
 /// A press asks for something in the picture of etcd's members.
 pub type Node = crate::element::Node<raft::Action>;
@@ -22,38 +27,58 @@ pub struct Easel {
 }
 
 impl Easel {
-    /// An element for each side. `packets` are the messages between the members of the last one.
-    pub fn draw(&mut self, stage: &Stage, packets: &[Packet<'_>]) -> Vec<Node> {
+    /// An element for each side, in `width` pixels. `packets` are the messages between the members of the last one.
+    pub fn draw(&mut self, stage: &Stage, packets: &[Packet<'_>], width: f32) -> Vec<Node> {
         let scene = &*stage.scene;
         if stage.pace() == Pace::AtRest {
             self.heights.clear();
         }
         self.heights.resize_with(stage.runs.len(), Default::default);
 
-        let side = |((run, side), heights): ((&Run, &lesson::scene::Side), &mut objects::Heights)| {
+        let packets = if stage.runs.len() == 1 && stage.looks_at.is_none() { packets } else { &[] };
+        let mut sides = Vec::new();
+        for ((present, side), heights) in stage.runs.iter().zip(&scene.sides).zip(&mut self.heights) {
+            // The clocks of two sides differ by their setups.
+            let past = stage.looks_at.map(|at| present.now.saturating_sub(stage.main_run().now.saturating_sub(at)));
+            let earlier = past.map(|at| present.as_of(at));
+            let run = earlier.as_ref().unwrap_or(present);
+
             let label = (!side.label.is_empty()).then(|| el("p", "scene-label").text(&side.label));
             let charts = scene.charts.iter().zip(&run.series).map(|(chart, series)| chart::draw(chart, series, run));
             let watched = scene.watch.as_ref().map(|command| watch(command, &run.watched));
-
-            let picture = match scene.spotlight.view {
-                Some(View::Raft) => Some(members(scene, run, if stage.runs.len() == 1 { packets } else { &[] })),
-                Some(View::Keys) => keys(run),
+            let picture = match (&run.film, &scene.spotlight.view) {
+                (Some(film), _) => {
+                    Some(mechanisms::draw(film, &period(scene, present, film, past), width / stage.runs.len() as f32))
+                }
+                (_, Some(View::Raft)) => Some(members(scene, run, packets)),
+                (_, Some(View::Keys)) => keys(run),
                 _ => objects::draw(scene, run, heights),
             };
-            el("div", "scene-side").kids(label.into_iter().chain(picture).chain(charts).chain(watched).collect())
-        };
-        stage.runs.iter().zip(&scene.sides).zip(&mut self.heights).map(side).collect()
+
+            let class = if run.film.is_some() { "scene-side has-mechanism" } else { "scene-side" };
+            sides.push(el("div", class).kids(label.into_iter().chain(picture).chain(charts).chain(watched).collect()));
+        }
+        sides
     }
 
     /// The picture without anything to press, as markup.
     pub fn still(stage: &Stage) -> String {
-        let sides = Self::default().draw(stage, &[]);
+        let sides = Self::default().draw(stage, &[], STILL_WIDTH);
         let shapes = |side: Node| side.inert::<()>().markup().replace(".0\"", "\"");
         format!(
             "<div class=\"scene-sides\" aria-hidden=\"true\" inert>{}</div>",
             sides.into_iter().map(shapes).collect::<String>()
         )
     }
+}
+
+/// It has room for the whole effect of a control from the start, so that its scale stays the same.
+fn period(scene: &Scene, run: &Run, film: &Film, past: Option<u64>) -> Period {
+    let from = film.began_at().unwrap_or(0).max(*run.span().start());
+    let acted_at = run.acted.last().copied();
+    let until = film.now.max(acted_at.unwrap_or(from) + scene.within);
+
+    Period { from, until, shown: past.unwrap_or(film.now).max(from), acted_at }
 }
 
 /// Whether you can kill members and cut links in the picture. A goal is about the controls.
@@ -97,6 +122,6 @@ fn watch(command: &str, output: &str) -> Node {
     let is_table = output.lines().next().is_some_and(|head| head.trim().contains("   "));
 
     el("div", if is_table { "scene-watch is-table" } else { "scene-watch" })
-        .kid(el("p", "").kid(el("span", "").text("Now: ")).kid(el("code", "").text(command)))
+        .kid(el("p", "").kid(el("code", "").text(command)))
         .kid(el("pre", "").with("tabindex", "0").text(output))
 }

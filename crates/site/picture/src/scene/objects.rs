@@ -15,8 +15,8 @@ use protocol::{Nodes, Part};
 use std::sync::Arc;
 
 /// The width of a picture in its own units, and of one that stands beside another. A phone shows both nearly as large.
-const WIDTH: f32 = 416.0;
-const HALF: f32 = 200.0;
+const WIDTH: f32 = 384.0;
+const HALF: f32 = 184.0;
 /// The pane for which the whole diagram is laid out, in pixels.
 const DIAGRAM: (f32, f32) = (420.0, 480.0);
 /// The lane for the traffic beside the pods, and the space inside the frame of a node.

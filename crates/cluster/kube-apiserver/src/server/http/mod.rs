@@ -31,7 +31,11 @@ impl Server {
             reply(node, id, HttpResponse::new(400, "", "").with(container_api::TLS_ALERT, "protocol version"), out);
             return None;
         }
-        let (user, credential) = match self.authenticate(request) {
+        let authenticated = self.authenticate(request);
+        if out.cause().root != 0 {
+            self.request_log.record_caller(request, authenticated.as_ref().ok().map(|(user, _)| user));
+        }
+        let (user, credential) = match authenticated {
             Ok(known) => known,
             Err(status) => {
                 if let Some(why) = self.certificate_error(request) {

@@ -6,6 +6,7 @@ mod cards;
 mod chains;
 mod details;
 mod facts;
+mod mechanisms;
 mod meters;
 mod name_server;
 mod rollouts;
@@ -16,6 +17,7 @@ mod uses;
 mod workloads;
 
 pub(super) use facts::route_rules;
+pub(super) use mechanisms::Record;
 pub(super) use routes::serves;
 
 use super::registry::store;

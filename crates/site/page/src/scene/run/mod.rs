@@ -1,6 +1,7 @@
 //! One cluster of a scene: what it is told, and what it has reported.
 
 mod orders;
+mod past;
 mod questions;
 mod reports;
 
@@ -9,6 +10,7 @@ use super::clock::{Clock, Pace};
 use super::series::{Column, Series};
 use super::transcript::{Line, Transcript};
 use crate::cluster;
+use crate::mechanism::{self, Film};
 use lesson::scene::{Act, ControlKind, Scene, Traffic};
 use protocol::store::KeysView;
 use protocol::timeline::TimelineRequest;
@@ -59,6 +61,8 @@ pub struct Run {
     pub now: u64,
     clock: Clock,
     is_ticking: bool,
+    /// Whether the worker has been told to slow down.
+    pub(super) is_slow: bool,
     /// Whether the cluster has been ready, and whether the worker has reported it since it was last started.
     has_opened: bool,
     pub has_picture: bool,
@@ -99,7 +103,13 @@ pub struct Run {
     pub series: Vec<Series>,
     /// The output of the scene's `watch`.
     pub watched: String,
+    /// If the picture is the drawing of a mechanism.
+    pub film: Option<Film>,
+    past: past::Past,
+    /// Whether the goal has been reached, after how many acts, and whether it holds after the latest one.
     pub is_solved: bool,
+    solved_after: Option<usize>,
+    pub(super) meets_goal: bool,
     /// What the goal's check has said last; `None` before its first answer.
     pub verdict: Option<String>,
 }
@@ -115,6 +125,7 @@ impl Run {
             now: 0,
             clock: Clock::new(&scene),
             is_ticking: false,
+            is_slow: false,
             has_opened: false,
             has_picture: false,
             skips: 0,
@@ -141,7 +152,11 @@ impl Run {
             wire: Vec::new(),
             series: scene.charts.iter().map(|chart| Series::new(&scene, chart)).collect(),
             watched: String::new(),
+            film: mechanism::query(&scene.spotlight).map(Film::new),
+            past: past::Past::default(),
             is_solved: false,
+            solved_after: None,
+            meets_goal: false,
             verdict: None,
             scene,
         }
@@ -160,11 +175,6 @@ impl Run {
         let mut waiting = Transcript::default();
         self.queue.iter().for_each(|(_, act)| waiting.add_act(act));
         [&self.transcript.lines[..], &waiting.lines].concat()
-    }
-
-    /// The world time that the clock has skipped since the latest control, in microseconds.
-    pub fn skipped(&self) -> u64 {
-        self.clock.skipped
     }
 
     /// The requests since the latest button: answered, and failed.
@@ -259,14 +269,26 @@ impl Run {
         self.skips = 0;
         self.renew_at = 0;
         self.asked.1 = None;
-        self.clock.end_skip(self.now);
+        self.is_slow = false;
+        self.clock.skipping_since = None;
         self.outbox.clear();
+    }
+
+    /// This also ends a skip.
+    fn send_speed(&mut self) {
+        let speed = if self.is_slow { self.scene.speed / 2 } else { self.scene.speed };
+        self.outbox.push(ToWorld::Clock(ClockControl::Speed(speed)));
     }
 
     fn drive_clock(&mut self, may_tick: bool) {
         let should_tick = may_tick && !self.is_at_rest();
         if std::mem::replace(&mut self.is_ticking, should_tick) != should_tick {
             self.outbox.push(ToWorld::Clock(if should_tick { ClockControl::Play } else { ClockControl::Pause }));
+        }
+
+        let is_slow = self.clock.is_slow(self.now);
+        if std::mem::replace(&mut self.is_slow, is_slow) != is_slow {
+            self.send_speed();
         }
 
         // A chart gets a value between two skips.

@@ -6,7 +6,7 @@ use crate::scene::LineKind;
 use calendar::micros::SECOND;
 use lesson::scene::{Act, ControlKind, Traffic};
 use lesson::step::press_targets;
-use protocol::{ClockControl, Fault, Input, ToWorld};
+use protocol::{Fault, Input, ToWorld};
 
 /// How long a command may take beyond the scene's `within`.
 const COMMAND_TIMEOUT: u64 = 60 * SECOND;
@@ -82,8 +82,7 @@ impl Run {
             self.requests.clear();
         }
         if self.clock.skipping_since.is_some() {
-            // Any control of the clock ends a skip.
-            self.outbox.push(ToWorld::Clock(ClockControl::Speed(self.scene.speed)));
+            self.send_speed();
         }
 
         self.transcript.add_act(&act);
@@ -92,6 +91,8 @@ impl Run {
         self.clock.is_hurried = false;
         self.has_hung = false;
         self.verdict = None;
+        self.meets_goal = false;
+        self.past.failed_at = None;
         // An answer about the cluster before this act must not count for the goal.
         self.asked.1.take_if(|question| *question == Question::Goal);
 

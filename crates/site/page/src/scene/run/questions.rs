@@ -53,7 +53,9 @@ impl Run {
             },
             Question::Watch => scene.watch.as_ref().map(|script| format!("echo {FIRST_LINE}; {{\n{script}\n}} 2>&1")),
             Question::Goal => {
-                let is_open = !self.is_solved && !self.is_busy() && self.side + 1 == scene.sides.len();
+                // After further acts, the check describes the present again.
+                let is_settled = self.solved_after == Some(self.acted.len());
+                let is_open = !is_settled && !self.is_busy() && self.side + 1 == scene.sides.len();
                 let goal = scene.goal.as_ref().filter(|_| is_open)?;
 
                 let pressed = quoted(self.pressed.map_or("", |(button, _)| &scene.controls[button].label));
@@ -82,8 +84,10 @@ impl Run {
             }
             Some(Question::Goal) => {
                 self.verdict = Some(says);
-                self.is_solved = reached;
-                if reached {
+                self.meets_goal = reached;
+                if reached && !self.is_solved {
+                    self.is_solved = true;
+                    self.solved_after = Some(self.acted.len());
                     self.clock.conclude(self.now);
                 }
             }

@@ -7,6 +7,8 @@ use crate::scene::LineKind;
 use calendar::micros::SECOND;
 use lesson::scene::Chart;
 use lesson::spotlight::View;
+use protocol::mechanisms::{Outcome, Report};
+use protocol::objects::Packed;
 use protocol::store::KeysQuery;
 use protocol::timeline::{Timeline, TimelineRequest};
 use protocol::{
@@ -39,14 +41,30 @@ impl Run {
             FromWorld::Inside(Inside::Objects(objects)) => self.cluster.known.take_objects(objects),
             FromWorld::Inside(Inside::Raft(view)) => self.raft = view,
             FromWorld::Inside(Inside::Keys(view)) => self.keys = view.open(),
+            FromWorld::Inside(Inside::Mechanism(report)) => self.take_facts(report.open().unwrap_or_default()),
             FromWorld::Timeline(timeline) => timeline.open().into_iter().for_each(|it| self.take_timeline(&it)),
             FromWorld::Verdict { id, verdict } if id == self.asked.0 => self.take_answer(verdict),
             _ => {}
         }
+        self.keep_moment();
+    }
+
+    fn take_facts(&mut self, report: Report) {
+        for request in report.requests.iter().filter(|request| request.outcome != Outcome::Answered) {
+            self.note_failed_request(request.sent_at);
+        }
+        if let Some(film) = &mut self.film {
+            film.take(report);
+        }
     }
 
     fn subscribe(&mut self) {
+        if let Some(film) = &self.film {
+            self.outbox.push(ToWorld::Mechanism(Packed::of(&film.query)));
+        }
+
         let subscription = match self.scene.spotlight.view {
+            Some(View::Mechanism(_)) => Subscription::Nothing,
             Some(View::Raft) => Subscription::Raft,
             Some(View::Keys) => Subscription::Keys(KeysQuery::default()),
             _ => Subscription::Objects(diagram_query(&self.scene.spotlight)),
@@ -66,7 +84,7 @@ impl Run {
             self.count_pods();
         }
         if std::mem::replace(&mut self.skips, timeline.skips) != timeline.skips {
-            self.clock.end_skip(self.now);
+            self.clock.skipping_since = None;
         }
 
         let since = self.pressed.map_or(0, |(_, at)| at.div_ceil(SECOND));
@@ -74,6 +92,11 @@ impl Run {
             let value = (requests.answered, requests.failed);
             self.record(|chart| *chart == Chart::Requests, requests.second, value);
             self.requests.extend((requests.second >= since).then_some((requests.second, value)));
+
+            // A film has the exact times.
+            if requests.failed > 0 && self.film.is_none() {
+                self.note_failed_request(self.now.min((requests.second + 1) * SECOND));
+            }
         }
     }
 
@@ -129,6 +152,10 @@ impl Run {
         let is_change = news.pods.iter().any(|pod| self.shows(pod))
             || news.gone.iter().any(|part| self.scene.spotlight.contains(part))
             || !news.nodes.is_empty();
+
+        if news.pods.iter().any(|pod| self.has_just_failed(pod)) {
+            self.note_failure(self.now);
+        }
 
         self.cluster.known.take(news);
         if is_change {

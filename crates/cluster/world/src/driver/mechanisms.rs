@@ -1,0 +1,21 @@
+//! What a driver does for the drawing of a mechanism.
+
+use super::Driver;
+use protocol::FromWorld;
+use protocol::mechanisms::Query;
+use protocol::objects::Packed;
+use std::cell::RefCell;
+
+impl Driver {
+    /// Begins a new record, or ends it. The world has to be prepared.
+    pub(super) fn record_mechanism(&mut self, query: &Packed<Query>) {
+        if let Some((history, reporter)) = self.world.history.as_mut().zip(self.reporter.as_ref()) {
+            history.recorder = reporter.recorder(query).map(RefCell::new);
+        }
+    }
+
+    pub(super) fn report_mechanism(&self, wall: u64) -> Option<FromWorld> {
+        let recorder = self.world.history.as_ref()?.recorder.as_ref()?;
+        recorder.borrow_mut().report(&self.world, self.time.past, wall).map(FromWorld::Inside)
+    }
+}

@@ -1,0 +1,188 @@
+//! Who may do what: a chain from the credential through the identity and its bindings to their roles.
+
+use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone, left_of, right_of};
+use crate::layout::Rect;
+use page::words::count;
+use protocol::mechanisms::{Access, Binding, Credential, Permission};
+use std::collections::BTreeSet;
+
+const BINDINGS_MAX: usize = 5;
+/// A role with more rules only says what it allows of the requests.
+const RULES_MAX: usize = 3;
+/// On a phone, the bindings hang below the identity, indented by this much.
+const INDENT: f32 = 24.0;
+
+pub(super) fn draw(canvas: &mut Canvas, all: &[Access]) {
+    for (index, access) in all.iter().enumerate() {
+        if index > 0 {
+            canvas.bottom += 2.0 * GAP;
+        }
+        let who = match (&access.credential, &access.identity) {
+            (Some(Credential::Workload(name)), _) => format!("the pods of {name}"),
+            (Some(Credential::Certificate(_)), _) => "the holder of this certificate".to_owned(),
+            (Some(_), _) => "the holder of this token".to_owned(),
+            (None, Some(identity)) => identity.name.clone(),
+            (None, None) => "this caller".to_owned(),
+        };
+
+        canvas.paragraph(Style::Title, &format!("What may {who} do?"));
+        chain(canvas, access);
+        verdicts(canvas, access);
+    }
+}
+
+fn chain(canvas: &mut Canvas, access: &Access) {
+    let (is_wide, top) = (canvas.is_wide(), canvas.bottom + PADDING);
+    let credential = access.credential.as_ref().map(|it| credential_card(it, access.is_authenticated));
+    let (columns, space) = match (is_wide, &credential) {
+        (true, Some(_)) => (4.0, 36.0),
+        (true, None) => (3.0, 56.0),
+        (false, _) => (2.0, 22.0),
+    };
+    let width = (canvas.width + space) / columns - space;
+    let link_width = if is_wide { width } else { width - INDENT / 2.0 };
+
+    let (identity, links) = (identity_card(access), links(access));
+    let link_height =
+        |(binding, role): &Link| role.iter().chain([binding]).map(|it| it.height(link_width)).fold(0.0, f32::max);
+    let least = if is_wide { link_height(&links[0]) } else { 0.0 };
+    let height = credential.iter().chain([&identity]).map(|card| card.height(width)).fold(least, f32::max);
+
+    let mut own = Rect::new(0.0, top, width, height);
+    if let Some(card) = &credential {
+        let first = own;
+        own.x += width + space;
+        canvas.card(card, first);
+        canvas.arrow(card.tone, right_of(first), left_of(own));
+        if !access.is_authenticated {
+            canvas.barrier((first.right() + space / 2.0, first.center().1));
+        }
+    }
+    canvas.card(&identity, own);
+
+    let (x, mut y) = if is_wide { (own.right() + space, top) } else { (INDENT, own.bottom() + 2.0 * GAP) };
+    for link @ (binding, role) in &links {
+        let area = Rect::new(x, y, link_width, if y == top { height } else { link_height(link) });
+        canvas.card(binding, area);
+        match (binding.tone, is_wide) {
+            (Tone::Idle, _) => {}
+            (tone, true) => canvas.arrow(tone, right_of(own), left_of(area)),
+            (tone, false) => {
+                let (middle, below) = (own.center().0, own.bottom() + GAP);
+                let way = [(middle, own.bottom()), (middle, below), (4.0, below), (4.0, area.center().1)];
+                canvas.arrow_along(tone, &way, left_of(area));
+            }
+        }
+
+        if let Some(role) = role {
+            let next = Rect { x: area.right() + space, ..area };
+            canvas.card(role, next);
+            canvas.arrow(role.tone, right_of(area), left_of(next));
+        }
+        y = area.bottom() + GAP;
+    }
+}
+
+fn credential_card(credential: &Credential, is_valid: bool) -> Card {
+    let card = Card::new(Tone::of(is_valid));
+    let validity = if is_valid { "valid" } else { "not valid" };
+    match credential {
+        Credential::Certificate(subject) => card.soft("Certificate").name(subject).says(validity),
+        Credential::Token => card.name("Token").says(validity),
+        Credential::BoundToken { pod, exists } => {
+            let state = if *exists { "the pod exists" } else { "the pod is gone" };
+            card.soft("Token of the pod").name(pod).says(format!("{validity}: {state}"))
+        }
+        Credential::Workload(name) => Card::new(Tone::Plain).soft("The pods of").name(name).soft("run as"),
+    }
+}
+
+fn identity_card(access: &Access) -> Card {
+    let card = Card::new(if access.is_authenticated { Tone::Plain } else { Tone::Idle });
+    let Some(identity) = &access.identity else { return card.name("Unknown") };
+
+    card.soft(&identity.kind).name(&identity.name).soft(match (&access.groups[..], &access.credential) {
+        _ if identity.kind == "Group" => String::new(),
+        ([], Some(Credential::Certificate(_))) => "no group (field O)".to_owned(),
+        ([], _) => String::new(),
+        (groups, _) => format!("in the group {}", groups.join(" and ")),
+    })
+}
+
+/// The cards of a binding and of its role.
+type Link = (Card, Option<Card>);
+
+/// There is at least one.
+fn links(access: &Access) -> Vec<Link> {
+    let mut links = Vec::new();
+    if !access.bindings.iter().any(|binding| binding.applies) {
+        let tone = if access.is_authenticated { Tone::Bad } else { Tone::Idle };
+        links.push((Card::new(tone).name("No binding").says("names this identity"), None));
+    }
+
+    links.extend(access.bindings.iter().take(BINDINGS_MAX).map(|binding| link(binding, access.is_authenticated)));
+    if let more @ 1.. = access.bindings.len().saturating_sub(BINDINGS_MAX) {
+        links.push((Card::new(Tone::Plain).soft(format!("and {more} more")), None));
+    }
+    links
+}
+
+fn link(binding: &Binding, is_authenticated: bool) -> Link {
+    let tone = match (binding.applies && is_authenticated, binding.grants.is_empty()) {
+        (false, _) => Tone::Idle,
+        (true, true) => Tone::Plain,
+        (true, false) => Tone::Good,
+    };
+    let scope = match binding.binding.namespace.as_str() {
+        "" => "in all namespaces".to_owned(),
+        namespace => format!("in namespace {namespace}"),
+    };
+    let mut card = Card::new(tone).soft(&binding.binding.kind).name(&binding.binding.name).says(scope);
+    if !binding.applies || binding.subjects.iter().any(|subject| subject.kind == "Group") {
+        let subjects: Vec<String> = binding.subjects.iter().map(|it| format!("{} {}", it.kind, it.name)).collect();
+        card = card.says(format!("for {}", if subjects.is_empty() { "nobody".into() } else { subjects.join(", ") }));
+    }
+
+    let allows: Vec<String> = match &binding.rules {
+        None => vec!["does not exist".to_owned()],
+        Some(rules) if rules.len() <= RULES_MAX => {
+            rules.iter().map(|(verbs, resources)| format!("{} {}", verbs.join(", "), resources.join(", "))).collect()
+        }
+        Some(rules) if binding.grants.is_empty() => vec![count(rules.len() as u32, "rule")],
+        Some(_) => {
+            // Where they apply is up to the binding.
+            let granted: BTreeSet<String> =
+                binding.grants.iter().map(|it| format!("{} {}, ", it.verb, it.resource)).collect();
+            vec![String::from_iter(granted) + "and more"]
+        }
+    };
+    let role = Card::new(if binding.rules.is_some() { tone } else { Tone::Bad });
+    (card, Some(allows.into_iter().fold(role.soft(&binding.role.kind).name(&binding.role.name), Card::says)))
+}
+
+fn words(Permission { verb, resource, namespace }: &Permission) -> String {
+    let place = namespace.as_ref().map(|namespace| format!(" in {namespace}")).unwrap_or_default();
+    format!("{verb} {resource}{place}")
+}
+
+fn verdicts(canvas: &mut Canvas, access: &Access) {
+    let (mut x, mut y) = (0.0, canvas.bottom + GAP);
+    for (request, is_allowed) in &access.verdicts {
+        let answer = match (is_allowed, access.is_authenticated) {
+            (true, _) => "allowed",
+            (false, true) => "403 Forbidden",
+            (false, false) => "401 Unauthorized",
+        };
+        let text = format!("{}: {answer}", words(request));
+        let width = (Style::Name.width(&text) + 2.0 * PADDING).min(canvas.width);
+        if x + width > canvas.width {
+            (x, y) = (0.0, canvas.bottom + GAP / 2.0);
+        }
+
+        let card = Card::new(Tone::of(*is_allowed)).says(text);
+        let area = card.at((x, y), width);
+        canvas.rect("band", card.tone, area, 14.0);
+        canvas.write(&card, area);
+        x += width + GAP / 2.0;
+    }
+}

@@ -1,0 +1,280 @@
+//! What the drawings are made of: texts that wrap, cards, zones and arrows. `style/mechanisms.css` has their look.
+
+use crate::arrows::{arrowhead, line};
+use crate::element::{Node, el};
+use crate::labels::{LARGE, SMALL, STRONG, width};
+use crate::layout::{Point, Rect, tenths, towards};
+use crate::{press, shapes};
+
+/// The height of a line, the space inside a card, and that between two.
+pub const LINE: f32 = 16.0;
+pub const PADDING: f32 = 8.0;
+pub const GAP: f32 = 10.0;
+/// Keeps outlines from being cut off.
+const MARGIN: f32 = 2.0;
+const HEAD: f32 = 7.0;
+pub const CROSS: &str = "m-3-3l6 6m0-6l-6 6";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tone {
+    Plain,
+    Good,
+    Busy,
+    Bad,
+    /// Over, or without effect.
+    Idle,
+    /// A policy or a setting.
+    Rule,
+}
+
+impl Tone {
+    pub fn of(is_fine: bool) -> Self {
+        if is_fine { Self::Good } else { Self::Bad }
+    }
+
+    fn on(self, shape: &str) -> String {
+        let name = match self {
+            Self::Plain => "plain",
+            Self::Good => "good",
+            Self::Busy => "busy",
+            Self::Bad => "bad",
+            Self::Idle => "idle",
+            Self::Rule => "rule",
+        };
+        format!("m-{shape} m-{name}")
+    }
+}
+
+#[derive(Clone, Copy)]
+pub enum Style {
+    Title,
+    Name,
+    Soft,
+    Toned(Tone),
+}
+
+impl Style {
+    pub fn width(self, words: &str) -> f32 {
+        let size = match self {
+            Self::Title => LARGE,
+            Self::Name => STRONG,
+            Self::Soft | Self::Toned(_) => SMALL,
+        };
+        width(words, size)
+    }
+
+    /// Cuts nothing off: a word that is too long breaks at its punctuation, or else anywhere.
+    fn wrap(self, words: &str, room: f32) -> Vec<String> {
+        let fits = |text: &str| self.width(text.trim_end()) <= room;
+        let mut pieces: Vec<&str> = words.split_inclusive(' ').collect();
+        for breaks_after in [|letter: char| letter.is_ascii_punctuation(), |_| true] {
+            pieces = pieces
+                .into_iter()
+                .flat_map(|it| if fits(it) { vec![it] } else { it.split_inclusive(breaks_after).collect() })
+                .collect();
+        }
+
+        let mut lines: Vec<String> = Vec::new();
+        for piece in pieces {
+            match lines.last_mut() {
+                Some(line) if fits(&format!("{line}{piece}")) => line.push_str(piece),
+                _ => lines.push(piece.to_owned()),
+            }
+        }
+        lines
+    }
+}
+
+/// Texts below each other. An empty one takes no room.
+#[derive(Clone)]
+pub struct Card {
+    pub tone: Tone,
+    texts: Vec<(Style, String)>,
+}
+
+impl Card {
+    pub fn new(tone: Tone) -> Self {
+        Self { tone, texts: Vec::new() }
+    }
+
+    pub fn with(mut self, style: Style, words: impl Into<String>) -> Self {
+        self.texts.push((style, words.into()));
+        self
+    }
+
+    pub fn name(self, words: impl Into<String>) -> Self {
+        self.with(Style::Name, words)
+    }
+
+    pub fn soft(self, words: impl Into<String>) -> Self {
+        self.with(Style::Soft, words)
+    }
+
+    /// Adds words in its own tone.
+    pub fn says(self, words: impl Into<String>) -> Self {
+        let style = Style::Toned(self.tone);
+        self.with(style, words)
+    }
+
+    fn lines(&self, width: f32) -> Vec<(Style, String)> {
+        let mut lines = Vec::new();
+        for (style, words) in &self.texts {
+            lines.extend(style.wrap(words, width - 2.0 * PADDING).into_iter().map(|line| (*style, line)));
+        }
+        lines
+    }
+
+    pub fn height(&self, width: f32) -> f32 {
+        self.lines(width).len() as f32 * LINE + 1.5 * PADDING
+    }
+
+    /// Its box with a given corner and width.
+    pub fn at(&self, (x, y): Point, width: f32) -> Rect {
+        Rect::new(x, y, width, self.height(width))
+    }
+}
+
+pub struct Canvas {
+    pub width: f32,
+    /// Where all that is drawn so far ends.
+    pub bottom: f32,
+    shapes: Vec<press::Node>,
+    texts: Vec<press::Node>,
+}
+
+impl Canvas {
+    pub fn new(width: f32) -> Self {
+        Self { width: width.clamp(260.0, 960.0) - 2.0 * MARGIN, bottom: 0.0, shapes: Vec::new(), texts: Vec::new() }
+    }
+
+    pub fn is_wide(&self) -> bool {
+        self.width >= 620.0
+    }
+
+    /// Writes one line from its top left corner.
+    pub fn text(&mut self, style: Style, (x, y): Point, words: &str) {
+        let class = match style {
+            Style::Title => "m-title".to_owned(),
+            Style::Name => "m-name".to_owned(),
+            Style::Soft => "m-soft".to_owned(),
+            Style::Toned(tone) => tone.on("says"),
+        };
+        self.texts.push(shapes::text(&class, (x, y + 12.5), words.trim_end()));
+        self.bottom = self.bottom.max(y + LINE);
+    }
+
+    /// Writes the first wording that fits into the middle of a box, and returns whether one does.
+    pub fn label(&mut self, style: Style, area: Rect, wordings: &[&str]) -> bool {
+        let Some(words) = wordings.iter().find(|words| style.width(words) + 4.0 <= area.w) else { return false };
+        let place = Rect::centered(area.center(), style.width(words), LINE);
+        self.text(style, (place.x, place.y), words);
+        true
+    }
+
+    /// Writes across the whole width, below everything else.
+    pub fn paragraph(&mut self, style: Style, words: &str) {
+        for line in style.wrap(words, self.width) {
+            self.text(style, (0.0, self.bottom), &line);
+            self.bottom += 2.0;
+        }
+    }
+
+    pub fn rect(&mut self, shape: &str, tone: Tone, area: Rect, radius: f32) {
+        self.shapes.push(shapes::rect(&tone.on(shape), area, radius));
+        self.bottom = self.bottom.max(area.bottom());
+    }
+
+    pub fn path(&mut self, shape: &str, tone: Tone, way: &str) {
+        if !way.is_empty() {
+            self.shapes.push(el("path", &tone.on(shape)).with("d", way));
+        }
+    }
+
+    /// Writes the texts of a card without its box.
+    pub fn write(&mut self, card: &Card, area: Rect) {
+        let lines = card.lines(area.w);
+        let top = area.center().1 - lines.len() as f32 * LINE / 2.0;
+        for (index, (style, words)) in lines.iter().enumerate() {
+            self.text(*style, (area.x + PADDING, top + index as f32 * LINE), words);
+        }
+    }
+
+    pub fn card(&mut self, card: &Card, area: Rect) {
+        self.rect("card", card.tone, area, 10.0);
+        self.write(card, area);
+    }
+
+    /// Puts one outline around boxes that overlap, behind all that is drawn so far.
+    pub fn zone(&mut self, areas: &[Rect]) {
+        for class in ["m-zone", "m-zone-edge"] {
+            self.shapes.splice(0..0, areas.iter().map(|area| shapes::rect(class, *area, 14.0)));
+        }
+        self.bottom = areas.iter().map(|area| area.bottom()).fold(self.bottom, f32::max);
+    }
+
+    /// A line that leaves and arrives level.
+    pub fn curve(&mut self, tone: Tone, from: Point, to: Point) {
+        let middle = (from.0 + to.0) / 2.0;
+        let [from, first, second, to] = [from, (middle, from.1), (middle, to.1), to].map(pair);
+        self.path("line", tone, &format!("M{from}C{first} {second} {to}"));
+    }
+
+    /// A curve to the right, with a head.
+    pub fn arrow(&mut self, tone: Tone, from: Point, tip: Point) {
+        let base = (tip.0 - HEAD, tip.1);
+        self.curve(tone, from, base);
+        self.path("solid", tone, &arrowhead(base, tip));
+    }
+
+    /// An arrow along straight lines.
+    pub fn arrow_along(&mut self, tone: Tone, way: &[Point], tip: Point) {
+        let base = towards(tip, way[way.len() - 1], HEAD);
+        self.path("line", tone, &line(&[way, &[base]].concat()));
+        self.path("solid", tone, &arrowhead(base, tip));
+    }
+
+    /// The sign at which something is stopped.
+    pub fn barrier(&mut self, at: Point) {
+        self.rect("solid", Tone::Bad, Rect::centered(at, 18.0, 18.0), 9.0);
+        self.path("sign", Tone::Bad, &format!("M{}{CROSS}", pair(at)));
+    }
+
+    pub fn finish<A>(self) -> Node<A> {
+        let [width, height] = [self.width, self.bottom].map(|length| tenths(length + 2.0 * MARGIN));
+        let drawing = el("svg", "mechanism")
+            .with("viewBox", &format!("{} {width} {height}", pair((-MARGIN, -MARGIN))))
+            .with("width", &width)
+            .with("height", &height)
+            .kid(el("g", "").kids(self.shapes))
+            .kid(el("g", "").kids(self.texts));
+
+        let words = drawing.words();
+        drawing.inert().with("role", "img").with("aria-label", &words)
+    }
+}
+
+pub fn pair((x, y): Point) -> String {
+    format!("{} {}", tenths(x), tenths(y))
+}
+
+pub fn left_of(area: Rect) -> Point {
+    (area.x, area.center().1)
+}
+
+pub fn right_of(area: Rect) -> Point {
+    (area.right(), area.center().1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_word_breaks_and_loses_nothing() {
+        let words = format!("image registry.example.com/team/shop {}", "w".repeat(40));
+        let lines = Style::Soft.wrap(&words, 100.0);
+
+        assert_eq!(lines.concat(), words);
+        assert!(lines.iter().all(|line| Style::Soft.width(line.trim_end()) <= 100.0), "{lines:?}");
+    }
+}

@@ -1,0 +1,152 @@
+//! What a pod contains: its containers, its own volumes inside its outline, and what outlives it outside.
+
+use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone, left_of, right_of};
+use crate::labels::cut;
+use crate::layout::Rect;
+use protocol::mechanisms::{Container, ContainerRole, Contents, RunState, Source, Supply};
+
+/// The most letters of a command.
+const COMMAND_MAX: usize = 40;
+
+pub(super) fn draw(canvas: &mut Canvas, pod: &Contents) {
+    canvas.width = canvas.width.min(if pod.supplies.is_empty() { 480.0 } else { 720.0 });
+    let width = match (pod.supplies.is_empty(), canvas.is_wide()) {
+        (true, _) => canvas.width,
+        (false, true) => canvas.width * 0.45,
+        (false, false) => canvas.width / 2.0 - 2.0,
+    };
+
+    let address =
+        if pod.address.is_empty() { "no address yet".into() } else { format!("one address: {}", pod.address) };
+    let cause = pod.cause.as_ref().map_or("", |cause| &cause.words);
+    let title = Card::new(Tone::Busy).name(format!("Pod {}", pod.pod)).soft(address).says(cause);
+    let head = title.at((0.0, 0.0), width);
+    canvas.write(&title, head);
+
+    let places = containers(canvas, pod, Rect::new(PADDING, head.bottom(), width - 2.0 * PADDING, 0.0));
+    let mut outline = vec![Rect { h: canvas.bottom + PADDING, ..head }];
+
+    let (own, outside): (Vec<&Supply>, _) = pod.supplies.iter().partition(|it| matches!(it.source, Source::Own { .. }));
+    let mut column = Rect::new(canvas.width - width + PADDING, head.bottom(), width - 2.0 * PADDING, 0.0);
+    if !own.is_empty() {
+        let bottom = supplies(canvas, &own, &places, column);
+        let bottom = if outside.is_empty() { bottom.max(outline[0].h) } else { bottom };
+        outline.push(Rect::new(0.0, 0.0, canvas.width, bottom));
+        column.y = bottom + GAP;
+    }
+    supplies(canvas, &outside, &places, column);
+    canvas.zone(&outline);
+}
+
+/// Returns the box of each container by its name.
+fn containers<'a>(canvas: &mut Canvas, pod: &'a Contents, mut column: Rect) -> Vec<(&'a str, Rect)> {
+    // Who sees whose processes only matters for debugging.
+    let has_fences = pod.shares_processes || pod.containers.iter().any(|it| it.role == ContainerRole::Ephemeral);
+    let inset = if has_fences { PADDING } else { 0.0 };
+    let mut places = Vec::new();
+
+    for group in process_groups(pod) {
+        let mut cards = Vec::new();
+        let mut y = column.y + inset;
+        for container in &group {
+            let card = container_card(container);
+            let area = card.at((column.x + inset, y), column.w - 2.0 * inset);
+            y = area.bottom() + PADDING;
+            places.push((container.name.as_str(), area));
+            cards.push((card, area));
+        }
+
+        if has_fences {
+            let words = if group.len() > 1 { "they see each other's processes" } else { "sees only its own processes" };
+            let label = Card::new(Tone::Rule).says(words);
+            let below = label.at((column.x, y - PADDING), column.w);
+            canvas.rect("fence", Tone::Rule, Rect { h: below.bottom() - column.y, ..column }, 14.0);
+            canvas.write(&label, below);
+            y = below.bottom() + PADDING;
+        }
+        for (card, area) in cards {
+            canvas.card(&card, area);
+        }
+        column.y = y;
+    }
+    places
+}
+
+fn process_groups(pod: &Contents) -> Vec<Vec<&Container>> {
+    let mut groups: Vec<Vec<&Container>> = Vec::new();
+    for container in &pod.containers {
+        match groups.iter_mut().find(|it| pod.shares_processes || container.target.as_ref() == Some(&it[0].name)) {
+            Some(group) => group.push(container),
+            None => groups.push(vec![container]),
+        }
+    }
+    groups
+}
+
+fn container_card(container: &Container) -> Card {
+    let role = match container.role {
+        ContainerRole::Init => "Init container",
+        ContainerRole::Sidecar => "Sidecar",
+        ContainerRole::Main => "Container",
+        ContainerRole::Ephemeral => "Ephemeral container",
+    };
+    let (tone, state) = match &container.state {
+        RunState::Running => (Tone::Good, "running".to_owned()),
+        RunState::Exited(0) => (Tone::Idle, "done".to_owned()),
+        RunState::Exited(code) => (Tone::Bad, format!("exited with code {code}")),
+        RunState::Waiting(reason) if reason.is_empty() => (Tone::Idle, "not started yet".to_owned()),
+        RunState::Waiting(reason) => (Tone::Bad, reason.clone()),
+    };
+
+    let mut program = format!("image {}", container.image);
+    if !container.command.is_empty() {
+        program += &format!(", runs {}", cut(&container.command.join(" "), COMMAND_MAX));
+    }
+    let mut settings = Vec::new();
+    if container.forbids_root {
+        settings.push("runAsNonRoot".to_owned());
+    }
+    settings.extend(container.user.map(|user| format!("runAsUser: {user}")));
+    settings.extend(container.target.as_ref().map(|target| format!("target: {target}")));
+
+    let card = Card::new(tone).name(format!("{role} {}", container.name)).soft(program);
+    card.with(Style::Toned(Tone::Rule), settings.join(", ")).says(state)
+}
+
+/// Returns where they end.
+fn supplies(canvas: &mut Canvas, all: &[&Supply], containers: &[(&str, Rect)], mut column: Rect) -> f32 {
+    for supply in all {
+        let mut card = source_card(&supply.source);
+        for (name, path) in &supply.users {
+            let how =
+                path.as_ref().map_or("variables, read at the start".to_owned(), |path| format!("mounted at {path}"));
+            card = card.soft(if containers.len() > 1 { format!("{name}: {how}") } else { how });
+        }
+
+        let area = card.at((column.x, column.y), column.w);
+        canvas.card(&card, area);
+        for (_, user) in containers.iter().filter(|(name, _)| supply.users.iter().any(|(user, _)| user == name)) {
+            canvas.arrow(card.tone, right_of(*user), left_of(area));
+        }
+        column.y = area.bottom() + PADDING;
+    }
+    column.y
+}
+
+fn source_card(source: &Source) -> Card {
+    let plain = |kind: &str, name: &str| Card::new(Tone::Plain).name(format!("{kind} {name}"));
+    let rule = Style::Toned(Tone::Rule);
+
+    match source {
+        Source::Own { name, kind } => plain(kind, name).with(rule, "is deleted with the pod"),
+        Source::Outside { name, kind } => plain(kind, name).with(rule, "outlives the pod"),
+        Source::Object { object, exists: false, .. } => {
+            Card::new(Tone::Bad).name(format!("{} {}", object.kind, object.name)).says("does not exist")
+        }
+        Source::Object { object, data, .. } => {
+            let entries: Vec<String> = data.iter().map(|(key, value)| format!("{key}={value}")).collect();
+            let words = if entries.is_empty() { "outlives the pod".to_owned() } else { entries.join(", ") };
+            plain(&object.kind, &object.name).with(rule, words)
+        }
+    }
+}

@@ -1,0 +1,202 @@
+//! Pods over time. Each has a card for the moment that is shown, and a lane with its probes above and its requests below.
+
+mod lane;
+mod words;
+
+use super::axis::{Axis, Period};
+use super::canvas::{CROSS, Canvas, Card, GAP, LINE, PADDING, Style, Tone, left_of, pair, right_of};
+use crate::layout::Rect;
+use lane::{Lane, Phase};
+use page::mechanism::Film;
+use page::words::count;
+use protocol::mechanisms::{Lives, Outcome, ServedRequest};
+
+/// The widths of the Service, of the arrows from it, and of a pod.
+const SERVICE: f32 = 136.0;
+const ARROWS: f32 = 36.0;
+const POD: f32 = 240.0;
+/// On a phone, the pods hang below the Service, indented by this much.
+const INDENT: f32 = 26.0;
+/// The heights of a lane's band, and of a row of marks.
+const BAND: f32 = 18.0;
+const MARKS: f32 = 11.0;
+/// The least distance between two marks.
+const PITCH: f32 = 8.0;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Mark {
+    FailedRequest,
+    Request,
+    FailedProbe,
+    Probe,
+    Restart,
+    /// In the legend: a band that is too short for its words.
+    Band(Phase),
+}
+
+impl Mark {
+    fn of(request: &ServedRequest) -> (u64, Self) {
+        (request.sent_at, if request.outcome == Outcome::Answered { Self::Request } else { Self::FailedRequest })
+    }
+
+    fn draw(self, canvas: &mut Canvas, places: &[f32], y: f32) {
+        const DIAMOND: &str = "m0-3.5l3.5 3.5-3.5 3.5-3.5-3.5z";
+        let (shape, tone, way) = match self {
+            Self::Request => ("solid", Tone::Good, "m-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0"),
+            Self::FailedRequest => ("line", Tone::Bad, CROSS),
+            Self::Probe => ("scale", Tone::Good, DIAMOND),
+            Self::FailedProbe => ("solid", Tone::Bad, DIAMOND),
+            Self::Band(phase) => ("band", words::phase(phase).0, "m-6-6h12v12h-12z"),
+            Self::Restart => ("solid", Tone::Bad, "m-2-9h4v18h-4z"),
+        };
+        canvas.path(shape, tone, &places.iter().map(|x| format!("M{}{way}", pair((*x, y)))).collect::<String>());
+    }
+}
+
+/// The lanes of a drawing, and the marks that they have used.
+struct Chart<'a> {
+    axis: Axis<'a>,
+    marks: Vec<Mark>,
+}
+
+pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, film: &Film, period: &Period) {
+    let lanes = lane::all(film, period);
+    let settings = words::settings(lives);
+    for line in if canvas.is_wide() { vec![settings.join(" · ")] } else { settings } {
+        canvas.paragraph(Style::Toned(Tone::Rule), &line);
+    }
+
+    let (is_wide, top) = (canvas.is_wide(), canvas.bottom + PADDING);
+    let service = lives.service.as_ref().map(|service| words::service(service, &film.requests, period.shown));
+    let front = service.as_ref().map(|card| card.at((0.0, top), if is_wide { SERVICE } else { canvas.width }));
+    let (x, mut y) = match front {
+        Some(_) if is_wide => (SERVICE + ARROWS, top),
+        Some(front) => (INDENT, front.bottom() + GAP),
+        None => (0.0, top),
+    };
+    if let Some((card, front)) = service.zip(front) {
+        canvas.card(&card, front);
+    }
+
+    let (width, left) = if is_wide { (POD, x + POD + 2.0 * PADDING) } else { (canvas.width - x, x + PADDING) };
+    let mut chart = Chart { axis: Axis { period, left, right: canvas.width - PADDING }, marks: Vec::new() };
+    for lane in &lanes {
+        let (tone, state) = words::state(lane, lives, period.shown);
+        let card = Card::new(tone).name(words::name(lane.pod, &lanes, !film.query.nodes.is_empty())).says(state);
+        let (area, middle) = row(canvas, &card, card.at((x, y), width));
+        chart.lane(canvas, lane, middle);
+        y = area.bottom() + 4.0;
+
+        let is_receiver = lives.service.as_ref().is_some_and(|service| service.receivers.contains(&lane.pod.id));
+        if let Some(front) = front.filter(|_| is_receiver) {
+            send(canvas, Tone::of(tone != Tone::Bad), front, area);
+        }
+    }
+
+    let lost = lane::requests_to(|id| lanes.iter().all(|lane| Some(lane.pod.id) != id), film, period);
+    if !lost.is_empty() {
+        let are_lost = lives.more == 0 && lost.iter().all(|request| request.outcome != Outcome::Answered);
+        let card = Card::new(Tone::Idle).says(if are_lost { "Requests that found no pod" } else { "Other requests" });
+        let (_, middle) = row(canvas, &card, card.at((x, y), width));
+        chart.mark(canvas, lost.iter().map(Mark::of).collect(), middle);
+    }
+    if lanes.is_empty() && lost.is_empty() {
+        canvas.bottom += GAP;
+        return canvas.paragraph(Style::Soft, super::absence(&film.query.mechanism));
+    }
+
+    if is_wide {
+        canvas.zone(&[Rect::new(left - PADDING, top - 1.0, canvas.width - left + PADDING, canvas.bottom - top + 2.0)]);
+    }
+    chart.axis.draw(canvas);
+    chart.legend(canvas);
+    if lives.more > 0 {
+        canvas.paragraph(Style::Soft, &format!("Not shown: {}", count(lives.more as u32, "older pod")));
+    }
+}
+
+/// Draws the card of a lane, which holds the lane on a phone. Returns its box, and the height of the lane's middle.
+fn row(canvas: &mut Canvas, card: &Card, text: Rect) -> (Rect, f32) {
+    if canvas.is_wide() {
+        canvas.card(card, text);
+        return (text, text.center().1);
+    }
+
+    let area = Rect { h: text.h + BAND + 2.0 * MARKS - 2.0, ..text };
+    canvas.rect("card", card.tone, area, 10.0);
+    canvas.write(card, text);
+    (area, area.bottom() - MARKS - BAND / 2.0 - 3.0)
+}
+
+fn send(canvas: &mut Canvas, tone: Tone, service: Rect, pod: Rect) {
+    if canvas.is_wide() {
+        canvas.arrow(tone, right_of(service), left_of(pod));
+    } else {
+        canvas.arrow_along(tone, &[(PADDING, service.bottom()), (PADDING, pod.center().1)], left_of(pod));
+    }
+}
+
+impl Chart<'_> {
+    fn lane(&mut self, canvas: &mut Canvas, lane: &Lane, middle: f32) {
+        for (from, until, phase) in &lane.phases {
+            let (tone, wordings) = words::phase(*phase);
+            let x = self.axis.x(*from);
+            let band = Rect::new(x, middle - BAND / 2.0, self.axis.x(*until) - x, BAND);
+            canvas.rect("band", tone, band, 3.0);
+            let has_label = canvas.label(Style::Toned(Tone::Plain), band, wordings);
+            if !has_label && band.w >= PITCH && matches!(tone, Tone::Busy | Tone::Rule) {
+                self.marks.push(Mark::Band(*phase));
+            }
+        }
+
+        let beside = (BAND + MARKS) / 2.0;
+        let probe = |(at, has_passed): &(u64, bool)| (*at, if *has_passed { Mark::Probe } else { Mark::FailedProbe });
+        self.mark(canvas, lane.probes.iter().map(probe).collect(), middle - beside);
+        self.mark(canvas, lane.restarts.iter().map(|at| (*at, Mark::Restart)).collect(), middle);
+        self.mark(canvas, lane.requests.iter().map(Mark::of).collect(), middle + beside);
+
+        let reach = if canvas.is_wide() { 24.0 } else { beside };
+        self.axis.cursor(canvas, middle - reach, middle + reach);
+    }
+
+    /// Draws a row of marks. Where they are too dense, failures go first.
+    fn mark(&mut self, canvas: &mut Canvas, mut marks: Vec<(u64, Mark)>, y: f32) {
+        marks.sort_by_key(|(_, mark)| *mark);
+        self.marks.extend(marks.iter().map(|(_, mark)| *mark));
+
+        let mut places: Vec<f32> = Vec::new();
+        for alike in marks.chunk_by(|one, other| one.1 == other.1) {
+            let taken = places.len();
+            for x in alike.iter().map(|(at, _)| self.axis.x(*at)) {
+                if places.iter().all(|other| (other - x).abs() >= PITCH) {
+                    places.push(x);
+                }
+            }
+            alike[0].1.draw(canvas, &places[taken..], y);
+        }
+    }
+
+    fn legend(&mut self, canvas: &mut Canvas) {
+        self.marks.sort_unstable();
+        let (mut x, mut y) = (0.0, canvas.bottom + 4.0);
+
+        for alike in self.marks.chunk_by(|one, other| one == other) {
+            let (style, words) = match alike[0] {
+                Mark::FailedRequest => (Style::Toned(Tone::Bad), "failed request"),
+                Mark::Request => (Style::Soft, "answered request"),
+                Mark::FailedProbe => (Style::Soft, "failed probe"),
+                Mark::Probe => (Style::Soft, "passed probe"),
+                Mark::Band(phase) => (Style::Soft, words::phase(phase).1[0]),
+                Mark::Restart => (Style::Soft, "restart"),
+            };
+            let width = 14.0 + style.width(words);
+            if x + width > canvas.width {
+                (x, y) = (0.0, y + LINE + 2.0);
+            }
+
+            alike[0].draw(canvas, &[x + 5.0], y + LINE / 2.0);
+            canvas.text(style, (x + 14.0, y), words);
+            x += width + 1.5 * GAP;
+        }
+    }
+}

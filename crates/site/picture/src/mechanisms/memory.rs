@@ -1,0 +1,154 @@
+//! The memory of containers over time, against their requests and limits.
+
+use super::axis::{Axis, Period};
+use super::canvas::{Canvas, GAP, LINE, Style, Tone, pair};
+use super::room::amount;
+use crate::layout::Rect;
+use page::mechanism::Film;
+use protocol::mechanisms::{Facts, MemoryUse, Resource};
+
+/// The room for the labels of the request and the limit.
+const LABELS: f32 = 104.0;
+
+/// A container between two times.
+type Sample<'a> = (u64, u64, &'a MemoryUse);
+
+fn bytes(value: u64) -> String {
+    amount(Resource::Memory, value)
+}
+
+pub(super) fn draw(canvas: &mut Canvas, shown: &[MemoryUse], film: &Film, period: &Period) {
+    let is_same =
+        |one: &MemoryUse, other: &MemoryUse| one.workload == other.workload && one.container == other.container;
+    let mut histories: Vec<Vec<Sample>> = Vec::new();
+    for (from, until, facts) in film.since(period.from) {
+        let Facts::Memory(containers) = facts else { continue };
+        for container in containers {
+            match histories.iter_mut().find(|history| is_same(history[0].2, container)) {
+                Some(history) => history.push((from, until, container)),
+                None => histories.push(vec![(from, until, container)]),
+            }
+        }
+    }
+    if histories.is_empty() {
+        return canvas.paragraph(Style::Soft, super::absence(&film.query.mechanism));
+    }
+
+    let values = histories.iter().flatten().flat_map(|(.., it)| [Some(it.used), it.request, it.limit]);
+    let most = values.flatten().fold(1, u64::max);
+    let axis = Axis { period, left: 0.0, right: canvas.width - LABELS };
+    let height = if histories.len() == 1 { 160.0 } else { 64.0 };
+
+    for (index, history) in histories.iter().enumerate() {
+        let first = history[0].2;
+        let current = shown.iter().find(|container| is_same(container, first));
+        let is_alone = histories.iter().filter(|other| other[0].2.workload == first.workload).count() == 1;
+        let name = if is_alone { first.workload.clone() } else { format!("{} in {}", first.container, first.workload) };
+
+        canvas.bottom += if index > 0 { GAP } else { 0.0 };
+        canvas.paragraph(Style::Title, &format!("Memory of {name}"));
+        let (style, state) = state(current);
+        canvas.paragraph(style, &state);
+
+        let chart = Chart { axis: &axis, area: Rect::new(0.0, canvas.bottom + LINE + GAP, axis.right, height), most };
+        chart.usage(canvas, history);
+        chart.bounds(canvas, history);
+        chart.endings(canvas, history);
+        canvas.bottom = chart.area.bottom();
+    }
+    axis.draw(canvas);
+}
+
+fn state(container: Option<&MemoryUse>) -> (Style, String) {
+    match container {
+        None => (Style::Soft, "no pod".to_owned()),
+        Some(MemoryUse { used: 0, cause: Some(cause), .. }) => (Style::Toned(Tone::Bad), cause.words.clone()),
+        Some(MemoryUse { used: 0, .. }) => (Style::Soft, "not running".to_owned()),
+        Some(MemoryUse { used, .. }) => (Style::Toned(Tone::Good), format!("runs, and uses {}", bytes(*used))),
+    }
+}
+
+struct Chart<'a> {
+    axis: &'a Axis<'a>,
+    area: Rect,
+    /// The bytes at its top.
+    most: u64,
+}
+
+impl Chart<'_> {
+    fn y(&self, value: u64) -> f32 {
+        self.area.bottom() - self.area.h * value as f32 / self.most as f32
+    }
+
+    fn point(&self, time: u64, value: u64) -> String {
+        pair((self.axis.x(time), self.y(value)))
+    }
+
+    fn usage(&self, canvas: &mut Canvas, history: &[Sample]) {
+        let mut way = String::new();
+        for unbroken in history.chunk_by(|one, next| one.1 == next.0) {
+            way += &format!("M{}", self.point(unbroken[0].0, 0));
+            for (from, until, container) in unbroken {
+                way += &format!("L{}L{}", self.point(*from, container.used), self.point(*until, container.used));
+            }
+            way += &format!("L{}", self.point(unbroken[unbroken.len() - 1].1, 0));
+        }
+        canvas.path("usage", Tone::Plain, &way);
+        self.axis.cursor(canvas, self.area.y, self.area.bottom());
+    }
+
+    /// The lines of the request and the limit, which end at the labels of their latest values.
+    fn bounds(&self, canvas: &mut Canvas, history: &[Sample]) {
+        let line = |value: fn(&MemoryUse) -> Option<u64>| {
+            let mut way = String::new();
+            let mut changes = history.chunk_by(|one, next| value(one.2) == value(next.2)).map(|it| it[0]).peekable();
+            while let Some((from, _, container)) = changes.next() {
+                let until = changes.peek().map_or(self.axis.period.until, |next| next.0);
+                if let Some(value) = value(container) {
+                    way += &format!("M{}L{}", self.point(from, value), self.point(until, value));
+                }
+            }
+            way
+        };
+        canvas.path("line", Tone::Bad, &line(|it| it.limit));
+        canvas.path("line", Tone::Idle, &line(|it| it.request));
+
+        let latest = history[history.len() - 1].2;
+        let x = self.area.right() + 6.0;
+        let y = (self.y(latest.request.unwrap_or(0)) - LINE / 2.0).min(self.area.bottom() - LINE);
+        canvas.text(
+            Style::Soft,
+            (x, y),
+            &latest.request.map_or("no request".into(), |it| format!("request {}", bytes(it))),
+        );
+        if let Some(limit) = latest.limit {
+            let y = (self.y(limit) - LINE / 2.0).min(y - LINE);
+            canvas.text(Style::Toned(Tone::Bad), (x, y), &format!("limit {}", bytes(limit)));
+        }
+    }
+
+    /// A program reaches its limit between two samples, so a kill is drawn as a spike.
+    fn endings(&self, canvas: &mut Canvas, history: &[Sample]) {
+        let mut free_from = 0.0;
+        for ((_, _, before), (at, _, after)) in history.iter().zip(&history[1..]) {
+            let (words, value) = if after.is_evicted && !before.is_evicted {
+                ("Evicted", history.iter().map(|(.., it)| it.used).max().unwrap_or(0))
+            } else if after.killed.is_some() && after.killed != before.killed {
+                let limit = after.limit.unwrap_or(before.used);
+                let spike = format!("M{}h-8L{}z", self.point(*at, 0), self.point(*at, limit));
+                canvas.path("usage", Tone::Plain, &spike);
+                ("OOMKilled", limit)
+            } else {
+                continue;
+            };
+
+            let (style, x, y) = (Style::Toned(Tone::Bad), self.axis.x(*at), self.y(value));
+            let left = (x - style.width(words) / 2.0).clamp(0.0, self.area.right() - style.width(words));
+            canvas.barrier((x, y));
+            if left >= free_from {
+                canvas.text(style, (left, y - LINE - GAP), words);
+                free_from = left + style.width(words) + GAP;
+            }
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! Who can reach whom: callers on the left, servers on the right, and their policies as fences.
+
+use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone};
+use crate::layout::Rect;
+use protocol::mechanisms::{Connection, Party, Passage, Reach};
+
+/// The distance between the ends of two lines.
+const PITCH: f32 = 20.0;
+
+/// The card of a pod, and its fence, which is the same box without policies.
+#[derive(Clone, Copy)]
+struct Place {
+    card: Rect,
+    fence: Rect,
+}
+
+pub(super) fn draw(canvas: &mut Canvas, reach: &Reach) {
+    let server = &reach.servers[0];
+    canvas.paragraph(Style::Title, &format!("Who can reach {}?", server.workload));
+
+    let top = canvas.bottom + PADDING;
+    let width = if canvas.is_wide() { canvas.width * 0.41 } else { canvas.width / 2.0 - GAP };
+    let is_shared = reach.callers.first().is_some_and(|caller| caller.namespace == server.namespace);
+    let callers = reach.callers.iter().enumerate().map(|(index, party)| (party, caller_card(reach, index)));
+    let servers = reach.servers.iter().map(|party| (party, server_card(party)));
+
+    let left =
+        Column { area: Rect::new(0.0, top, width, 0.0), lines: reach.servers.len(), way: "out", has_title: true };
+    let area = Rect { x: canvas.width - width, ..left.area };
+    let right = Column { area, lines: reach.callers.len(), way: "in", has_title: !is_shared };
+    let (callers, mut zones) = left.draw(canvas, &callers.collect::<Vec<_>>());
+    let (servers, server_zones) = right.draw(canvas, &servers.collect::<Vec<_>>());
+
+    if is_shared {
+        // It reaches across, down to where another namespace begins.
+        let most = |column: &[Rect]| if column.len() > 1 { column[0].h } else { f32::MAX };
+        let height = zones[0].h.max(server_zones[0].h).min(most(&zones)).min(most(&server_zones));
+        zones.push(Rect::new(0.0, top, canvas.width, height));
+    }
+    canvas.zone(&[zones, server_zones].concat());
+
+    for connection in &reach.connections {
+        connect(canvas, connection, &callers, &servers);
+    }
+    if callers.is_empty() {
+        canvas.bottom += GAP;
+        canvas.paragraph(Style::Soft, "There is no other pod that could call it.");
+    }
+}
+
+fn caller_card(reach: &Reach, index: usize) -> Card {
+    let party = &reach.callers[index];
+    let mut card = Card::new(Tone::Plain).name(&party.workload).soft(&party.labels);
+
+    for connection in reach.connections.iter().filter(|connection| connection.caller == index) {
+        let name = &reach.servers[connection.server].workload;
+        let words = match (connection.server, connection.passage) {
+            (0, Passage::Open) => format!("reaches {name}"),
+            (0, Passage::Closed) => format!("is refused by {name}"),
+            (0, _) => format!("cannot reach {name}"),
+            (_, Passage::Open) => "can look up names".to_owned(),
+            _ => "cannot look up names".to_owned(),
+        };
+        card = card.with(Style::Toned(Tone::of(connection.passage == Passage::Open)), words);
+    }
+    card
+}
+
+fn server_card(party: &Party) -> Card {
+    let port = party.port.map_or("no open port".to_owned(), |port| format!("port {port}"));
+    let card = Card::new(Tone::Plain).name(format!("{}, {port}", party.workload)).soft(&party.labels);
+    if party.policies.is_empty() { card.soft("no policy limits who gets in") } else { card }
+}
+
+struct Column {
+    area: Rect,
+    /// How many lines end at each card.
+    lines: usize,
+    /// Which way its policies let connections pass.
+    way: &'static str,
+    /// Whether the first namespace gets its name here.
+    has_title: bool,
+}
+
+impl Column {
+    /// Returns the places of the pods, and the boxes of their namespaces.
+    fn draw(&self, canvas: &mut Canvas, pods: &[(&Party, Card)]) -> (Vec<Place>, Vec<Rect>) {
+        let (mut places, mut zones) = (Vec::new(), Vec::new());
+        let mut top = self.area.y;
+
+        for group in pods.chunk_by(|one, other| one.0.namespace == other.0.namespace) {
+            let Party { namespace, namespace_labels: labels, .. } = group[0].0;
+            let labels = if labels.is_empty() { String::new() } else { format!(" ({labels})") };
+            let title = Card::new(Tone::Plain).soft(format!("Namespace {namespace}{labels}"));
+            let head = title.at((self.area.x, top), self.area.w);
+            if self.has_title || !zones.is_empty() {
+                canvas.write(&title, head);
+            }
+
+            let mut y = head.bottom();
+            for (party, card) in group {
+                let place = self.pod(canvas, party, card, y);
+                y = place.fence.bottom() + PADDING;
+                places.push(place);
+            }
+            zones.push(Rect { h: y - top, ..head });
+            top = y + GAP;
+        }
+        (places, zones)
+    }
+
+    fn pod(&self, canvas: &mut Canvas, party: &Party, card: &Card, y: f32) -> Place {
+        let mut fence = Rect::new(self.area.x + PADDING, y, self.area.w - 2.0 * PADDING, 0.0);
+        let (side, above) = match (party.policies.is_empty(), canvas.is_wide()) {
+            (true, _) => (0.0, 0.0),
+            (false, true) => (28.0, PADDING),
+            (false, false) => (12.0, PADDING),
+        };
+        let mut area = card.at((fence.x + side, y + above), fence.w - 2.0 * side);
+        area.h = area.h.max(PITCH * self.lines as f32);
+        fence.h = above + area.h;
+
+        if !party.policies.is_empty() {
+            let rules = self.rules(party);
+            let below = rules.at((fence.x, area.bottom()), fence.w);
+            fence.h += below.h;
+            canvas.rect("fence", Tone::Rule, fence, 14.0);
+            canvas.write(&rules, below);
+        }
+        canvas.card(card, area);
+        Place { card: area, fence }
+    }
+
+    fn rules(&self, party: &Party) -> Card {
+        let mut card = Card::new(Tone::Rule);
+        for policy in &party.policies {
+            card = card.name(format!("NetworkPolicy {}", policy.name)).says(match &policy.rules[..] {
+                [] => format!("has no rule that lets anything {}", self.way),
+                rules => format!("allows connections {}", rules.join(", and ")),
+            });
+        }
+        card
+    }
+}
+
+fn connect(canvas: &mut Canvas, connection: &Connection, callers: &[Place], servers: &[Place]) {
+    let (caller, server) = (callers[connection.caller], servers[connection.server]);
+    let level = |card: Rect, index: usize, count: usize| card.y + card.h * (index as f32 + 0.5) / count as f32;
+    let exit = (caller.fence.right(), level(caller.card, connection.server, servers.len()));
+    let entry = (server.fence.x - PADDING, level(server.card, connection.caller, callers.len()));
+    let tone = Tone::of(connection.passage == Passage::Open);
+
+    canvas.curve(tone, (caller.card.right(), exit.1), exit);
+    canvas.curve(if connection.passage == Passage::EgressBlocked { Tone::Idle } else { tone }, exit, entry);
+    match connection.passage {
+        Passage::EgressBlocked => canvas.barrier(exit),
+        Passage::IngressBlocked => canvas.barrier((server.fence.x, entry.1)),
+        Passage::Open | Passage::Closed => canvas.arrow(tone, entry, (server.card.x, entry.1)),
+    }
+}

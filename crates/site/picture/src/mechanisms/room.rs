@@ -1,0 +1,94 @@
+//! Requests against what the nodes have, all to one scale.
+
+use super::canvas::{Canvas, GAP, LINE, Style, Tone};
+use crate::layout::Rect;
+use protocol::mechanisms::{NodeRoom, Reservation, Resource, Room};
+
+const BAR: f32 = 40.0;
+
+pub(super) fn amount(resource: Resource, value: u64) -> String {
+    match resource {
+        Resource::Cpu => format!("{value}m"),
+        Resource::Memory if value > 0 && value.is_multiple_of(1 << 30) => format!("{}Gi", value >> 30),
+        Resource::Memory => format!("{}Mi", value.div_ceil(1 << 20)),
+    }
+}
+
+pub(super) fn draw(canvas: &mut Canvas, rooms: &[Room]) {
+    for room in rooms {
+        let name = if room.resource == Resource::Cpu { "CPU" } else { "Memory" };
+        canvas.paragraph(Style::Title, &format!("{name} that pods have requested"));
+
+        let nodes = room.nodes.iter().map(|node| node.allocatable.max(taken(node)));
+        let most = nodes.chain(room.waiting.iter().map(|pod| pod.amount)).fold(1, u64::max);
+        let scale = Scale { resource: room.resource, pixels: canvas.width / most as f32 };
+
+        for node in &room.nodes {
+            scale.node(canvas, node);
+        }
+        for alike in room.waiting.chunk_by(|one, other| one == other) {
+            scale.waiting(canvas, alike);
+        }
+        canvas.bottom += GAP;
+    }
+}
+
+fn taken(node: &NodeRoom) -> u64 {
+    node.pods.iter().map(|pod| pod.amount).fold(node.others, u64::saturating_add)
+}
+
+struct Scale {
+    resource: Resource,
+    /// For one unit.
+    pixels: f32,
+}
+
+impl Scale {
+    fn bar(&self, x: f32, y: f32, value: u64) -> Rect {
+        Rect::new(x, y, value as f32 * self.pixels, BAR)
+    }
+
+    fn node(&self, canvas: &mut Canvas, node: &NodeRoom) {
+        let free = node.allocatable.saturating_sub(taken(node));
+        let [whole, left, others] = [node.allocatable, free, node.others].map(|value| amount(self.resource, value));
+        canvas.bottom += GAP;
+        canvas.paragraph(Style::Name, &format!("{}: {left} of {whole} free", node.name));
+
+        let y = canvas.bottom + 2.0;
+        canvas.rect("card", Tone::Plain, self.bar(0.0, y, node.allocatable), 6.0);
+        let mut area = self.bar(0.0, y, node.others);
+        canvas.rect("band", Tone::Idle, area.inset(2.0), 4.0);
+        canvas.label(Style::Soft, area, &[&format!("other pods, {others}"), "others"]);
+
+        for pod in &node.pods {
+            area = self.bar(area.right(), y, pod.amount);
+            canvas.rect("band", Tone::Good, area.inset(2.0), 4.0);
+            self.name(canvas, pod, area);
+        }
+        canvas.label(Style::Soft, self.bar(area.right(), y, free), &["free"]);
+    }
+
+    fn waiting(&self, canvas: &mut Canvas, alike: &[Reservation]) {
+        let cause = alike[0].cause.as_ref().map(|cause| format!(": {}", cause.words)).unwrap_or_default();
+        canvas.bottom += GAP;
+        canvas.paragraph(Style::Toned(Tone::Bad), &format!("Pending{cause}"));
+
+        for pod in alike {
+            let area = self.bar(0.0, canvas.bottom + 4.0, pod.amount);
+            canvas.rect("card", Tone::Bad, area, 6.0);
+            self.name(canvas, pod, area);
+        }
+    }
+
+    fn name(&self, canvas: &mut Canvas, pod: &Reservation, area: Rect) {
+        let first = Rect { y: area.center().1 - LINE, h: LINE, ..area };
+        let second = Rect { y: first.bottom(), ..first };
+        let (amount, priority) = (amount(self.resource, pod.amount), format!("priority {}", pod.priority));
+
+        canvas.label(Style::Name, first, &[&pod.workload]);
+        match pod.priority {
+            0 => canvas.label(Style::Soft, second, &[&format!("requests {amount}"), &amount]),
+            _ => canvas.label(Style::Soft, second, &[&format!("{amount}, {priority}"), &priority, &amount]),
+        };
+    }
+}
