@@ -1,5 +1,6 @@
-// Scenes: the figures that the reader controls. crates/kubarium-cli/tests/scenes.rs has the rules of their flow.
+// Scenes: the figures that the reader controls. crates/kubarium-cli/tests/scenes has the rules of their flow.
 import type { Locator, Page } from '@playwright/test';
+import { figureFlaws } from '../support/figure-flaws';
 import { button, excess, expect, test, violations } from '../support/site';
 
 const SLOW = { timeout: 120_000 };
@@ -66,7 +67,7 @@ test('only a readiness probe stops a broken rollout, and the console continues w
   await scene.getByRole('button', { name: 'Roll out a broken version' }).click();
   await expect(scene.getByRole('log')).toContainText('$((++release))');
   await expect(scene.locator('.scene-live svg.scene')).toHaveAccessibleName(/readiness probe fails/, SLOW);
-  await expect(scene).toContainText(/Waiting for you · \d+ s skipped/, SLOW);
+  await expect(scene).toContainText('Waiting for you', SLOW);
   await expect(scene).toContainText('none failed');
 
   await scene.getByRole('switch', { name: 'Readiness probe' }).press('Space');
@@ -101,13 +102,68 @@ test('of many scenes, one has a worker, and the others keep what you did', async
   expect(await commands(page).innerText()).toBe(before);
 });
 
+test('you can go back to the failure of a scene, which is legible at three sizes', async ({ site, page }) => {
+  await site.open('notes/probes');
+  const scene = page.locator('#scene-running-is-not-ready');
+  const drawing = page.locator('.scene-picture > .scene-sides .mechanism');
+  const moment = cluster(page).getByRole('slider', { name: 'The moment shown' });
+  await show(scene);
+
+  await scene.getByRole('button', { name: 'Scale to 3 pods' }).click();
+  await expect(bar(page)).toHaveAttribute('data-state', 'wrong', SLOW);
+  await moment.press('Home');
+  await expect(drawing).toHaveAccessibleName(/not created yet/);
+  await moment.press('End');
+  await expect(drawing).toHaveAccessibleName(/no errors now.*failed request/);
+
+  await button(page, 'Show the failure').click();
+  await expect(drawing).toHaveAccessibleName(/counts as ready, but does not listen/);
+  await expect(bar(page)).toContainText(/The picture shows the cluster \d+ seconds ago/);
+  expect(await violations(page)).toEqual([]);
+
+  for (const [width, height] of [[1920, 1080], [1024, 700], [390, 664]]) {
+    await page.setViewportSize({ width, height });
+    await expect(async () => {
+      await scene.evaluate((figure) => figure.scrollIntoView());
+      await expect(drawing.first()).toHaveAccessibleName(/does not listen/, { timeout: 1_000 });
+      expect(await drawing.first().evaluate(figureFlaws)).toEqual([]);
+    }).toPass(SLOW);
+  }
+});
+
+test('the panel of a pod and a tip put a drawing in the place of the diagram', async ({ site, page }) => {
+  const drawing = page.getByRole('region', { name: 'Drawing' });
+  await site.ready('tour');
+  await page.getByRole('button', { name: /^pod default\// }).first().click();
+
+  for (const [name, words] of [
+    ['Containers', /Container nginx.*running/],
+    ['Probes and requests', /web-\w+ ready/],
+    ['Resources', /Memory of web runs/],
+    ['Connections', /Who can reach web\?.*port 80/],
+    ['Permissions', /ServiceAccount default No binding/],
+  ] as const) {
+    await page.getByRole('group', { name: 'Draw' }).getByRole('button', { name }).click();
+    await expect(drawing.getByRole('img')).toHaveAccessibleName(words, SLOW);
+  }
+  expect(await violations(page)).toEqual([]);
+  await site.outputOf('kubectl create rolebinding reader --clusterrole=view --serviceaccount=default:default');
+  await expect(drawing.getByRole('img')).toHaveAccessibleName(/RoleBinding reader.*ClusterRole view/);
+  await drawing.getByRole('button', { name: 'Back to the diagram' }).click();
+  await expect(page.locator('.diagram')).toBeVisible();
+
+  await site.run('kubectl set resources deployment web --requests=cpu=6; sleep 6; kubectl get pods');
+  await button(page, 'Show in the picture').click(SLOW);
+  await expect(drawing.getByRole('img')).toHaveAccessibleName(/worker1.*Pending.*requests 6000m/, SLOW);
+});
+
 test('a goal keeps its tick, Enter gives the panes back, and a cluster of etcd continues at /etcd', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.open('notes/leases-and-locks#scene-choose-a-ttl');
   const scene = page.locator('#scene-choose-a-ttl');
   await expect(scene).toHaveAttribute('data-has-picture', '', SLOW);
 
-  await scene.getByRole('slider').and(page.locator(':enabled')).fill('1');
+  await scene.getByRole('slider', { name: 'TTL' }).and(page.locator(':enabled')).fill('1');
   await expect(bar(page)).toHaveAttribute('data-state', 'waiting');
   await expect(bar(page)).toHaveAttribute('data-state', 'open', SLOW);
   await scene.getByRole('button', { name: 'Crash the server' }).click();

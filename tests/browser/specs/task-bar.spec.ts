@@ -18,7 +18,7 @@ async function enter(page: Page, line: string) {
 
 async function crashServer(page: Page, ttlPosition: number) {
   const scene = page.locator('#scene-choose-a-ttl');
-  await scene.getByRole('slider').fill(String(ttlPosition));
+  await scene.getByRole('slider', { name: 'TTL' }).fill(String(ttlPosition));
   await scene.getByRole('button', { name: 'Crash the server' }).click();
 }
 

@@ -2,6 +2,8 @@
 
 #![forbid(unsafe_code)]
 
+mod pictures;
+
 use kubarium_cli::scenes::{Worker, attack, prove};
 use lesson::scene::{Choice, Scene};
 use page::scene::rehearsal::Rehearsal;
@@ -93,11 +95,8 @@ fn the_clock_skips_dull_time_and_stands_still_out_of_view() {
 
     rehearsal.send(Event::Seen(true));
     rehearsal.rest().unwrap();
-    assert!(
-        wording::clock(&rehearsal.stage).starts_with("Waiting for you · 9"),
-        "{}",
-        wording::clock(&rehearsal.stage)
-    );
+    let run = rehearsal.stage.main_run();
+    assert!(run.now - run.acted[0] >= 100_000_000 && rehearsal.time < 15_000, "{} ms", rehearsal.time);
 }
 
 #[test]
@@ -129,6 +128,32 @@ fn the_bar_tells_a_step_on_the_way_from_a_mistake_and_keeps_the_tick() {
     assert_eq!(rehearsal.stage.bar("", "").reply, "You reached this goal earlier.");
     rehearsal.send(Event::Hint);
     assert_eq!(rehearsal.stage.hint().unwrap(), "From the start, it takes 2 choices. The first is “Count”.");
+}
+
+#[test]
+fn after_the_goal_the_bar_describes_the_present() {
+    let mut rehearsal = open(&format!("{COUNTER}{}", GOAL.replace("= 2 ]", "= 2 ] || { echo Not two.; exit 1; }")));
+    let replies = [COUNT; 3].map(|choice| {
+        rehearsal.send(Event::Choose(choice));
+        rehearsal.rest().unwrap();
+        rehearsal.stage.bar("", "").reply
+    });
+
+    assert_eq!(replies, ["Not two.", "You have reached the goal.", "You reached this goal earlier. Not two."]);
+}
+
+#[test]
+fn looking_back_holds_the_clock_until_the_next_choice() {
+    let mut rehearsal = open(COUNTER);
+    rehearsal.send(Event::Choose(COUNT));
+    rehearsal.until(|stage| stage.main_run().watched == "1").unwrap();
+
+    rehearsal.send(Event::LookAt(Some(0)));
+    assert!(!rehearsal.stage.is_ticking());
+    assert_eq!(rehearsal.stage.main_run().as_of(rehearsal.stage.looks_at.unwrap()).watched, "");
+
+    rehearsal.send(Event::Choose(COUNT));
+    assert!(rehearsal.stage.is_ticking() && rehearsal.stage.looks_at.is_none());
 }
 
 #[test]
@@ -222,6 +247,8 @@ fn a_mistake_in_the_markdown_has_its_line() {
     for (sections, line, reason) in [
         ("--- button A\nls\n", 2, "say what the scene shows"),
         ("--- show pods\n", 2, "1 to 12 buttons"),
+        ("--- view access get\n", 3, "write the requests"),
+        ("--- view files\n--- button A\nls\n", 2, "cannot have this view"),
         ("--- switch A\nls\n", 2, "needs a section `--- off`"),
         ("--- buton A\nls\n", 3, "no section `buton`"),
         ("--- slider A: 1..5\nls {{value}}\n", 3, "write `--- slider"),
