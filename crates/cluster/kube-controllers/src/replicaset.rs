@@ -200,18 +200,20 @@ fn manage_replicas(view: &View, kind: &Kind, set: &Object, active: usize, wanted
                 EventSpec::warning(set, voice, "FailedDelete", "Error deleting: {error}"),
             )
         };
-        plan.step(pods_to_delete(view, set, &active, active.len() - wanted).iter().take(BURST).map(delete).collect());
+        plan.step(
+            pods_to_delete(view, kind, set, &active, active.len() - wanted).iter().take(BURST).map(delete).collect(),
+        );
     }
 }
 
 /// The pods to delete first: those without a node, those that are not ready, those on nodes with more pods of the same
 /// owner, and younger ones (`ActivePodsWithRanks`).
-fn pods_to_delete<'a>(view: &View, set: &Object, active: &[&'a Object], count: usize) -> Vec<&'a Object> {
+fn pods_to_delete<'a>(view: &View, kind: &Kind, set: &Object, active: &[&'a Object], count: usize) -> Vec<&'a Object> {
     let mut kin: SortedMap<&str, i64> = SortedMap::new();
     let owner = set.controller().map(|owner| OwnerReference::of(owner).uid());
-    let sets = view.client.cache(&kinds::REPLICA_SETS);
-    let related = owner.map(|uid| sets.owned_by(uid).map(Object::uid).collect()).unwrap_or_else(|| vec![set.uid()]);
-    for uid in related {
+    let sets = view.client.cache(kind);
+    // A set without an owner has no related pods, not even its own (`getReplicaSetsWithSameController`).
+    for uid in owner.into_iter().flat_map(|owner| sets.owned_by(owner)).map(Object::uid) {
         for pod in view.client.cache(&kinds::PODS).owned_by(uid).filter(|pod| pods::is_active(pod)) {
             *kin.entry(pod.as_pod().spec().node_name()).or_default() += 1;
         }
