@@ -3,7 +3,7 @@
 import { throttledPause } from './transfer.js';
 
 /** The stages, in the order in which visitors need them. */
-export const STAGE = { first: 0, common: 1, lessons: 2, rest: 3 };
+export const STAGE = { first: 0, essay: 1, common: 2, lessons: 3, rest: 4 };
 
 /** A synchronous request shows no progress, so this limits all of it, in milliseconds. It is enough for 64 kbit/s. */
 const BLOCKING_TIMEOUT = 180_000;

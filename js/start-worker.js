@@ -34,6 +34,8 @@ const BUDGET = 768 << 20;
 const [FIRST, COMMON, LATER] = self.name === 'kubernetes'
   ? [['interpreter', 'kubectl'], ['extras'], ['editors', 'etcd', 'linux']]
   : [['interpreter', 'etcd'], [], ['editors', 'linux']];
+/** What the essay needs instead of `FIRST`. Its cluster is switched off, so it begins without `kubectl`. */
+const FIRST_OF_ESSAY = ['interpreter', 'utilities', 'containers', 'linux'];
 /** The pause before a download in the background is tried again, in milliseconds. */
 const RETRY_DELAY = 30_000;
 /** For how long a worker keeps the line for code that it may not fetch yet, in milliseconds. */
@@ -151,14 +153,15 @@ const awaitRest = async () => {
   if (!hasRest) setTimeout(() => awaitRest().catch(failed), RETRY_DELAY);
 };
 
+let firstParts = FIRST;
 const canAnswer = machineLoaded.then(async (parts) => {
-  await parts.prefetch(FIRST);
+  await parts.prefetch(firstParts);
   postMessage('can answer');
   return parts;
 });
 
 const commonLoaded = Promise.all([canAnswer, mayPrefetchCommon]).then(async ([parts]) => {
-  await Promise.all([fetchStage(STAGE.common), parts.prefetch(COMMON)]);
+  await Promise.all([fetchStage(STAGE.common), parts.prefetch([...FIRST, ...COMMON])]);
   return parts;
 });
 
@@ -188,9 +191,13 @@ const prefetch = async () => {
 /**
  * Waits for the code that the page announces before it starts a world (src/link/world_link/worker.rs). The world would
  * otherwise stop the worker to fetch it.
- * @param {'lesson' | 'replay'} kind
+ * @param {'essay' | 'lesson' | 'replay'} kind
  */
 const fetchCodeFor = async (kind) => {
+  if (kind === 'essay') {
+    firstParts = FIRST_OF_ESSAY;
+    return fetchStage(STAGE.essay);
+  }
   if (kind === 'lesson') return fetchStage(STAGE.lessons);
 
   hasPast = true;
@@ -200,12 +207,12 @@ const fetchCodeFor = async (kind) => {
 };
 
 /**
- * @typedef {Uint8Array | 'lesson' | 'replay'} ForWorld
+ * @typedef {Uint8Array | 'essay' | 'lesson' | 'replay'} ForWorld
  * @type {ForWorld[]} The cluster's module reports that it has loaded before this script is ready for the answer.
  */
 const earlyMessages = [];
 let onMessage = (/** @type {ForWorld} */ message) => void earlyMessages.push(message);
-addEventListener('message', ({ data }) => (data instanceof Uint8Array || data === 'lesson' || data === 'replay') && onMessage(data));
+addEventListener('message', ({ data }) => (data instanceof Uint8Array || ['essay', 'lesson', 'replay'].includes(data)) && onMessage(data));
 
 // Loading a part writes its data into the memory, so all of them are loaded before a checkpoint is stored or restored.
 const allLoaded = async () => {

@@ -2,7 +2,7 @@
 
 use crate::base::{dom, router::Router};
 use js_sys::Uint8Array;
-use protocol::ToWorld;
+use protocol::{Session, ToWorld};
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, prelude::Closure};
@@ -16,6 +16,7 @@ const HAS_COMMON_CODE: &str = "has common code";
 /// Asks for the code with which pods answer requests, and says that it has loaded.
 const SERVERS: &str = "servers";
 /// Announce a world that needs more code than a new one.
+const ESSAY: &str = "essay";
 const LESSON: &str = "lesson";
 const REPLAY: &str = "replay";
 /// Allows the worker to store checkpoints.
@@ -122,12 +123,11 @@ impl WorldWorker {
     /// # Errors
     /// If the message cannot be encoded or the worker is gone.
     pub fn send(&self, message: &ToWorld) -> Result<(), String> {
-        if let ToWorld::Start(session) = message {
-            let has_past = !session.log.is_empty() || session.now > 0;
-            if has_past || session.lab.is_some() {
-                // If the worker is gone, the next message fails too.
-                let _ = self.worker.post_message(&if has_past { REPLAY } else { LESSON }.into());
-            }
+        if let ToWorld::Start(session) = message
+            && let Some(kind) = announcement(session)
+        {
+            // If the worker is gone, the next message fails too.
+            let _ = self.worker.post_message(&kind.into());
         }
 
         let bytes = Uint8Array::from(protocol::encode(message)?.as_slice());
@@ -144,6 +144,14 @@ impl WorldWorker {
         // If the worker is gone, it needs no code.
         let _ = self.worker.post_message(&PREFETCH.into());
     }
+}
+
+/// The word for the code that a session needs; `None` for a new world without a lesson.
+fn announcement(session: &Session) -> Option<&'static str> {
+    if !session.log.is_empty() || session.now > 0 {
+        return Some(REPLAY);
+    }
+    session.lab.as_ref().map(|lab| if lab.is_switched_off() { ESSAY } else { LESSON })
 }
 
 impl Drop for WorldWorker {

@@ -4,13 +4,14 @@ use super::run::{PlainRunButtons, RunButtons};
 use crate::base::{
     island::{Place, Text},
     layout::Stage,
-    lazy::Lazy,
+    lazy::{Lazy, use_downloads},
 };
 use crate::link::{note::Run, world_link::NoteFacet};
 use crate::pages::{drills::Drills, learning::Learning, questions::QuestionsInText, scenes::Scenes};
 use crate::views::{insides::lazy_inside_figures, lending::Lender, objects::lazy_figures};
 use leptos::prelude::*;
 use lesson::data::Island;
+use protocol::LabSetup;
 
 /// Draws the islands of labs. It is a context, because labs are built on the notes.
 #[derive(Clone, Copy)]
@@ -33,14 +34,22 @@ pub fn Islands(text: Text) -> impl IntoView {
     let drills = text.islands(|island| if let Island::Drills(ids) = island { Some(ids.clone()) } else { None });
     let drills = drills.into_iter().map(|(place, ids)| view! { <Drills place ids /> });
 
+    // A cluster that is switched off has nothing to look into or ask about yet, so its first step gets the line.
+    let is_switched_off = text.data().setup.as_ref().is_some_and(LabSetup::is_switched_off);
+    let downloads = use_downloads();
+    let lender = Lender::of(text);
+
     view! {
         {run_buttons.collect_view()}
         {plain_buttons}
         <Learning text runs=runs.clone() />
         {drills.collect_view()}
         {use_context::<LabIslands>().map(|LabIslands(draw)| draw(text))}
-        {Lender::of(text).map(|lender| view! { <Scenes text lender /><QuestionsInText text lender /> })}
-        <LiveFigures text />
+        {lender.map(|lender| view! { <Scenes text lender /> })}
+        <Show when=move || !is_switched_off || downloads.has_background_started()>
+            {lender.map(|lender| view! { <QuestionsInText text lender /> })}
+            <LiveFigures text />
+        </Show>
     }
 }
 

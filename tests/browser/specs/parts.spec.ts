@@ -6,7 +6,7 @@ const PART = '**/kubarium-machine_utilities.wasm';
 /** The parts that the first commands need. */
 const FIRST = /kubarium-machine_(interpreter|etcd)\.wasm$/;
 /** The code that the first commands do not need. */
-const REST = /kubarium-[\w-]+_(common|lessons|rest)\.wasm$/;
+const REST = /kubarium-[\w-]+_(essay|common|lessons|rest)\.wasm$/;
 
 const stopsWorker = (request: Request) => request.resourceType() === 'xhr';
 

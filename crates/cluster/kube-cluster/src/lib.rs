@@ -7,4 +7,4 @@ mod layout;
 #[cfg(test)]
 mod scenarios;
 
-pub use layout::{BALANCER, Layout, MACHINE, RUNTIME, Rates, SCHEDULERS, control_plane_on, placed, workload};
+pub use layout::{BALANCER, Layout, MACHINE, RUNTIME, Rates, SCHEDULERS, addons, control_plane_on, placed, workload};

@@ -52,6 +52,7 @@ enum Task {
     Script(String),
     Operate(Operation),
     Press(String, Fault),
+    /// Adds components, or changes them.
     Place(Components),
     Rest(Kubernetes),
     /// Begins the requests to a Service, by namespace and name.
@@ -87,6 +88,8 @@ impl Preparation {
         let mut remaining = VecDeque::from([Task::Settle]);
         if lab.kubernetes.is_some_and(protocol::Nodes::is_plain) {
             remaining = Self::of_bare_nodes(kubernetes)?.remaining;
+        } else if lab.is_switched_off() {
+            remaining.extend(switching_off(kubernetes.ok_or(NO_KUBERNETES)?));
         } else if lab.kubernetes.is_some() {
             remaining.push_back(Task::Place(kubernetes.ok_or(NO_KUBERNETES)?.components));
         }
@@ -94,7 +97,12 @@ impl Preparation {
             match step {
                 Step::Script(text) => remaining.push_back(Task::Script(text.clone())),
                 Step::Servers(line) => remaining.push_back(task(line)?),
-                Step::Values(_) | Step::Base | Step::Goal { .. } | Step::Stock(_) | Step::Etcd(_) => {}
+                Step::Values(_)
+                | Step::Base
+                | Step::Goal { .. }
+                | Step::Stock(_)
+                | Step::Etcd(_)
+                | Step::SwitchedOff => {}
             }
         }
         Ok(Self { is_incident: lab.is_incident(), ..Self::with_tasks(remaining, true) })
@@ -306,6 +314,18 @@ impl Activity {
         self.check_at = u64::MAX;
         !(self.kubernetes.is_ready)(world)
     }
+}
+
+/// Installs a cluster, and switches its components off.
+fn switching_off(mut kubernetes: Kubernetes) -> Vec<Task> {
+    let steps = kubernetes.switched_off;
+    kubernetes.is_ready = steps.is_installed;
+
+    let mut tasks = vec![Task::Place(steps.install), Task::Rest(kubernetes)];
+    for (step, seconds) in steps.shutdown {
+        tasks.extend([Task::Place(*step), Task::Pass(seconds * SECOND)]);
+    }
+    tasks
 }
 
 /// Parses a line such as `stop etcd-2`, `cut-off etcd-1`, `sleep 3` or `wait`.

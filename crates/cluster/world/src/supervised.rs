@@ -12,7 +12,7 @@ use protocol::Nodes;
 use sim::NodeId;
 
 /// The directory for manifests that are disabled.
-const PARKED: &str = "/etc/kubernetes";
+pub(crate) const PARKED: &str = "/etc/kubernetes";
 const KUBELET: &str = "kubelet controlplane";
 
 /// Files of a machine: path and content.
@@ -154,16 +154,22 @@ impl World {
     fn move_manifest(&mut self, name: &str, from: &str, to: &str) {
         let Some((node, file)) = self.manifest_of(name) else { return };
         let (from, to) = (self.on_node(&node, &format!("{from}/{file}")), self.on_node(&node, &format!("{to}/{file}")));
-        if let Some(content) = self.machine.read(&from)
-            && self.machine.write(&to, &content)
-        {
-            self.machine.remove(&from);
+        if self.move_file(&from, &to) {
             let files = self.manifests(&node);
             if let Some(supervision) = self.supervision {
                 (supervision.note_manifests)(self, &node, &files);
             }
             self.manifests_changed(&node, files);
         }
+    }
+
+    /// Returns whether the file existed and was moved.
+    pub(crate) fn move_file(&mut self, from: &str, to: &str) -> bool {
+        let is_copied = self.machine.read(from).is_some_and(|content| self.machine.write(to, &content));
+        if is_copied {
+            self.machine.remove(from);
+        }
+        is_copied
     }
 
     /// The names and contents of the files in a node's usual directory of manifests.

@@ -25,6 +25,9 @@ until kubectl get serviceaccount default; do sleep 1; done
 kubectl -n kube-system rollout status deployment coredns --timeout=60s
 kubectl -n kube-system rollout status daemonset kube-proxy --timeout=60s";
 
+/// The `world` of a note whose reader starts the components. Exercises cannot have it, because they wait for their cluster.
+const SWITCHED_OFF: &str = "switched-off";
+
 /// A check does not use the kubeconfig, which the learner may have changed.
 pub(crate) const AS_ADMINISTRATOR: &str = "export KUBECONFIG=/etc/kubernetes/admin.conf\n";
 
@@ -286,6 +289,7 @@ pub(crate) fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, Pa
         None => machines,
         Some(_) if machines.is_some() => return Err(refused("world", "a lab has `world` or `machines`".into())),
         Some("kubernetes") => Some(Nodes::FEW),
+        Some(SWITCHED_OFF) if name.starts_with(LabSetup::NOTE_PREFIX) => Some(Nodes::FEW),
         Some("ha") => Some(Nodes::HIGHLY_AVAILABLE),
         Some(other) => {
             let what = format!("`world` is `kubernetes`, `ha` or left out, not `{other}`");
@@ -299,7 +303,10 @@ pub(crate) fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, Pa
 
     let release = front.get("etcd").map(|name| EtcdRelease::requested(name, kubernetes.is_some()));
     let release = release.transpose().map_err(|what| refused("etcd", what))?;
-    let ready = kubernetes.filter(|nodes| !nodes.is_plain()).map(kubernetes_ready);
+    let ready = match front.get("world") {
+        Some(SWITCHED_OFF) => Some(Preparation::SwitchedOff),
+        _ => kubernetes.filter(|nodes| !nodes.is_plain()).map(kubernetes_ready),
+    };
 
     let lab_setup = LabSetup {
         name: name.to_string(),

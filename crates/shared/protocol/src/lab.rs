@@ -47,6 +47,9 @@ pub enum Preparation {
     Stock(String),
     /// From the beginning, the world has this release: see [`crate::Session::etcd_release`].
     Etcd(EtcdRelease),
+    /// Before all other steps, Kubernetes is installed without its add-ons and switched off. The manifests of its control
+    /// plane and its add-ons are in `/etc/kubernetes`.
+    SwitchedOff,
 }
 
 impl LabSetup {
@@ -64,6 +67,11 @@ impl LabSetup {
             Preparation::Etcd(release) => Some(*release),
             _ => None,
         })
+    }
+
+    /// See [`Preparation::SwitchedOff`].
+    pub fn is_switched_off(&self) -> bool {
+        self.kubernetes.is_some() && self.steps.iter().any(|step| matches!(step, Preparation::SwitchedOff))
     }
 
     /// Whether the lab is an incident, whose address ends with its ticket.
@@ -85,7 +93,7 @@ impl LabSetup {
             Preparation::Script(text) | Preparation::Servers(text) | Preparation::Stock(text) => text.len(),
             Preparation::Goal { items, check } => items.iter().fold(check.len(), |sum, item| sum + item.len() + 1),
             Preparation::Values(values) => values.iter().map(|(name, value)| name.len() + value.len() + 1).sum(),
-            Preparation::Base | Preparation::Etcd(_) => 0,
+            Preparation::Base | Preparation::Etcd(_) | Preparation::SwitchedOff => 0,
         };
         let scripts: usize = self.steps.iter().map(text).sum();
         if self.steps.len() + self.flags.len() > PARTS_MAX || scripts > SCRIPTS_MAX {

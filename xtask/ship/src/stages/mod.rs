@@ -33,17 +33,20 @@ type Error = wasm_encoder::reencode::Error;
 enum Stage {
     /// A new world, and its first answer.
     First = 0,
+    /// The first chapter of the essay, whose cluster is switched off.
+    Essay = 1,
     /// The buttons of the front page and of `/etcd`, and the commands that people try next.
-    Common = 1,
+    Common = 2,
     /// The beginning of a note, a lab or a drill.
-    Lessons = 2,
-    Rest = 3,
+    Lessons = 3,
+    Rest = 4,
 }
 
 impl Stage {
     fn name(self) -> &'static str {
         match self {
             Self::First => "first",
+            Self::Essay => "essay",
             Self::Common => "common",
             Self::Lessons => "lessons",
             Self::Rest => "rest",
@@ -110,7 +113,7 @@ fn run_trials(scratch: &Path, out: &Path) -> Result<BTreeMap<String, Usage>> {
     let visit = |cluster: Cluster, module: &str| {
         let mut worker = trial::Worker::spawn(scratch, module)?;
         let mut found = Vec::new();
-        for stage in [Stage::First, Stage::Common, Stage::Lessons] {
+        for stage in [Stage::First, Stage::Essay, Stage::Common, Stage::Lessons] {
             let visited = cluster.visit(stage, &mut worker, &content);
             visited.with_context(|| format!("the trial of {module}, in the stage {}", stage.name()))?;
             if (cluster, stage) == (Cluster::Kubernetes, Stage::Common) {

@@ -18,13 +18,17 @@ use super::trial::{TERMINAL, Worker};
 
 /// Some code, such as that for a conflict between two writes, only runs with some seeds.
 const FIRST_SEEDS: u64 = 45;
+const ESSAY_SEEDS: u64 = 12;
 const LATER_SEEDS: u64 = 3;
 /// Long enough for the periodic work of an idle cluster, in milliseconds.
 const IDLE_TIME: u64 = 10_000;
 
 /// The notes whose worlds stand for all lessons. A site with other content may lack them.
-const NOTES: [&str; 2] = ["how-kubernetes-works", "etcdctl"];
+const NOTES: [&str; 2] = ["pods", "etcdctl"];
 const FIRST_STEPS: usize = 1;
+const ESSAY: &str = "how-kubernetes-works";
+/// The steps of its first chapter.
+const ESSAY_STEPS: usize = 4;
 const LAB: &str = "first-pod";
 
 /// What the front page suggests, and the obvious next line. Both need the alias.
@@ -50,13 +54,14 @@ impl Cluster {
     pub fn visit(self, stage: Stage, worker: &mut Worker, content: &Content) -> Result<()> {
         match (stage, self) {
             (Stage::First, _) => (1..=FIRST_SEEDS).try_for_each(|seed| self.first_answer(worker, seed)),
+            (Stage::Essay, Self::Kubernetes) => (1..=ESSAY_SEEDS).try_for_each(|seed| essay(worker, content, seed)),
             (Stage::Common, Self::Etcd) => (1..=LATER_SEEDS).try_for_each(|seed| etcd_playground(worker, seed)),
             (Stage::Common, Self::Kubernetes) => (1..=LATER_SEEDS).try_for_each(|seed| {
                 front_page(worker, seed)?;
                 store_beside_diagram(worker, seed)
             }),
             (Stage::Lessons, _) => (1..=LATER_SEEDS).try_for_each(|seed| self.lessons(worker, content, seed)),
-            (Stage::Rest, _) => Ok(()),
+            (Stage::Essay, Self::Etcd) | (Stage::Rest, _) => Ok(()),
         }
     }
 
@@ -143,16 +148,7 @@ impl Cluster {
             }
             self.open_page(worker)?;
 
-            for step in note.steps().into_iter().take(FIRST_STEPS) {
-                for line in step.task.scripts().flat_map(str::lines) {
-                    worker.submit(line)?;
-                    worker.pass(IDLE_TIME / 2)?;
-                }
-                if let Some(script) = step.task.check.clone() {
-                    worker.send(&ToWorld::Check { id: 1, script })?;
-                    worker.pass(IDLE_TIME / 2)?;
-                }
-            }
+            do_steps(worker, note, FIRST_STEPS)?;
             if self == Self::Etcd {
                 worker.run_all(self.first_commands())?;
             }
@@ -176,6 +172,45 @@ impl Cluster {
             _ => Ok(()),
         }
     }
+}
+
+fn essay(worker: &mut Worker, content: &Content, seed: u64) -> Result<()> {
+    let Some((_, note)) = content.notes.iter().find(|(_, note)| note.slug == ESSAY) else { return Ok(()) };
+    let Some(setup) = note.setup.clone() else { return Ok(()) };
+
+    worker.set_machine(false)?;
+    worker.start(Session::of_lab(seed, setup).with_alias_k())?;
+    worker.send(&ToWorld::Timeline(TimelineRequest::Watch))?;
+    worker.send(&show_diagram())?;
+    worker.pass(200)?;
+    worker.set_machine(true)?;
+    Cluster::Kubernetes.open_page(worker)?;
+
+    // "Do it for me" sets the clock.
+    worker.send(&ToWorld::Clock(ClockControl::Speed(1_000)))?;
+    worker.send(&ToWorld::Clock(ClockControl::Play))?;
+    worker.pass(IDLE_TIME)?;
+    do_steps(worker, note, ESSAY_STEPS)
+}
+
+/// Does and checks the first steps of a note.
+fn do_steps(worker: &mut Worker, note: &lesson::Note, count: usize) -> Result<()> {
+    for step in note.steps().into_iter().take(count) {
+        // A check that fails calls other code.
+        if let Some(script) = step.task.check.clone() {
+            worker.send(&ToWorld::Check { id: 1, script })?;
+            worker.pass(1_000)?;
+        }
+        for line in step.task.scripts().flat_map(str::lines) {
+            worker.submit(line)?;
+            worker.pass(IDLE_TIME / 2)?;
+        }
+        if let Some(script) = step.task.check.clone() {
+            worker.send(&ToWorld::Check { id: 1, script })?;
+            worker.pass(IDLE_TIME / 2)?;
+        }
+    }
+    Ok(())
 }
 
 /// What the page asks for while it shows the diagram, even before the world is ready.

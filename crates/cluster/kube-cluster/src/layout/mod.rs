@@ -4,6 +4,7 @@
 mod bootstrap;
 mod phases;
 
+pub use phases::addons;
 #[cfg(test)]
 pub(crate) use phases::objects;
 
@@ -83,6 +84,8 @@ pub struct Layout {
     /// Whether the cluster is set up. Otherwise the kubelets exit because they have no configuration, and no control
     /// plane component runs.
     pub set_up: bool,
+    /// Whether kubeadm creates the [`addons`]. Their settings and permissions exist in any case.
+    pub has_addons: bool,
     /// The names of plain machines, any of which can run any component.
     pub names: protocol::MachineNames,
 }
@@ -91,7 +94,7 @@ impl Layout {
     /// The cluster that kubeadm sets up on these nodes.
     pub fn of(nodes: Nodes) -> Self {
         let (control_planes, workers) = (u32::from(nodes.control_planes), u32::from(nodes.workers));
-        Self { control_planes, workers, rates: Rates::Usual, set_up: true, names: nodes.names }
+        Self { control_planes, workers, rates: Rates::Usual, set_up: true, has_addons: true, names: nodes.names }
     }
 
     fn nodes(self) -> u32 {
@@ -132,7 +135,7 @@ pub fn placed(etcd: &[NodeId], epoch: u64, layout: Layout) -> Vec<Placed> {
     all.extend(context.balancer());
     // In a world of bare nodes, the learner runs kubeadm.
     if layout.set_up {
-        let phases = phases::Phases::of_kubeadm(NodeId(API_SERVER), epoch, layout.named());
+        let phases = phases::Phases::of_kubeadm(NodeId(API_SERVER), epoch, layout.named(), layout.has_addons);
         all.push(placed_at("kubeadm", KUBEADM, Box::new(phases)));
     }
     all.extend((0..layout.nodes()).flat_map(|node| context.node(node)));

@@ -34,8 +34,8 @@ pub(super) struct Phases {
 
 impl Phases {
     /// `kubeadm init` for a cluster with these nodes. `server` is the API server of the first one.
-    pub fn of_kubeadm(server: NodeId, epoch: u64, nodes: Nodes) -> Self {
-        let mut phases = Self::new(server, epoch, nodes, "kubeadm", steps(nodes));
+    pub fn of_kubeadm(server: NodeId, epoch: u64, nodes: Nodes, has_addons: bool) -> Self {
+        let mut phases = Self::new(server, epoch, nodes, "kubeadm", steps(nodes, has_addons));
         phases.client.act_as(User::new("kubernetes-super-admin", vec!["system:masters".into()]));
         phases
     }
@@ -139,7 +139,7 @@ impl Daemon for Phases {
     }
 }
 
-fn steps(nodes: Nodes) -> VecDeque<Request> {
+fn steps(nodes: Nodes, has_addons: bool) -> VecDeque<Request> {
     let marked = json!({ "metadata": { "labels": {
         "node-role.kubernetes.io/control-plane": "",
         "node.kubernetes.io/exclude-from-external-load-balancers": "",
@@ -148,6 +148,7 @@ fn steps(nodes: Nodes) -> VecDeque<Request> {
     // Joining nodes are marked after the first one has installed everything.
     let others = (1..u32::from(nodes.control_planes)).map(mark);
     let mut objects = objects();
+    objects.retain(|object| has_addons || !is_addon(object));
     if nodes.is_highly_available() {
         objects.iter_mut().for_each(|object| name_endpoint(object, &nodes.endpoint()));
     }
@@ -181,6 +182,15 @@ pub(crate) fn objects() -> Vec<Value> {
     json::from_str(&OBJECTS.replace("RELEASE", kube_api::RELEASE)).unwrap_or_default().into_items()
 }
 
+/// The workloads among these objects: CoreDNS and kube-proxy.
+pub fn addons() -> Vec<Value> {
+    objects().into_iter().filter(is_addon).collect()
+}
+
+fn is_addon(object: &Value) -> bool {
+    matches!(object["kind"].text(), "Deployment" | "DaemonSet")
+}
+
 /// The kinds of these objects.
 fn kind(name: &str) -> Option<Kind> {
     let known = [
@@ -205,7 +215,7 @@ mod tests {
     fn kubeadm_creates_every_object_of_the_list() {
         let objects = json::from_str(OBJECTS).expect("the list is JSON").into_items();
         let count = objects.len() + bootstrap::objects(Nodes::FEW).len();
-        assert_eq!(steps(Nodes::FEW).len(), count + 2);
-        assert_eq!(steps(Nodes::HIGHLY_AVAILABLE).len(), count + 4);
+        assert_eq!(steps(Nodes::FEW, true).len(), count + 2);
+        assert_eq!(steps(Nodes::HIGHLY_AVAILABLE, true).len(), count + 4);
     }
 }

@@ -17,6 +17,7 @@ mod routing;
 mod services;
 mod story;
 mod survey;
+mod switched_off;
 mod traffic;
 mod unreported;
 mod visitors;
@@ -33,6 +34,7 @@ use registry::Registry;
 pub(crate) use registry::{store, stored, stored_revision};
 use routing::Rules;
 use sorted::SortedMap;
+use switched_off::SwitchedOff;
 pub(crate) use traffic::{keep_traffic, send_traffic};
 use unreported::Corrections;
 pub(crate) use visitors::{Visiting, Visitors};
@@ -48,6 +50,7 @@ pub struct Kubernetes {
     pub(crate) bare: Components,
     /// Adds the components without starting them. Returns the names and addresses of those that would have started.
     pub(crate) stopped_components: fn(&mut World) -> Vec<(String, sim::NodeId)>,
+    pub(crate) switched_off: &'static SwitchedOff,
     /// Creates the initial workload of a cluster.
     pub(crate) workload: Components,
     /// The same with a Service.
@@ -79,6 +82,7 @@ impl Kubernetes {
                 place(world, kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) })
             },
             stopped_components: place_stopped,
+            switched_off: &SwitchedOff::KUBEADM,
             workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes, false)),
             exposed_workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes, true)),
             is_ready: |world| registry::is_ready(&world.cluster),

@@ -446,6 +446,30 @@ fn a_lab_can_start_with_a_stopped_kubelet() {
 }
 
 #[test]
+fn a_cluster_that_is_switched_off_runs_nothing_and_needs_no_controller_for_a_pod() {
+    let steps = vec![Preparation::SwitchedOff];
+    let lab = LabSetup { name: "off".into(), members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() };
+    let look = "crictl ps -q; ls /etc/kubernetes/manifests; systemctl is-active kubelet
+        ssh worker2 systemctl is-active kubelet; cd /etc/kubernetes; echo *.yaml";
+    let nothing = "inactive\ninactive\n\
+        coredns.yaml etcd.yaml kube-apiserver.yaml kube-controller-manager.yaml kube-proxy.yaml kube-scheduler.yaml";
+    let start = "{
+        cd /etc/kubernetes; mv etcd.yaml kube-apiserver.yaml kube-scheduler.yaml manifests
+        systemctl start kubelet; ssh worker1 systemctl start kubelet; ssh worker2 systemctl start kubelet
+        until kubectl run web --image=nginx; do sleep 1; done
+        } > /dev/null
+        kubectl wait --for=condition=Ready pod/web --timeout=14s
+        kubectl get deployments,daemonsets -A -o name; kubectl -n kube-system get pods,leases -o name | grep manager";
+
+    for seed in sample::seeds(3) {
+        let world = World::of_lab(seed, &lab, &machine::maker(), Some(Kubernetes::kubeadm())).expect("it is prepared");
+
+        assert_eq!(world.check(look).says, nothing, "seed {seed}");
+        assert_eq!(world.check(start).says, "pod/web condition met", "seed {seed}");
+    }
+}
+
+#[test]
 fn a_rejected_edit_reopens_with_the_reason() {
     let mut page = Page::open(fresh());
     let terminal = TerminalId(0);
