@@ -11,6 +11,7 @@ use json::Value;
 use crate::encryption::Encryption;
 use crate::meta;
 use crate::modes::Modes;
+use crate::undecodable::Undecodable;
 use kube_api::Object;
 use kube_runtime::store::Store;
 
@@ -59,6 +60,7 @@ pub(super) struct Cache {
     /// Keys of objects that the encryption configuration now stores differently, so they are written even if they do
     /// not change.
     stale: BTreeSet<String>,
+    pub(super) undecodable: Undecodable,
 }
 
 /// The maximum number of users with cached roles.
@@ -199,6 +201,7 @@ impl Cache {
     /// Replaces the content with a list at `revision`.
     pub(super) fn replace(&mut self, kvs: &[KeyValue], revision: i64) {
         self.stale.clear();
+        self.undecodable = Undecodable::default();
         self.objects = Store::default();
         self.has_rare = Default::default();
         for kv in kvs {
@@ -218,6 +221,7 @@ impl Cache {
         let kv = &event.kv;
         self.advance(kv.mod_revision);
         let key = String::from_utf8_lossy(&kv.key);
+        self.undecodable.remove(&key);
         if is_policy(&key) {
             self.granted.clear();
         }
@@ -285,8 +289,12 @@ impl Cache {
         } else {
             self.stale.remove(&key);
         }
-        let value: Value = kube_api::stored::read(&text)?;
-        value.is_object().then(|| with_resource_version(value.into(), kv.mod_revision))
+
+        let Some(value) = kube_api::stored::read(&text).filter(Value::is_object) else {
+            self.undecodable.add(kv);
+            return None;
+        };
+        Some(with_resource_version(value.into(), kv.mod_revision))
     }
 
     /// The oldest revision after which a watch can start.

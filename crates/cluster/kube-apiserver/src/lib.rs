@@ -44,6 +44,7 @@ pub mod testing;
 #[cfg(test)]
 mod tests;
 mod tokens;
+mod undecodable;
 mod view;
 mod watchers;
 mod webhook;

@@ -35,6 +35,22 @@ pub(super) fn too_new(cache: &Cache, request: &Request) -> Option<Status> {
     )
 }
 
+/// The error of a request that reads a value which is not an object. With a resource version, it gets the cache's last
+/// good state instead.
+pub(super) fn decoding_failure(cache: &Cache, request: &Request, resource: &Resource) -> Option<Status> {
+    if cache.undecodable.is_empty() || resource.custom {
+        return None;
+    }
+
+    let message = match request.verb {
+        Verb::Watch | Verb::Create => return None,
+        Verb::Get | Verb::List if !needs_current_revision(request) => return None,
+        Verb::List | Verb::DeleteCollection => cache.undecodable.error_below(&prefix(request, resource))?,
+        _ => cache.undecodable.error_at(&resource.key(&request.namespace, &request.name))?,
+    };
+    Some(Status::new(Reason::Unknown, message.clone()))
+}
+
 /// The key prefix of a list or watch.
 pub(super) fn prefix(request: &Request, resource: &Resource) -> String {
     match (resource.is_namespaced(), request.namespace.as_ref()) {

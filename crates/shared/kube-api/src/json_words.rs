@@ -163,6 +163,16 @@ fn array(text: Text, depth: usize) -> Found {
     }
 }
 
+/// Go's error for a text that is not base64.
+pub fn base64_error(text: &str) -> Option<String> {
+    base64::Engine::decode(&base64::engine::general_purpose::STANDARD, text.replace(['\n', '\r'], "")).err()?;
+
+    let letter = |c: char| c.is_ascii_alphanumeric() || matches!(c, '+' | '/');
+    // If only padding is missing, the error is at the last group of four characters.
+    let at = text.find(|c: char| !letter(c)).unwrap_or(text.len() / 4 * 4);
+    Some(format!("illegal base64 data at input byte {at}"))
+}
+
 #[cfg(test)]
 mod tests {
     fn check(body: &str, expected: &str) {

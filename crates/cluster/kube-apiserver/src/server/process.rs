@@ -111,6 +111,13 @@ impl Server {
                 self.authorize_task(number, &request, resource)?;
                 too_new.map_or(Ok(resource), Err)
             });
+            if let Ok(resource) = found
+                && let Some(status) = read::decoding_failure(&self.cache, &request, resource)
+            {
+                // The key may have been repaired a moment ago.
+                return if fresh { self.finish(number, Err(status), out) } else { self.need_revision.push(number) };
+            }
+
             match (&request.verb, found) {
                 (_, Err(status)) => self.finish(number, Err(status), out),
                 (_, Ok(resource)) if self.convert_stored(number, resource, out) => {}

@@ -72,9 +72,10 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
     context.warnings.extend(validate::warnings(resource, &value));
     let attributes = admission::AdmissionAttributes { request, resource, old: None, new: Some(&value) };
     admission::check(context, &attributes, None)?;
-    if let Some(old) = context.cache.get(&key) {
+    let old = context.cache.get(&key);
+    if old.is_some() || context.cache.undecodable.error_at(&key).is_some() {
         let mut status = Status::already_exists(&resource.qualified(), &name);
-        if old.is_terminating() {
+        if old.is_some_and(kube_api::Object::is_terminating) {
             status.message = format!("object is being deleted: {}", status.message);
         }
         return Err(status);

@@ -1,7 +1,6 @@
 //! Reads a value as Go reads it into the types of the API and writes it again. Each method returns the result only if it
 //! differs, so that everything else stays shared.
 
-use base64::Engine;
 use json::{Map, Value, json};
 
 use super::{Field, types};
@@ -188,11 +187,8 @@ impl Decoder {
     fn base64(&mut self, text: &str) -> Option<Value> {
         // Line breaks are not stored.
         let whole = text.replace(['\n', '\r'], "");
-        if base64::engine::general_purpose::STANDARD.decode(&whole).is_err() {
-            let letter = |c: char| c.is_ascii_alphanumeric() || matches!(c, '+' | '/');
-            // If only padding is missing, the error is at the last group of four characters.
-            let at = text.find(|c: char| !letter(c)).unwrap_or(text.len() / 4 * 4);
-            self.error = Some(format!("illegal base64 data at input byte {at}"));
+        if let Some(error) = crate::json_words::base64_error(text) {
+            self.error = Some(error);
         }
         (whole.len() < text.len()).then(|| whole.into())
     }
