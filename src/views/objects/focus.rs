@@ -1,9 +1,9 @@
 //! The view as one tab stop: the arrow keys move the focus between its cards.
 
-use super::lines::{CARD, rect_of};
+use super::lines::CARD;
 use crate::base::dom;
 use leptos::prelude::document;
-use picture::objects::geometry::Rect;
+use picture::layout::Rect;
 use protocol::objects::ObjectsView;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -41,17 +41,17 @@ pub(super) fn step(host: &Element, key: &str) -> bool {
         .collect();
     let at = all.iter().position(|one| *one == from).unwrap_or(0);
     let (next, previous) = (all.get(at + 1), at.checked_sub(1).and_then(|at| all.get(at)));
-    let here = rect_of(&from);
-    let nearest = |gap: fn(Rect, Rect) -> f64| {
-        let distances = all.iter().map(|one| (one, rect_of(one))).filter(|(_, there)| gap(here, *there) >= 0.0);
-        let distances = distances.map(|(one, there)| (one, gap(here, there) + 2.0 * (there.top - here.top).abs()));
+    let here = dom::area(&from);
+    let nearest = |gap: fn(Rect, Rect) -> f32| {
+        let distances = all.iter().map(|one| (one, dom::area(one))).filter(|(_, there)| gap(here, *there) >= 0.0);
+        let distances = distances.map(|(one, there)| (one, gap(here, there) + 2.0 * (there.y - here.y).abs()));
         distances.min_by(|one, other| one.1.total_cmp(&other.1)).map(|(one, _)| one)
     };
     let target = match key {
         "ArrowDown" => next,
         "ArrowUp" => previous,
-        "ArrowRight" => nearest(|here, there| there.left - here.right).or(next),
-        "ArrowLeft" => nearest(|here, there| here.left - there.right).or(previous),
+        "ArrowRight" => nearest(|here, there| there.x - here.right()).or(next),
+        "ArrowLeft" => nearest(|here, there| here.x - there.right()).or(previous),
         "Home" => all.first(),
         "End" => all.last(),
         _ => return false,

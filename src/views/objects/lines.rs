@@ -5,7 +5,9 @@ use crate::base::{
     paint::{Create, Node, Painter, el},
 };
 use leptos::prelude::document;
-use picture::objects::geometry::{Course, Point, Rect, are_neighbours, at, branch, call, course};
+use picture::arrows::head;
+use picture::layout::{Point, Rect};
+use picture::objects::geometry::{Course, are_neighbours, at, branch, call, course};
 use protocol::objects::{Flight, Link, LinkState};
 use web_sys::Element;
 
@@ -27,7 +29,7 @@ impl Cards {
     fn of(host: &Element, layer: &Element) -> Self {
         let with_id = |element: Element| Some((element.get_attribute(CARD)?.parse().ok()?, element));
         let elements = dom::all(host, &format!("[{CARD}]")).into_iter().filter_map(with_id).collect();
-        Self { elements, origin: rect_of(layer) }
+        Self { elements, origin: dom::area(layer) }
     }
 
     fn get(&self, card: u64) -> Option<&Element> {
@@ -59,7 +61,7 @@ impl Lines {
         let drawn = links.iter().filter_map(measure).collect();
         // A live figure can be far away on its page.
         let height = document().document_element().map_or(0, |root| root.client_height());
-        let is_out_of_sight = cards.origin.bottom < 0.0 || cards.origin.top > height.into();
+        let is_out_of_sight = cards.origin.bottom() < 0.0 || cards.origin.y > height as f32;
         let room = if is_out_of_sight || dom::reduced_motion() {
             0
         } else {
@@ -78,17 +80,17 @@ impl Lines {
 fn between(from: u64, to: u64, state: LinkState, cards: &Cards) -> Option<Course> {
     let (from, to, origin) = (cards.get(from)?, cards.get(to)?, cards.origin);
     let around = |element: &Element, selector: &str| element.closest(selector).ok().flatten();
-    let mut target = rect_of(to).within(origin);
-    let source = rect_of(from).within(origin);
+    let mut target = dom::area(to).within(origin);
+    let source = dom::area(from).within(origin);
     // An image has no buttons.
-    if source.left == source.right {
+    if source.w == 0.0 {
         return None;
     }
     if state == LinkState::Blocked {
-        target.left =
-            around(to, ".object-fence").map_or(target.left - 9.0, |fence| rect_of(&fence).within(origin).left);
+        let left = around(to, ".object-fence").map_or(target.x - 9.0, |fence| dom::area(&fence).within(origin).x);
+        target = Rect { x: left, w: target.right() - left, ..target };
     }
-    let place = |element: &Element| rect_of(element).within(origin);
+    let place = |element: &Element| dom::area(element).within(origin);
     let is_used = [from, to].map(|end| around(end, ".object-uses").is_some());
     Some(
         match (
@@ -125,16 +127,15 @@ fn line(Course { start, way, end, heading: (dx, dy) }: &Course, state: LinkState
             .kid(el("path", "object-tip").with("d", &disc(*end)))
             .kid(el("path", "object-cross").with("d", &cross(*end)));
     }
-    let corner = |side: f64| at((end.0 - 7.0 * dx + side * dy, end.1 - 7.0 * dy + side * dx));
-    group.kid(el("path", "object-tip").with("d", &format!("M{}L{}L{}z", at(*end), corner(4.0), corner(-4.0))))
+    group.kid(el("path", "object-tip").with("d", &head((end.0 - dx, end.1 - dy), *end)))
 }
 
 /// The path of a request, and its end. Between two lines, it passes behind their card.
 fn way(flight: &Flight, cards: &Cards) -> Option<(String, Point)> {
     if let [only] = flight.path[..] {
-        let card = rect_of(cards.get(only)?).within(cards.origin);
-        let end = (card.right + 9.0, card.anchor());
-        return Some((format!("M{}L{}", at((card.right, card.anchor())), at(end)), end));
+        let card = dom::area(cards.get(only)?).within(cards.origin);
+        let end = (card.right() + 9.0, card.anchor());
+        return Some((format!("M{}L{}", at((card.right(), card.anchor())), at(end)), end));
     }
     let (mut path, mut last) = (String::new(), None);
     for (index, pair) in flight.path.windows(2).enumerate() {
@@ -160,10 +161,4 @@ fn fly(drawing: &Element, way: &str, end: Point, state: LinkState) {
     }
     let Some(group) = el("g", class).kids(paths).add_to(drawing) else { return };
     dom::after(FLIGHT_TIME, move || group.remove());
-}
-
-/// The place of an element in the window.
-pub(super) fn rect_of(element: &Element) -> Rect {
-    let rect = element.get_bounding_client_rect();
-    Rect { left: rect.left(), top: rect.top(), right: rect.right(), bottom: rect.bottom() }
 }

@@ -15,8 +15,9 @@ use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
 use protocol::{Nodes, Part, Power, Role};
 
-/// The length of an arrowhead, and the radius of a bend.
-const HEAD: f32 = 7.5;
+/// The length of an arrowhead.
+pub const HEAD: f32 = 7.5;
+/// The radius of a bend.
 const BEND: f32 = 6.0;
 
 /// Draws an arrow in its current state.
@@ -81,6 +82,11 @@ pub fn draw(edge: &Edge, scene: &Scene, spotlight: &Spotlight) -> Node {
 pub fn arrowhead(base: Point, tip: Point) -> String {
     let (x, y) = ((tip.1 - base.1) * 0.56, (base.0 - tip.0) * 0.56);
     format!("M{}z", [tip, (base.0 + x, base.1 + y), (base.0 - x, base.1 - y)].map(pair).join("L"))
+}
+
+/// The SVG path of the usual arrowhead, at the end of a line that comes straight `from` a point.
+pub fn head(from: Point, tip: Point) -> String {
+    arrowhead(towards(tip, from, HEAD), tip)
 }
 
 /// Draws the lines of a label, aligned to the side of the arrow.

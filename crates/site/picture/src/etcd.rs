@@ -3,7 +3,7 @@
 
 use super::{
     kubernetes::REPLICATES,
-    layout::{EDGE, Look, Picture, Point, Rect, TOOLS},
+    layout::{EDGE, Look, Picture, Point, Rect, TOOLS, on_ring},
     workers,
 };
 use crate::component::title;
@@ -125,14 +125,11 @@ fn further_clusters(picture: &mut Picture, clusters: &[Vec<String>], first: Rect
 /// The place of a member. The first one is closest to the learner.
 fn card(area: Rect, index: usize, count: usize, is_wide: bool) -> Rect {
     let (w, h) = CARD;
-    let (away, aside) = match count {
+    let (aside, away) = match count {
         // A single member has room for any name.
         0 | 1 => return Rect::centered(area.center(), (w + 78.0).min(area.w), h),
-        2 => [(-1.0, 0.0), (1.0, 0.0)][index % 2],
-        3 => [(-1.0, 0.0), (1.0, -1.0), (1.0, 1.0)][index % 3],
-        4 => [(-1.0, 0.0), (0.0, -1.0), (1.0, 0.0), (0.0, 1.0)][index % 4],
-        RING if is_wide => [(-1.0, -0.1), (0.0, -1.0), (1.0, -0.1), (0.8, 1.0), (-0.8, 1.0)][index % RING],
-        RING => [(-1.0, 0.0), (-0.1, -1.0), (1.0, -0.8), (1.0, 0.8), (-0.1, 1.0)][index % RING],
+        2 => (0.0, if index == 0 { -1.0 } else { 1.0 }),
+        3..=RING => on_ring(index, count),
         _ => {
             let columns = if count > 9 { 4 } else { count.div_ceil(3) };
             // A learner can only start a few members, so the conversion is exact.
@@ -142,7 +139,7 @@ fn card(area: Rect, index: usize, count: usize, is_wide: bool) -> Rect {
         }
     };
     let (w, h) = if count > 3 { (100.0, 46.0) } else { (w.min(area.w / 2.0 - 12.0), h) };
-    let (right, down) = if is_wide { (away, aside) } else { (-aside, away) };
+    let (right, down) = if is_wide { (away, aside) } else { (aside, away) };
     let (x, y) = area.center();
     Rect::centered((x + right * (area.w - w) / 2.0, y + down * (area.h - h) / 2.0), w, h)
 }

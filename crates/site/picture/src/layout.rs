@@ -317,6 +317,20 @@ pub fn towards(from: Point, to: Point, length: f32) -> Point {
     (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part)
 }
 
+/// The place of a seat on a ring of at least three, stretched to the square from -1 to 1. The first seat is at the top,
+/// and the others follow counterclockwise.
+pub fn on_ring(seat: usize, seats: usize) -> Point {
+    let on_circle = |seat: usize| {
+        let angle = std::f32::consts::TAU * seat as f32 / seats as f32;
+        (-angle.sin(), -angle.cos())
+    };
+    let widest = (0..seats).map(|seat| on_circle(seat).0).fold(0.0, f32::max);
+    let lowest = on_circle(seats / 2).1;
+
+    let (x, y) = on_circle(seat);
+    (x / widest, 2.0 * (y + 1.0) / (lowest + 1.0) - 1.0)
+}
+
 /// The straight pieces of a path.
 pub fn legs(way: &[Point]) -> impl Iterator<Item = (Point, Point)> {
     way.iter().copied().zip(way.iter().copied().skip(1))

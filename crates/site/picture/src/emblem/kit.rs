@@ -1,8 +1,9 @@
 //! The shapes of emblems, in the look of the diagram. Each is placed by its top left corner, unless it is round.
 
+use crate::arrows::{self, HEAD};
 use crate::component::Family;
 use crate::element::el;
-use crate::layout::{Point, Rect, tenths};
+use crate::layout::{Point, Rect, tenths, towards};
 use crate::press::Node;
 use crate::shapes::{self, rect};
 
@@ -115,15 +116,10 @@ pub fn question(center: Point) -> Node {
 }
 
 pub fn arrow(tone: Tone, from: Point, to: Point) -> Node {
-    let length = ((to.0 - from.0).powi(2) + (to.1 - from.1).powi(2)).sqrt();
-    let (dx, dy) = ((to.0 - from.0) / length, (to.1 - from.1) / length);
-    let behind_tip = |back: f32, aside: f32| {
-        format!("{} {}", tenths(to.0 - back * dx - aside * dy), tenths(to.1 - back * dy + aside * dx))
-    };
-
-    let line = format!("M{}L{}", behind_tip(length, 0.0), behind_tip(8.0, 0.0));
-    let head = format!("M{}L{} {}Z", behind_tip(2.0, 0.0), behind_tip(8.0, 3.0), behind_tip(8.0, -3.0));
-    tone.group("e-arrow").kid(el("path", "").with("d", &(line + &head)))
+    // The outline makes the head larger.
+    let [tip, base] = [2.0, HEAD].map(|back| towards(to, from, back));
+    let path = arrows::line(&[from, base]) + &arrows::arrowhead(base, tip);
+    tone.group("e-arrow").kid(el("path", "").with("d", &path))
 }
 
 /// A command and its answer, over the whole width and with a height of 54.

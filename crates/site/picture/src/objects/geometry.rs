@@ -1,24 +1,15 @@
 //! The course of a line between two cards. Lines stay in the gaps between the columns and beside them.
 
+use crate::layout::{Point, Rect};
+
 /// Lines meet a card at most this far below its top, so they stay still when it grows.
-const ANCHOR: f64 = 19.0;
+const ANCHOR: f32 = 19.0;
 /// Cards with at most this gap are next to each other in a column.
-const NEIGHBOURS: f64 = 22.0;
+const NEIGHBOURS: f32 = 22.0;
 /// The distance of a line from the column that it runs along.
-const LANE: f64 = 13.0;
+const LANE: f32 = 13.0;
 /// The same for a call between two tiers: half of their gap in the stylesheet.
-const CALL_LANE: f64 = 20.0;
-
-/// The place of a card, in pixels.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Rect {
-    pub left: f64,
-    pub top: f64,
-    pub right: f64,
-    pub bottom: f64,
-}
-
-pub type Point = (f64, f64);
+const CALL_LANE: f32 = 20.0;
 
 /// A line.
 #[derive(Clone, Debug, PartialEq)]
@@ -34,14 +25,14 @@ pub struct Course {
 impl Rect {
     /// Its place within another one.
     pub fn within(self, outer: Self) -> Self {
-        let [left, right] = [self.left, self.right].map(|x| (x - outer.left).round());
-        let [top, bottom] = [self.top, self.bottom].map(|y| (y - outer.top).round());
-        Self { left, top, right, bottom }
+        let [left, right] = [self.x, self.right()].map(|x| (x - outer.x).round());
+        let [top, bottom] = [self.y, self.bottom()].map(|y| (y - outer.y).round());
+        Self::new(left, top, right - left, bottom - top)
     }
 
     /// The height at which lines meet it.
-    pub fn anchor(self) -> f64 {
-        self.top + ((self.bottom - self.top) / 2.0).min(ANCHOR)
+    pub fn anchor(self) -> f32 {
+        self.y + ((self.bottom() - self.y) / 2.0).min(ANCHOR)
     }
 }
 
@@ -53,19 +44,18 @@ pub fn at((x, y): Point) -> String {
 /// The line between two cards. Within a column, it runs along the left side, or the right one if `is_right`.
 pub fn course(from: Rect, to: Rect, is_right: bool) -> Course {
     let (y, end_y) = (from.anchor(), to.anchor());
-    if from.right <= to.left || to.right <= from.left {
+    if from.right() <= to.x || to.right() <= from.x {
         let (x, end_x, sign) =
-            if from.right <= to.left { (from.right, to.left, 1.0) } else { (from.left, to.right, -1.0) };
+            if from.right() <= to.x { (from.right(), to.x, 1.0) } else { (from.x, to.right(), -1.0) };
         // The last pixels are straight, for the arrowhead.
         let (end, straight) = ((end_x, end_y), end_x - 6.0 * sign);
-        let middle = f64::midpoint(x, straight);
+        let middle = f32::midpoint(x, straight);
         let way = format!("C{} {} {}L{}", at((middle, y)), at((middle, end_y)), at((straight, end_y)), at(end));
         return Course { start: (x, y), way, end, heading: (sign, 0.0) };
     }
-    let (leaves, arrives, down) =
-        if to.top > from.top { (from.bottom, to.top, 1.0) } else { (from.top, to.bottom, -1.0) };
-    if (arrives - leaves).abs() <= NEIGHBOURS && (from.left - to.left).abs() < 2.0 {
-        let x = to.left + ANCHOR;
+    let (leaves, arrives, down) = if to.y > from.y { (from.bottom(), to.y, 1.0) } else { (from.y, to.bottom(), -1.0) };
+    if (arrives - leaves).abs() <= NEIGHBOURS && (from.x - to.x).abs() < 2.0 {
+        let x = to.x + ANCHOR;
         return Course {
             start: (x, leaves),
             way: format!("L{}", at((x, arrives))),
@@ -74,10 +64,10 @@ pub fn course(from: Rect, to: Rect, is_right: bool) -> Course {
         };
     }
     // A line leaves a tall card below the lines that arrive there.
-    let y = if down > 0.0 && !is_right { y.max(from.bottom - 11.0) } else { y };
+    let y = if down > 0.0 && !is_right { y.max(from.bottom() - 11.0) } else { y };
     let (x, end_x, lane, sign) = match is_right {
-        true => (from.right, to.right, from.right.max(to.right) + LANE, -1.0),
-        false => (from.left, to.left, from.left.min(to.left) - LANE, 1.0),
+        true => (from.right(), to.right(), from.right().max(to.right()) + LANE, -1.0),
+        false => (from.x, to.x, from.x.min(to.x) - LANE, 1.0),
     };
     let (bend, end) = (lane + 5.0 * sign, (end_x, end_y));
     let first = format!("L{}Q{} {}", at((bend, y)), at((lane, y)), at((lane, y + 5.0 * down)));
@@ -87,16 +77,15 @@ pub fn course(from: Rect, to: Rect, is_right: bool) -> Course {
 
 /// Whether two tiers are in the same column, or side by side with only a gap between them.
 pub fn are_neighbours(one: Rect, other: Rect) -> bool {
-    one.left == other.left
-        || one.top == other.top
-            && (0.0..3.0 * CALL_LANE).contains(&(other.left - one.right).max(one.left - other.right))
+    one.x == other.x
+        || one.y == other.y && (0.0..3.0 * CALL_LANE).contains(&(other.x - one.right()).max(one.x - other.right()))
 }
 
 /// The line from a card of one tier to a card of another, each given with its tier. It leaves on the right and arrives on
 /// the left, and passes above the tiers that are in its way.
 pub fn call((from, from_tier): (Rect, Rect), (to, to_tier): (Rect, Rect)) -> Course {
-    let (start, end) = ((from.right, from.anchor()), (to.left, to.anchor()));
-    let (out, into, above) = (from_tier.right + CALL_LANE, to_tier.left - CALL_LANE, to_tier.top - 9.0);
+    let (start, end) = ((from.right(), from.anchor()), (to.x, to.anchor()));
+    let (out, into, above) = (from_tier.right() + CALL_LANE, to_tier.x - CALL_LANE, to_tier.y - 9.0);
     let corners = match (into - out).abs() < CALL_LANE {
         true => vec![start, (out, start.1), (out, end.1), end],
         false => vec![start, (out, start.1), (out, above), (into, above), (into, end.1), end],
@@ -112,17 +101,17 @@ pub fn call((from, from_tier): (Rect, Rect), (to, to_tier): (Rect, Rect)) -> Cou
 
 /// The line from a card to one that it uses, below its frame and indented.
 pub fn branch(frame: Rect, to: Rect) -> Course {
-    let (x, end) = (frame.left + 8.0, (to.left, to.anchor()));
+    let (x, end) = (frame.x + 8.0, (to.x, to.anchor()));
     let way = format!("L{}Q{} {}L{}", at((x, end.1 - 5.0)), at((x, end.1)), at((x + 5.0, end.1)), at(end));
-    Course { start: (x, frame.bottom), way, end, heading: (1.0, 0.0) }
+    Course { start: (x, frame.bottom()), way, end, heading: (1.0, 0.0) }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn card(left: f64, top: f64) -> Rect {
-        Rect { left, top, right: left + 100.0, bottom: top + 60.0 }
+    fn card(left: f32, top: f32) -> Rect {
+        Rect::new(left, top, 100.0, 60.0)
     }
 
     fn check(to: Rect, is_right: bool, start: Point, way: &str) {

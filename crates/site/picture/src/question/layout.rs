@@ -1,6 +1,8 @@
 //! Where the boxes and the arrows of a question's picture are.
 
 use super::cells::Cell;
+use crate::arrows::{HEAD, head};
+use crate::layout::towards;
 use page::question::{Call, ZONE_CAPACITY, Zone};
 use protocol::{Part, Program};
 
@@ -17,8 +19,6 @@ const AREA_GAP: i32 = 10;
 const TITLE_HEIGHT: i32 = 22;
 /// What the numbers on a box take of its top edge.
 const NUMBERS_WIDTH: i32 = 48;
-/// The length of an arrow's head, and half of its width.
-const HEAD: (f32, f32) = (8.0, 4.5);
 
 /// A frame around some parts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -219,19 +219,13 @@ fn box_in_column(column: usize, top: i32) -> Frame {
 }
 
 /// A quadratic curve with a head at its end.
-fn curve(start: (i32, i32), control: (i32, i32), (x, y): (i32, i32)) -> Shape {
-    let (across, down) = ((x - control.0) as f32, (y - control.1) as f32);
-    let length = across.hypot(down);
-    // A point behind the tip, and to its side.
-    let behind = |back: f32, aside: f32| {
-        let left = x - ((across * back + down * aside) / length).round() as i32;
-        let top = y - ((down * back - across * aside) / length).round() as i32;
-        format!("{left} {top}")
-    };
+fn curve(start: (i32, i32), control: (i32, i32), end: (i32, i32)) -> Shape {
+    let [from, tip] = [control, end].map(|(x, y)| (x as f32, y as f32));
+    let (x, y) = towards(tip, from, HEAD - 1.0);
 
     Shape {
-        line: format!("M{} {}Q{} {} {}", start.0, start.1, control.0, control.1, behind(HEAD.0 - 1.0, 0.0)),
-        head: format!("M{x} {y}L{}L{}Z", behind(HEAD.0, HEAD.1), behind(HEAD.0, -HEAD.1)),
+        line: format!("M{} {}Q{} {} {} {}", start.0, start.1, control.0, control.1, x.round() as i32, y.round() as i32),
+        head: head(from, tip),
     }
 }
 

@@ -2,21 +2,22 @@
 
 use super::members::{Cluster, Process, Seat};
 use super::{Action, Node, Overlay, Packet};
+use crate::arrows;
 use crate::element::el;
 use crate::kinds::mark;
 use crate::labels::cut;
-use crate::layout::{Point, distance, tenths};
+use crate::layout::{Point, Rect, distance, on_ring, tenths, towards};
 use fnv1a::Fnv64;
 use protocol::{Part, Power, Role, WireFate, WireKind, WireMessage};
-use std::f32::consts::TAU;
 
 /// The radius of a member's circle, and the distance from its center at which links end.
 pub(super) const RADIUS: f32 = 36.0;
 const REACH: f32 = RADIUS + 7.0;
 /// The room between the outermost centers and the edge: beside them, and above or below them for a note.
 const MARGIN: Point = (46.0, 60.0);
-/// Where the messages of your commands begin.
-const CLIENT: Point = (24.0, 16.0);
+/// Where the messages of your commands begin, and the room that they leave to its label.
+const CLIENT: Point = (18.0, 9.0);
+const CLIENT_SIZE: Point = (50.0, 28.0);
 /// The most letters of a name inside a circle, and of a note.
 const NAME_LETTERS: usize = 9;
 const NOTE_LETTERS: usize = 20;
@@ -42,20 +43,9 @@ pub(super) fn places(seats: usize) -> Vec<Point> {
         _ => {}
     }
 
-    let on_circle = |seat: usize| {
-        let angle = TAU * seat as f32 / seats as f32;
-        (-angle.sin(), -angle.cos())
-    };
-    let points: Vec<Point> = (0..seats).map(on_circle).collect();
-    let widest = points.iter().map(|(x, _)| *x).fold(0.0, f32::max);
-    let lowest = points.iter().map(|(_, y)| *y).fold(0.0, f32::max);
-
-    let stretch = |(x, y): Point| {
-        let across = x / widest * (width / 2.0 - MARGIN.0);
-        let down = (y + 1.0) / (lowest + 1.0) * (height - 2.0 * MARGIN.1);
-        (width / 2.0 + across, MARGIN.1 + down)
-    };
-    points.into_iter().map(stretch).collect()
+    let stretch =
+        |(x, y): Point| (width / 2.0 + x * (width / 2.0 - MARGIN.0), height / 2.0 + y * (height / 2.0 - MARGIN.1));
+    (0..seats).map(|seat| stretch(on_ring(seat, seats))).collect()
 }
 
 /// A straight way from the edge of one circle to that of another.
@@ -64,10 +54,11 @@ struct Way(Point, Point);
 
 impl Way {
     fn between(from: Point, to: Point) -> Self {
-        let gap = |center| if center == CLIENT { 16.0 } else { REACH };
-        let whole = Self(from, to);
-        let length = distance(from, to).max(1.0);
-        Self(whole.at(gap(from) / length), whole.at(1.0 - gap(to) / length))
+        let edge = |center, other| match center == CLIENT {
+            true => Rect::centered(CLIENT, CLIENT_SIZE.0, CLIENT_SIZE.1).exit(other),
+            false => towards(center, other, REACH),
+        };
+        Self(edge(from, to), edge(to, from))
     }
 
     fn at(self, share: f32) -> Point {
@@ -90,16 +81,13 @@ impl Way {
     }
 
     fn line(self, class: &str) -> Node {
-        let Self((x1, y1), (x2, y2)) = self;
-        el("path", class).with("d", &format!("M{} {}L{} {}", tenths(x1), tenths(y1), tenths(x2), tenths(y2)))
+        el("path", class).with("d", &arrows::line(&[self.0, self.1]))
     }
 
     fn arrow(self, class: &str) -> Node {
-        let (x, y) = self.direction();
-        let (tip_x, tip_y) = self.1;
-        let barb = |side: f32| format!("{} {}", tenths(tip_x - 7.0 * x - side * y), tenths(tip_y - 7.0 * y + side * x));
-        let head = format!("M{}L{} {}L{}", barb(4.5), tenths(tip_x), tenths(tip_y), barb(-4.5));
-        el("g", class).kid(self.line("shaft")).kid(el("path", "head").with("d", &head))
+        let Self(from, tip) = self;
+        let shaft = Self(from, towards(tip, from, arrows::HEAD)).line("shaft");
+        el("g", class).kid(shaft).kid(el("path", "head").with("d", &arrows::head(from, tip)))
     }
 }
 
