@@ -180,7 +180,9 @@ impl Stage {
 
     /// Shows a scene as soon as all current messages have arrived.
     pub fn follow(&self, scene: Scene) {
-        let due = dom::now() + self.packets.lag();
+        // The captions of a story do not wait for the messages, so its picture must not either.
+        let is_told = self.layout.pressed.with_untracked(Option::is_some);
+        let due = dom::now() + if is_told { 0.0 } else { self.packets.lag() };
         self.backlog.borrow_mut().add(scene, self.world.clock.get_untracked().now, due);
         self.wait();
     }

@@ -51,10 +51,14 @@ pub fn LiveStore(
         let keys = keys.read();
         (keys.command.as_ref().map(|command| command.id), keys.object_writes.last().map(|write| write.command))
     });
+    let step_revision = Memo::new(move |_| {
+        let story = world.playback.story.read();
+        page::follow::revision(story.as_ref()?.steps.get(world.playback.at.get())?)
+    });
     Effect::new(move || {
         // A memo that nobody reads is never computed, and so never changes.
         command.with(|_| ());
-        let followed = query.with_untracked(follow_command);
+        let followed = KeysQuery { revision: step_revision.get(), ..query.with_untracked(follow_command) };
         if query.with_untracked(|query| *query != followed) {
             query.set(followed);
         }

@@ -69,6 +69,12 @@ pub fn spotlight(step: &StoryStep) -> Spotlight {
     Spotlight { acting: step.about.first().cloned(), ..Spotlight::on(parts) }
 }
 
+/// The revision that the store has at a step, on the most advanced member that the step is about.
+pub fn revision(step: &StoryStep) -> Option<i64> {
+    let concerned = step.members.iter().filter(|member| step.about.contains(&member.part()));
+    concerned.map(|member| member.revision).max()
+}
+
 /// Where the command is at a step, for the small map. `scene` is the state after that step.
 pub fn stop(step: &StoryStep, scene: &Scene) -> Part {
     let reached = || step.leg.as_ref().and_then(|leg| leg.to.clone());

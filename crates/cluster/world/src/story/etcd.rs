@@ -9,7 +9,7 @@ use etcd::{
 };
 use kube_runtime::{Msg, Note};
 use net::Message;
-use protocol::{CommandView, STEPS_MAX};
+use protocol::{CommandView, STEPS_MAX, WireKind};
 use raft::MessageKind;
 use sim::{EventId, Kind, NodeId, Record};
 
@@ -31,7 +31,7 @@ enum Phase {
 pub(super) fn steps(cluster: &Cluster, command: &CommandView) -> Vec<Step> {
     let program = program(&command.text);
     let (steps, completed) = (Vec::new(), Vec::new());
-    let mut builder = StoryBuilder { cluster, program, steps, completed, answers: 0, entry: 0, term: 0 };
+    let mut builder = StoryBuilder { cluster, program, steps, completed, began: 0, answers: 0, entry: 0, term: 0 };
     for record in cluster.sim.trace().since(EventId(0)).filter(|record| record.cause.root == command.id) {
         builder.take(record);
     }
@@ -44,6 +44,8 @@ struct StoryBuilder<'a> {
     steps: Vec<Step>,
     /// The completed phases of the current request.
     completed: Vec<Phase>,
+    /// The time at which the latest step has begun.
+    began: u64,
     /// How many members have acknowledged to the leader that they stored the entry.
     answers: usize,
     /// The entry, and the term of an election.
@@ -97,12 +99,24 @@ impl StoryBuilder<'_> {
     /// Adds the step in which a majority has stored the entry.
     fn commit(&mut self, at: u64) {
         let (all, stored) = (self.cluster.members().len(), self.answers + 1);
-        if all > 1 && stored > all / 2 && self.completed.contains(&Phase::Logged) {
-            let stored = sentence(&number(stored.min(all)));
-            let words =
-                format!("{stored} of {} members have stored entry {}: it is committed", number(all), self.entry);
-            let everybody = self.cluster.members().iter().map(|member| member.name.clone());
-            self.begin_step(Phase::Stored, &words, &everybody.collect::<Vec<_>>(), at);
+        let is_pending = self.completed.contains(&Phase::Logged) && !self.completed.contains(&Phase::Stored);
+        if all == 1 || stored <= all / 2 || !is_pending {
+            return;
+        }
+
+        // The step before ends when the leader has sent the entry. The answers belong to this one.
+        let mut answers = Vec::new();
+        if let Some(before) = self.steps.last_mut() {
+            before.until = self.began;
+            answers.extend(before.wire.extract_if(.., |message| message.kind == WireKind::AppendAnswer));
+        }
+
+        let stored = sentence(&number(stored.min(all)));
+        let words = format!("{stored} of {} members have confirmed entry {}: it is committed", number(all), self.entry);
+        let everybody = self.cluster.members().iter().map(|member| member.name.clone());
+        self.begin_step(Phase::Stored, &words, &everybody.collect::<Vec<_>>(), at);
+        if let Some(step) = self.steps.last_mut() {
+            step.wire = answers;
         }
     }
 
@@ -173,8 +187,10 @@ impl StoryBuilder<'_> {
         }
         self.completed.push(phase);
         if let Some(before) = self.steps.last_mut() {
-            before.until = before.until.min(at - 1);
+            // Two steps can begin in the same instant, and the first still has to show what it tells.
+            before.until = before.until.min(at - 1).max(self.began);
         }
+        self.began = at;
         self.steps.push(Step { caption: words.to_owned(), about: about.to_vec(), ..Step::default() });
     }
 

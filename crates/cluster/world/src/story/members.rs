@@ -16,6 +16,8 @@ enum Change {
     /// Entries were appended: the first and last index.
     Log(u64, u64),
     Commit(u64),
+    /// Entries were applied: the last index, and the revision of the store.
+    Applied(u64, i64),
     Power(Power),
 }
 
@@ -28,6 +30,7 @@ pub(super) fn at(cluster: &Cluster, times: &[u64]) -> Vec<Vec<MemberView>> {
                 EtcdNote::Became { role, term } => Change::Role(role_of(*role), *term),
                 EtcdNote::Appended { first, last } => Change::Log(*first, *last),
                 EtcdNote::Committed { index } => Change::Commit(*index),
+                EtcdNote::Applied { index, revision } => Change::Applied(*index, *revision),
                 _ => continue,
             },
             Kind::Started => Change::Power(Power::Running),
@@ -47,11 +50,13 @@ fn earlier(member: Option<&Member>, now: &MemberView, changes: &[(u64, sim::Node
     let Some(member) = member else { return view };
     let own = || changes.iter().filter(|(_, node, _)| *node == member.node);
     let (mut role, mut log, mut commit, mut power) = (None, None, None, None);
+    let mut applied = None;
     for (_, _, change) in own().filter(|(at, ..)| *at <= time) {
         match *change {
             Change::Role(now, term) => role = Some((now, term)),
             Change::Log(_, last) => log = Some(last),
             Change::Commit(index) => commit = Some(index),
+            Change::Applied(index, revision) => applied = Some((index, revision)),
             Change::Power(now) => power = Some(now),
         }
     }
@@ -61,6 +66,7 @@ fn earlier(member: Option<&Member>, now: &MemberView, changes: &[(u64, sim::Node
             Change::Role(_, term) => role = role.or(Some((Role::Follower, term.saturating_sub(1)))),
             Change::Log(first, _) => log = log.or(Some(first.saturating_sub(1))),
             Change::Commit(index) => commit = commit.or(Some(index.saturating_sub(1))),
+            Change::Applied(index, revision) => applied = applied.or(Some((index.saturating_sub(1), revision - 1))),
             Change::Power(Power::Running) => power = power.or(Some(Power::Stopped)),
             Change::Power(_) => power = power.or(Some(Power::Running)),
         }
@@ -68,6 +74,7 @@ fn earlier(member: Option<&Member>, now: &MemberView, changes: &[(u64, sim::Node
     (view.role, view.term) = role.unwrap_or((view.role, view.term));
     view.last_index = log.unwrap_or(view.last_index);
     view.commit = commit.unwrap_or(view.commit).min(view.last_index);
+    (view.applied, view.revision) = applied.unwrap_or((view.applied, view.revision));
     view.power = power.unwrap_or(view.power);
     view
 }

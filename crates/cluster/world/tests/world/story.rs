@@ -96,7 +96,7 @@ fn the_story_of_a_write_contains_its_majority() {
             "etcdctl asks etcd-1 to store the key greeting",
             "Only the leader can write, so etcd-1 passes the request on to etcd-0",
             "The leader, etcd-0, adds entry 9 to its log and sends it to etcd-1 and etcd-2",
-            "Two of three members have stored entry 9: it is committed",
+            "Two of three members have confirmed entry 9: it is committed",
             "etcd-1 answers etcdctl",
         ],
     );

@@ -175,13 +175,16 @@ impl<T: Theater> Director<T> {
         let is_read = || self.theater.status().wanted_caption >= captions.len();
 
         if let Some(last) = captions.last().filter(|last| last.moment.is_none()) {
-            let first_moment = first_moment_after(last.at);
+            // The timeline must have a sample of all that the caption has seen, which can be long after its event.
+            let first_moment = first_moment_after(last.at).max(self.now().next_multiple_of(SAMPLE));
             let end = self.now() + time;
 
             self.until_exactly(&|| self.now() > first_moment || is_read()).await?;
             self.until(&|report| (report.now >= end || is_read()).then_some(())).await?;
+            // However soon you go on, the next step must not get into this picture.
+            self.hurry((SECOND, REACTION), &|report| report.now > first_moment).await?;
 
-            let moment = self.now().max(first_moment);
+            let moment = self.now();
             self.theater.update_card(|card| card.hold_last_caption(moment));
         }
         self.until(&|_| is_read().then_some(())).await

@@ -297,17 +297,18 @@ impl<T: Theater> Director<T> {
         self.run_line(format!("rm -rf {RESTORED}; mkdir {RESTORED} && cd {RESTORED}")).await?;
         self.etcdctl(&format!("snapshot save {SNAPSHOT} 2> /dev/null")).await?;
         let saved_revision = self.leader()?.revision;
-        self.put("too-late").await?;
-        let text = format!("It has revision {saved_revision}. Then you write once more.");
+        let text = format!("The file has the whole store, as it is at revision {saved_revision}.");
         self.say(self.began.get(), "You save a snapshot", text, Vec::new());
 
-        // The first member survives, because etcdctl asks it by default.
         self.read().await?;
+        self.put("too-late").await?;
+
+        // The first member survives, because etcdctl asks it by default.
         let all = self.members();
         let (survivors, lost) = all.split_at(all.len() - majority(all.len()));
         let at = self.break_members(lost.to_vec(), Fault::Kill, Fault::Restart).await?;
         let title = format!("You lose {} of {} members", lost.len(), all.len());
-        self.say(at, title, "Suppose that their disks are gone, too.", lost.to_vec());
+        self.say(at, title, "Just before, you stored too-late. Suppose that their disks are gone, too.", lost.to_vec());
 
         self.read().await?;
         let at = self.enter(self.command(&format!("put {STORY_KEY} anyone --command-timeout 2s"), 0)).await?;

@@ -81,9 +81,8 @@ impl<T: Theater> Director<T> {
         }
         ensure(new_pod().is_some(), "No new pod was created.")?;
         let text = format!(
-            "The ReplicaSet asks for {}, and had only {} left. So its controller creates another one.",
-            count(replicas, "pod"),
-            replicas - 1
+            "The ReplicaSet asks for {}, so its controller has created another one. Now it counts {replicas} again.",
+            count(replicas, "pod")
         );
         self.say_paused(Program::ControllerManager.all(), "A controller notices", text, replica_set(pod)).await?;
 

@@ -19,7 +19,8 @@ use crate::cluster::{Cluster, Member};
 use etcd::server::Server;
 use etcd::store::Store;
 use protocol::store::{
-    Action, Changes, History, KeysQuery, KeysView, LastCommand, Operation, Row, Span, StillStore, Version,
+    Action, Changes, Deed, History, KeysQuery, KeysView, LastCommand, Operation, Progress, Row, Span, StillStore,
+    Version,
 };
 use sim::{NodeId, Power};
 
@@ -69,6 +70,12 @@ impl KeysCache {
         let present = server.and_then(Server::inside).filter(|_| cluster.past.is_none());
         let past = cluster.past.as_ref().and_then(|past| past.stores.get(&member.node));
         let Some(store) = past.or(present.as_ref().map(|inside| inside.store)) else { return view };
+        if past.is_some() {
+            // A command can end between the sample that has this store and the time at which you look.
+            let is_later =
+                |deed: &Deed| matches!(deed.progress, Progress::Done(revision) if revision > store.revision());
+            view.command.take_if(|command| command.deeds.iter().any(is_later));
+        }
         if view.command.is_none() {
             let until = looked_at.unwrap_or(world.now());
             view.object_writes = latest_object_writes(cluster, world.history.as_ref(), store, until);
