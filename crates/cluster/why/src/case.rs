@@ -31,6 +31,16 @@ pub trait Link {
         None
     }
 
+    /// The object on which the diagram shows it. That of a component is its node.
+    fn place(&self) -> Option<Subject> {
+        None
+    }
+
+    /// A few words that replace its sentence there. A link that has them is also shown if it is no fault.
+    fn label(&self) -> Option<String> {
+        None
+    }
+
     /// The change that it names.
     fn blamed(&self) -> Option<&Blamed> {
         None
@@ -169,6 +179,11 @@ impl<'a> Case<'a> {
         let is_new = self.visits < VISITS_MAX && !self.seen.contains(&visit);
         self.seen.extend(is_new.then_some(visit));
         is_new
+    }
+
+    /// Lets the next answer explain again what earlier ones have.
+    pub fn forget_visits(&mut self) {
+        self.seen.clear();
     }
 
     /// Follows a suspicion, and takes its causes back unless the rule confirms it.

@@ -1,7 +1,7 @@
 //! Pods: their node, their preparation, their deletion and their eviction.
 
 use crate::case::{Case, Visit};
-use crate::fields::{SPEC, field, node_of, phase};
+use crate::fields::{SPEC, controller, field, node_of, phase};
 use crate::logs::between;
 use crate::objects::Named;
 use crate::processes::KUBELET;
@@ -20,6 +20,11 @@ pub enum Cause {
     Completed,
     Memory {
         bytes: u64,
+    },
+    /// It lacks this part of the selector of the ReplicaSet that has created it.
+    Released {
+        owner: Named,
+        selector: String,
     },
     ExplainedAbove,
     GracePeriod,
@@ -210,6 +215,7 @@ fn fine(case: &mut Case, pod: &Object) {
         return;
     }
     case.about(pod, Cause::Ready);
+    released(case, pod);
     let Some(Response::Stats(usage)) = case.ask(node_of(pod), &Request::Stats) else { return };
     let is_own = |id: &str| pod.as_pod().status().container_statuses().iter().any(|of| of.container_id().ends_with(id));
     let bytes: u64 = usage.iter().filter(|usage| is_own(&usage.id)).map(|usage| usage.memory).sum();
@@ -217,4 +223,18 @@ fn fine(case: &mut Case, pod: &Object) {
         case.about(pod, Cause::Memory { bytes });
     }
     containers::silent(case, pod);
+}
+
+/// Explains that a pod has left its ReplicaSet by a change of its labels, if it has.
+fn released(case: &mut Case, pod: &Object) {
+    if controller(pod).is_some() {
+        return;
+    }
+    let Some((creator, _)) = pod.name().rsplit_once('-') else { return };
+    let Some(set) = case.get("ReplicaSet", pod.namespace(), creator) else { return };
+
+    let mut wanted = set.map(field!(Deployment.spec.selector.match_labels)).into_iter().flatten();
+    if let Some((key, value)) = wanted.find(|(key, value)| pod.label(key) != value.as_str()) {
+        case.about(pod, Cause::Released { owner: (&set).into(), selector: format!("{key}={}", value.text()) });
+    }
 }

@@ -50,6 +50,11 @@ pub struct Component {
 }
 
 impl Component {
+    /// Its node, as an object.
+    pub fn place(&self) -> protocol::Subject {
+        protocol::Subject { kind: "Node".into(), namespace: String::new(), name: self.node.clone() }
+    }
+
     pub fn member(member: &Member, etcdctl: Etcdctl) -> Self {
         let endpoint = Some((etcdctl, member.client_url.clone()));
         Self { role: Role::Etcd, node: member.node.clone(), process: member.name.clone(), is_single: false, endpoint }

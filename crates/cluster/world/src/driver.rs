@@ -400,7 +400,9 @@ impl Driver {
             out.extend(self.world.machine.take_file_news().iter().map(files::message));
         }
         if let Some(reporter) = self.reporter.as_mut().filter(|_| self.hidden.is_none()) {
-            out.extend(reporter.objects(&self.world, wall).map(FromWorld::Inside));
+            // The rules of "Why?" only read the present.
+            let tells_causes = self.help.tells_causes() && self.time.past.is_none();
+            out.extend(reporter.objects(&self.world, wall, tells_causes).map(FromWorld::Inside));
             let flows = reporter.flows(&self.world, wall);
             out.extend(flows.map(|flows| FromWorld::Flows(self.flows_as_shown(flows))));
         }

@@ -15,6 +15,8 @@ pub use super::layout::Wants;
 pub const GAP: f32 = 8.0;
 /// The height of the room for the pods of a control plane node.
 const OPEN: f32 = 2.0 * ONE_ROW - 8.0;
+/// The height of the two lines that say what is wrong there.
+const CAUSE: f32 = 32.0;
 /// The width of the column with the learner, and of the room for pods without a node.
 const COLUMN: f32 = 140.0;
 /// The width of the column with the components that a control plane node has like every node.
@@ -186,8 +188,9 @@ impl Town<'_> {
             Rect { x: inner.right() - fold, y: if is_beside { title.y } else { title.bottom() }, w: fold, ..title };
         let mut y = fold.bottom() + 1.0;
         let is_open = self.wants.open.iter().any(|open| open == node);
-        let pods = Rect { y, h: if is_open { OPEN } else { 0.0 }, ..inner };
-        y += if is_open { OPEN + 6.0 } else { 0.0 };
+        let cause = if self.wants.explained.iter().any(|explained| explained == node) { CAUSE } else { 0.0 };
+        let pods = Rect { y, h: cause + if is_open { OPEN } else { 0.0 }, ..inner };
+        y += pods.h + if is_open { 6.0 } else { 0.0 };
         self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold), trunk: None });
 
         // kubeadm gives a member the name of its node.

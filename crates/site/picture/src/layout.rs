@@ -36,6 +36,8 @@ pub struct Wants {
     pub size: Point,
     /// Control plane nodes whose pods need more than one line.
     pub open: Vec<String>,
+    /// Control plane nodes that have to say what is wrong on them.
+    pub explained: Vec<String>,
     /// The height of the objects below the workers.
     pub band: f32,
     /// By how much the pods of a worker need more height than one row.

@@ -5,11 +5,16 @@ use super::show;
 use super::words::{count, describe, get, title};
 use crate::autoscalers::Cause;
 use crate::case::{Link, Purpose};
+use crate::objects::subject;
 use kube_api::Object;
 use kube_types::Typed;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::NoMetricsServer | Cause::NeedsRequest { .. } | Cause::MemoryMetric => Purpose::Detail,

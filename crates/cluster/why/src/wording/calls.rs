@@ -8,9 +8,13 @@ use crate::calls::{Cause, FailedCall};
 use crate::case::{Link, Purpose};
 use crate::processes::Component;
 use kube_api::Reason;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 impl Link for (Component, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(self.0.place())
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Fails(_) => Purpose::Fact,

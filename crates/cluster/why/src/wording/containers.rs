@@ -6,11 +6,16 @@ use super::words::{clock, count, describe, plain, quote, short, title};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::containers::{Cause, Container, End, Probe, Pull};
+use crate::objects::subject;
 use container_api::Missing;
-use protocol::Step;
+use protocol::{Step, Subject};
 use std::fmt;
 
 impl Link for (Container, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0.pod))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             // A program usually needs a moment before it passes.

@@ -9,9 +9,13 @@ use crate::control_plane::{ApiCause, Cause, KUBELET_SETTINGS, STATIC_POD_PATH, m
 use crate::processes::Component;
 use kube_api::kubeadm::kubeconfig::ADMIN;
 use machine_api::MANIFESTS;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 impl Link for (Component, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(self.0.place())
+    }
+
     fn note(&self) -> Option<&'static str> {
         Some(if matches!(self.1, Cause::OtherDirectory(_)) { notes::KUBELET } else { notes::of_role(self.0.role) })
     }

@@ -5,12 +5,17 @@ use super::show;
 use super::words::{describe, plain, title, within};
 use crate::case::{Link, Purpose};
 use crate::ingresses::Cause;
+use crate::objects::subject;
 use kube_api::Object;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 const CLASSES: &str = "kubectl get ingressclasses";
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::NoPath(_) | Cause::NoNamedPort { .. } => Purpose::Detail,

@@ -14,6 +14,7 @@ pub mod debrief;
 mod exits;
 mod ingresses;
 mod inquest;
+pub mod labels;
 mod last_command;
 mod logs;
 mod members;

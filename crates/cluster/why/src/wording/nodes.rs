@@ -5,12 +5,17 @@ use super::words::{clock, count, describe, on_node, quote, title, within};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::nodes::{Cause, NETWORK_FOLDER};
+use crate::objects::subject;
 use json::Value;
 use kube_api::Object;
-use kube_types::Taint;
-use protocol::Step;
+use kube_types::{Taint, Typed};
+use protocol::{Step, Subject};
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::ExplainedAbove => Purpose::Reference,
@@ -29,6 +34,19 @@ impl Link for (Object, Cause) {
                 Some(notes::POD_NETWORK)
             }
             _ => Some(notes::NODE_NOT_READY),
+        }
+    }
+
+    fn label(&self) -> Option<String> {
+        match &self.1 {
+            // Every control plane has its taint.
+            Cause::Tainted(one) if !Taint::of(one).key().starts_with("node-role.") => {
+                Some(format!("{} keeps pods away", taint(one)))
+            }
+            Cause::DrainBlocked { .. } if self.0.as_node().spec().unschedulable() => {
+                Some("a disruption budget blocks its drain".into())
+            }
+            _ => None,
         }
     }
 

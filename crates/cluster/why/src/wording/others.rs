@@ -4,14 +4,18 @@ use super::notes;
 use super::words::{clock, count, describe, get, listed, noun, plain, quote, title, titles, within, yaml};
 use super::{say, show};
 use crate::case::{Link, Purpose};
-use crate::objects::Named;
+use crate::objects::{Named, subject};
 use crate::others::{Cause, ReadCause};
 use json::Value;
 use kube_api::Object;
 use kube_types::Typed;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Owners(_) => Purpose::Aside,
@@ -28,6 +32,21 @@ impl Link for (Object, Cause) {
         match self.1 {
             Cause::NotEmpty(_) => Some(notes::NAMESPACES),
             Cause::ClaimInUse { .. } | Cause::VolumeInUse => Some(notes::STORAGE),
+            _ => None,
+        }
+    }
+
+    fn label(&self) -> Option<String> {
+        match &self.1 {
+            Cause::Finalizer(name) => Some(format!("the finalizer {name} holds it")),
+            Cause::NoEviction => {
+                let status = self.0.as_pod_disruption_budget().status();
+                Some(format!(
+                    "needs {}, and has {}",
+                    count(status.desired_healthy(), "ready pod"),
+                    status.current_healthy()
+                ))
+            }
             _ => None,
         }
     }

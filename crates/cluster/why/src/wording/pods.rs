@@ -5,12 +5,17 @@ use super::words::{describe, get, listed, on_node, plain, quote, title, within};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::fields::{condition, node_of};
+use crate::objects::subject;
 use crate::pods::Cause;
 use kube_api::Object;
 use kube_types::{Condition, Typed};
-use protocol::Step;
+use protocol::{Step, Subject};
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::ExplainedAbove => Purpose::Reference,
@@ -32,6 +37,13 @@ impl Link for (Object, Cause) {
         }
     }
 
+    fn label(&self) -> Option<String> {
+        match &self.1 {
+            Cause::Released { selector, .. } => Some(format!("has no owner: it lacks {selector}")),
+            _ => None,
+        }
+    }
+
     fn step(&self) -> Step {
         let (pod, cause) = self;
         let (it, node, status, wide) = (title(pod), node_of(pod), pod.as_pod().status(), get(pod) + " -o wide");
@@ -40,6 +52,10 @@ impl Link for (Object, Cause) {
             Cause::Completed => return show(format!("Kubarium finds no fault: {it} has completed."), get(pod)),
             Cause::Memory { bytes } => {
                 return show(format!("It uses {}Mi of memory.", bytes >> 20), on_node(node, "crictl stats"));
+            }
+            Cause::Released { owner, selector } => {
+                let text = format!("It no longer has {selector}, so {owner} has released it, and does not count it.");
+                return show(text, get(pod) + " --show-labels");
             }
             Cause::ExplainedAbove => return say(format!("{it} is not ready, for the reasons above.")),
             Cause::GracePeriod => {

@@ -7,7 +7,7 @@ use crate::case::{Link, Purpose};
 use crate::processes::{
     API_SERVER, CONTROLLER_MANAGER, Cause, Component, KUBE_PROXY, KUBELET, RUNTIME, Role, SCHEDULER,
 };
-use protocol::{Nodes, Step};
+use protocol::{Nodes, Step, Subject};
 use std::fmt;
 
 /// `the scheduler`, with its node if there are several.
@@ -41,6 +41,10 @@ pub fn status(Component { role, node, endpoint, .. }: &Component) -> String {
 }
 
 impl Link for (Component, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(self.0.place())
+    }
+
     fn note(&self) -> Option<&'static str> {
         Some(notes::of_role(self.0.role))
     }

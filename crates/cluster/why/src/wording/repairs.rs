@@ -3,11 +3,16 @@
 use super::show;
 use super::words::{describe, kubectl, title};
 use crate::case::{Link, Purpose};
+use crate::objects::subject;
 use crate::repairs::Cause;
 use kube_api::Object;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         Purpose::Aside
     }

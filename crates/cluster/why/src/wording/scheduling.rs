@@ -4,15 +4,20 @@ use super::notes;
 use super::words::{describe, listed, names, plain, quote, title, within, yaml};
 use super::{say, show};
 use crate::case::{Link, Purpose};
+use crate::objects::subject;
 use crate::scheduling::{Cause, Room, required_terms};
 use kube_api::selector::show_labels;
 use kube_api::{Object, quantity, selector};
 use kube_types::{NodeSelectorTerm, Typed};
-use protocol::Step;
+use protocol::{Step, Subject};
 
 const LABELS: &str = "kubectl get nodes --show-labels";
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Gated | Cause::Unseen | Cause::NoNode { .. } => Purpose::Fact,

@@ -5,13 +5,18 @@ use super::words::{count, describe, get, listed, plain, title, titles, within};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::fields::{ports, selector_of};
+use crate::objects::subject;
 use crate::services::{Cause, pod_of};
 use kube_api::Object;
 use kube_api::selector::show_labels;
 use kube_types::Typed;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Fine { .. }

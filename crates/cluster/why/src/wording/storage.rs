@@ -4,16 +4,21 @@ use super::notes;
 use super::show;
 use super::words::{describe, get, listed, plain, title, within, yaml};
 use crate::case::{Link, Purpose};
+use crate::objects::subject;
 use crate::storage::{Cause, Difference};
 use kube_api::Object;
 use kube_runtime::client::volumes::class;
 use kube_types::Typed;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 const CLASSES: &str = "kubectl get storageclasses";
 const VOLUMES: &str = "kubectl get pv";
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Bound | Cause::Lost | Cause::Unused | Cause::Unbound | Cause::NoClaim(_) => Purpose::Fact,

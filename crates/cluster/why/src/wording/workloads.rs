@@ -6,13 +6,18 @@ use super::words::{count, describe, get, names, quote, title};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::fields::template;
+use crate::objects::subject;
 use crate::workloads::{AdmissionCause, Cause, ENFORCE, Exclusion};
 use kube_api::Object;
 use kube_api::selector::show_labels;
 use kube_types::Typed;
-use protocol::Step;
+use protocol::{Step, Subject};
 
 impl Link for (Object, Cause) {
+    fn place(&self) -> Option<Subject> {
+        Some(subject(&self.0))
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::PodsFine => Purpose::Prediction,
@@ -27,6 +32,13 @@ impl Link for (Object, Cause) {
             Cause::Rollout { .. } | Cause::Paused | Cause::ScaledToZero => Some(notes::DEPLOYMENTS),
             Cause::Partition(_) | Cause::LeavesOut { .. } => Some(notes::SETS),
             Cause::Suspended | Cause::Failed { .. } | Cause::Incomplete => Some(notes::JOBS),
+            _ => None,
+        }
+    }
+
+    fn label(&self) -> Option<String> {
+        match &self.1 {
+            Cause::Paused => Some("paused, so no change is rolled out".into()),
             _ => None,
         }
     }

@@ -64,6 +64,11 @@ impl Help {
         !self.is_deferred && (self.wants_tips == Some(true) || !self.requests.is_empty())
     }
 
+    /// Whether objects say what "Why?" finds. Like a tip, that can call any code, and would give an exercise away.
+    pub fn tells_causes(&self) -> bool {
+        !self.is_deferred && self.wants_tips == Some(true) && self.tact == Tact::Open
+    }
+
     /// Whether a replay may apply its next input. That of an exam first finds the tips so far, for the review.
     pub fn lets_replay_continue(&mut self, world: &World) -> bool {
         if self.is_active() && world.cluster.setup().has_base && !self.has_timed_out() {

@@ -142,7 +142,7 @@ pub(crate) trait Reporter {
     fn stored_objects(&self) -> &dyn crate::decisions::Objects;
 
     /// The view of the objects, if the page shows it and it has changed. `wall` is the wall time since the last call.
-    fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside>;
+    fn objects(&mut self, world: &World, wall: u64, tells_causes: bool) -> Option<protocol::Inside>;
 }
 
 #[derive(Default)]
@@ -232,13 +232,13 @@ impl Reporter for Observer {
         self.past = past;
     }
 
-    fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside> {
+    fn objects(&mut self, world: &World, wall: u64, tells_causes: bool) -> Option<protocol::Inside> {
         if !self.viewer.is_due(wall) {
             self.viewer.keep_up(world);
             return None;
         }
         self.read_rules(world);
-        self.viewer.report(world, &self.rules, &self.corrections.addresses).map(protocol::Inside::Objects)
+        self.viewer.report(world, &self.rules, &self.corrections.addresses, tells_causes).map(protocol::Inside::Objects)
     }
 
     fn stored_objects(&self) -> &dyn crate::decisions::Objects {

@@ -106,6 +106,7 @@ impl Ground {
             && is_about_objects
             && sight.spotlight.acting.as_ref().is_none_or(is_object)
             && wants.open.is_empty()
+            && wants.explained.is_empty()
             && !sight.unfolded.contains(&Fold::Components)
             && !parts.any(|part| State::of(&part, scene).is_broken())
     }
@@ -182,6 +183,7 @@ impl Planner {
         Wants {
             size: self.ground.size,
             open: open_nodes(sight),
+            explained: explained_nodes(sight),
             has_agents: self.ground.assembled.is_some() || Program::ON_EVERY_NODE.iter().any(matters),
             calls_etcd: sight.calls_etcd,
             density: Density::Tight,
@@ -233,6 +235,12 @@ fn open_nodes(sight: &Sight) -> Vec<String> {
     open.sort_unstable();
     open.dedup();
     open
+}
+
+/// The control plane nodes that have a cause.
+fn explained_nodes(sight: &Sight) -> Vec<String> {
+    let names = sight.scene.known.nodes.iter().map(|node| &node.name).filter(|name| Nodes::is_control_plane(name));
+    names.filter(|name| sight.cause(&Part::Node((*name).clone())).is_some()).cloned().collect()
 }
 
 impl Plan {

@@ -20,7 +20,10 @@ pub struct Sight<'a> {
     pub tells_labels: bool,
     /// Whether to draw the way of `etcdctl` in Kubernetes.
     pub calls_etcd: bool,
+    /// Whether this is a step of a story, whose parts have to keep their places.
+    pub is_step: bool,
     cards: Vec<&'a Card>,
+    troubled: Vec<&'a Card>,
 }
 
 impl<'a> Sight<'a> {
@@ -31,7 +34,8 @@ impl<'a> Sight<'a> {
         spotlight: &'a Spotlight,
         unfolded: &'a [Fold],
     ) -> Self {
-        let cards = objects.spaces.iter().flat_map(Space::cards).filter(|card| card.role == CardRole::Object).collect();
+        let cards: Vec<&Card> =
+            objects.spaces.iter().flat_map(Space::cards).filter(|card| card.role == CardRole::Object).collect();
         Self {
             scene,
             objects,
@@ -41,6 +45,8 @@ impl<'a> Sight<'a> {
             tells_causes: true,
             tells_labels: true,
             calls_etcd: false,
+            is_step: false,
+            troubled: cards.iter().copied().filter(|card| !card.trouble.is_empty()).collect(),
             cards,
         }
     }
@@ -63,6 +69,15 @@ impl<'a> Sight<'a> {
     pub fn card(&self, part: &Part) -> Option<&'a Card> {
         let subject = part.subject()?;
         self.cards().find(|card| card.subject == subject)
+    }
+
+    /// What "Why?" has found on a pod or a node. In a story, the captions tell that.
+    pub fn cause(&self, part: &Part) -> Option<&'a str> {
+        if !self.tells_causes || self.is_step || self.troubled.is_empty() {
+            return None;
+        }
+        let subject = part.subject()?;
+        self.troubled.iter().find(|card| card.subject == subject).map(|card| card.trouble.as_str())
     }
 
     fn card_with(&self, id: u64) -> Option<&'a Card> {

@@ -83,7 +83,11 @@ impl Choice {
         sight.scene.known.services.iter().for_each(|service| chooser.service(None, service));
 
         // Most objects outside namespaces are the permissions of add-ons.
-        let matters = |card: &Card| card.subject.kind == "PersistentVolume" || sight.names(&Part::of(&card.subject));
+        let matters = |card: &Card| match card.subject.kind.as_str() {
+            "PersistentVolume" => true,
+            "Node" => false,
+            _ => sight.names(&Part::of(&card.subject)),
+        };
         for space in spaces() {
             let chains = space.shelf.iter().filter(|chain| !space.name.is_empty() || chain.iter().any(matters));
             chains.for_each(|chain| chooser.chain(chain));

@@ -57,7 +57,7 @@ fn line_height(line: &Line, target: f32) -> f32 {
 }
 
 fn trouble_lines(summary: &Summary, card_width: f32) -> Vec<String> {
-    wrap(&summary.trouble, STRONG, card_width - 2.0 * PADDING, 2)
+    wrap(&summary.trouble, STRONG, card_width - 2.0 * PADDING, 3)
 }
 
 /// The sizes of a card in the forms `Whole` and `Name`, in a band of this width.

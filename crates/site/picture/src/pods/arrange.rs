@@ -85,9 +85,27 @@ pub fn caption(contents: &Contents) -> String {
     if contents.more > 0 { format!("+ {} more pods", contents.more) } else { "no node yet".into() }
 }
 
+/// The lines of the cause above the pods of a node. A node in a crowd has no room for them.
+pub fn cause_lines(room: &Room, contents: &Contents) -> Vec<String> {
+    match &contents.cause {
+        Some(cause) if room.fold.is_some() && room.pods.h >= 2.0 * LINE => {
+            wrap(cause, STRONG, room.pods.w - 4.0, if room.trunk.is_some() { 3 } else { 2 })
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn cause_height(room: &Room, contents: &Contents) -> f32 {
+    match cause_lines(room, contents).len() {
+        0 => 0.0,
+        lines => LINE * lines as f32 + 2.0,
+    }
+}
+
 impl Filling {
     pub fn of(picture: &Picture, room: &Room, contents: Contents) -> Self {
-        let mut area = room.pods;
+        let above = cause_height(room, &contents);
+        let mut area = Rect { y: room.pods.y + above, h: room.pods.h - above, ..room.pods };
         if room.node.is_empty() {
             let beside = width(&caption(&contents), SMALL) + 8.0;
             let is_low = area.w > 2.0 * beside + 40.0;
@@ -112,7 +130,8 @@ impl Filling {
         let lowest = |detail: Detail| {
             heights().filter(|(of, _)| *of <= detail).map(|(_, height)| height).reduce(f32::min).unwrap_or(ONE_ROW)
         };
-        (lowest(Detail::Workload), lowest(Detail::Notes))
+        let above = cause_height(room, contents);
+        (above + lowest(Detail::Workload), above + lowest(Detail::Notes))
     }
 
     /// The least height in which the pods of a room say everything.

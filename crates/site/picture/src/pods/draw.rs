@@ -1,6 +1,6 @@
 //! The shapes of the pods in a room.
 
-use super::arrange::{Filling, INDENT, LINE, Slot, caption, text_indent};
+use super::arrange::{Filling, INDENT, LINE, Slot, caption, cause_lines, text_indent};
 use super::occupant::{Kind, Occupant};
 use super::words;
 use crate::element::el;
@@ -43,6 +43,7 @@ impl Filling {
             drawn.push(text("caption", (room.pods.x + 2.0, room.pods.y + 13.0), &caption(&self.contents)));
         }
         drawn.extend(room.fold.filter(|_| !self.contents.system.is_empty()).map(|line| self.fold(line)));
+        drawn.extend(self.cause());
 
         let (across, down) = ((self.area.w / self.cell) as usize, (self.area.h / self.cell) as usize);
         if self.area.h <= DOTS {
@@ -59,6 +60,17 @@ impl Filling {
             drawn.extend(self.marks(occupants.iter(), self.area));
         }
         drawn
+    }
+
+    fn cause(&self) -> Option<Node> {
+        let label = format!("{}: {}", self.room.node, self.contents.cause.as_ref()?);
+        let mut group = el("g", "").with("role", "img").with("aria-label", &label);
+
+        let Rect { x, y, .. } = self.room.pods;
+        for (index, words) in (0_u8..).zip(cause_lines(&self.room, &self.contents)) {
+            group.kids.push(text("fact is-busy", (x + 2.0, y + 11.0 + LINE * f32::from(index)), &words));
+        }
+        Some(group)
     }
 
     /// The button for the system pods of a node, which ends at the right.

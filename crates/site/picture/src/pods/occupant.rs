@@ -52,6 +52,8 @@ pub struct Contents {
     pub is_unfolded: bool,
     /// The number of omitted pods, if this room shows it.
     pub more: u64,
+    /// What is wrong with the node or with one of its components.
+    pub cause: Option<String>,
 }
 
 /// What all rooms need to know about the whole cluster.
@@ -104,9 +106,10 @@ impl<'a> Census<'a> {
     pub fn contents(&self, room: &Room, pods: Vec<Arc<PodView>>) -> Contents {
         let known = &self.sight.scene.known;
         let is_unfolded = self.sight.unfolded.contains(&Fold::SystemPods(room.node.clone())) && room.fold.is_some();
-        let stands_out = |pod: &&Arc<PodView>| {
-            room.pods.h > 0.0 && (self.sight.names(&pod.part()) || pod.state == PodState::Failing)
-        };
+        let cause = self.sight.cause(&Part::Node(room.node.clone())).map(str::to_owned);
+        let has_room = if cause.is_some() { room.pods.h >= super::ONE_ROW } else { room.pods.h > 0.0 };
+        let stands_out =
+            |pod: &&Arc<PodView>| has_room && (self.sight.names(&pod.part()) || pod.state == PodState::Failing);
 
         let (system, mut shown): (Vec<_>, Vec<_>) = pods.into_iter().partition(|pod| is_own(pod));
         shown.extend(system.iter().filter(|pod| room.node.is_empty() || is_unfolded || stands_out(pod)).cloned());
@@ -125,7 +128,7 @@ impl<'a> Census<'a> {
         }
         occupants.extend(known.containers_on(&room.node).iter().map(Occupant::of_container));
 
-        Contents { occupants, system, is_unfolded, more: if room.node.is_empty() { known.more } else { 0 } }
+        Contents { occupants, system, is_unfolded, cause, more: if room.node.is_empty() { known.more } else { 0 } }
     }
 
     fn occupant(&self, pod: Arc<PodView>, has_notes: bool) -> Occupant {
@@ -170,6 +173,12 @@ impl<'a> Census<'a> {
             return Some(("no answer".into(), Health::Bad));
         }
 
+        // The words from a pod's own status are shorter.
+        if pod.cause.is_none()
+            && let Some(words) = self.sight.cause(&pod.part())
+        {
+            return Some((words.into(), Health::Busy));
+        }
         if self.is_deleted(pod) {
             return Some((DELETED.into(), Health::Bad));
         }

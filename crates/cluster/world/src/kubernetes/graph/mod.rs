@@ -3,6 +3,7 @@
 mod apps;
 mod calls;
 mod cards;
+mod causes;
 mod chains;
 mod details;
 mod facts;
@@ -77,6 +78,7 @@ pub(super) struct Viewer {
     sent: Packed<ObjectsView>,
     calls: meters::Calls,
     rollouts: rollouts::Rollouts,
+    causes: causes::Causes,
 }
 
 impl Viewer {
@@ -114,6 +116,7 @@ impl Viewer {
         world: &World,
         rules: &Rules,
         unstored: &[(Ipv4Addr, ObjectName)],
+        tells_causes: bool,
     ) -> Option<Packed<ObjectsView>> {
         let query = self.query.as_ref()?;
         self.uncounted = self.uncounted.saturating_add(std::mem::take(&mut self.waited));
@@ -133,7 +136,7 @@ impl Viewer {
         if query.is_calm && self.graph.is_some() && self.uncounted < CALM_INTERVAL {
             return None;
         }
-        self.uncounted = 0;
+        let wall = std::mem::take(&mut self.uncounted);
 
         let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query, rules, unstored));
         let mut view =
@@ -148,6 +151,12 @@ impl Viewer {
             self.rollouts.add(&mut view, &self.stock, store);
         }
         view.spaces.iter_mut().for_each(|space| chains::arrange(&mut space.apps, &view.links));
+        if tells_causes {
+            self.causes.refresh(world, self.stock.all("Pod").len(), wall);
+            self.causes.add(&mut view);
+        } else {
+            self.causes = causes::Causes::default();
+        }
         let packed = Packed::of(&view);
         (packed != self.sent).then(|| {
             self.sent.clone_from(&packed);
