@@ -15,7 +15,7 @@ const PROPERTIES = [
 ];
 const TEXT_PROPERTIES = ['font-family', 'font-size', 'font-weight', 'font-style', 'letter-spacing', 'text-anchor', 'text-decoration', 'dominant-baseline'];
 /** What only makes sense where you can click. */
-const CONTROLS = '.click-hint, .lens';
+const CONTROLS = '.click-hint';
 /** An image shows the first frame of an animation. */
 const STILL = '*, ::before, ::after { animation: none !important; transition: none !important; }';
 

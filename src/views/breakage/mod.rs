@@ -69,6 +69,12 @@ fn Story() -> impl IntoView {
             // A frame must not take the focus from the page around it.
             if document().has_focus() == Ok(true) {
                 player.focus();
+                // On a phone, the buttons can be a screen below the picture.
+                request_animation_frame(|| {
+                    if let Ok(Some(picture)) = document().query_selector(".front .pane-cluster") {
+                        dom::keep_in_sight(&picture);
+                    }
+                });
             }
         }
     });

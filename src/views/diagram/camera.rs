@@ -100,13 +100,13 @@ impl Operator {
     }
 
     fn camera(self, drawing: &Drawing, window: &Element) -> Camera {
-        // A whole note needs the overview.
+        // A whole note needs the overview, and the parts of a story stay where they are.
         let magnifies = match self.world.spotlight.narrator.get_untracked() {
-            Some(Narrator::Step | Narrator::Tip | Narrator::Player) => true,
+            Some(Narrator::Step | Narrator::Tip) => true,
             Some(Narrator::Text | Narrator::Lab) => {
                 self.router.route.with_untracked(|route| matches!(route, Route::Lab(_)))
             }
-            Some(Narrator::Section | Narrator::Drawing) | None => false,
+            Some(Narrator::Section | Narrator::Drawing | Narrator::Player) | None => false,
         };
         let size = window.get_bounding_client_rect();
 

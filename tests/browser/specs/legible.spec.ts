@@ -1,6 +1,6 @@
 // The diagram is legible in its main scenes at three sizes, and the layouts for practicing and teaching work.
 import { atEachSize } from '../support/scenes';
-import { savePicture } from '../support/player';
+import { next, player, savePicture } from '../support/player';
 import { button, choose, expect, setSpeed, type Site, test } from '../support/site';
 import type { Page } from '@playwright/test';
 
@@ -21,7 +21,7 @@ function flaws(): string[] {
   const found = texts.length < 10 ? ['there are hardly any texts'] : [];
   texts.forEach(({ text, left, right, top, bottom }, at) => {
     const say = (flaw: string) => found.push(`“${text.textContent}” ${flaw}`);
-    if (Number.parseFloat(getComputedStyle(text).fontSize) * scale < 10.95) say('is too small');
+    if (Number.parseFloat(getComputedStyle(text).fontSize) * scale < 11.95) say('is too small');
     if (points.some(({ x, y }) => x > left && x < right && y > top && y < bottom)) say('is crossed by an arrow');
     const box = text.closest('.part, .pod, .item')?.querySelector<SVGGraphicsElement>('.body')?.getBBox() ?? svg.viewBox.baseVal;
     if (left < box.x - 0.5 || right > box.x + box.width + 0.5) say('leaves its box');
@@ -128,4 +128,72 @@ test('pointing shows the partners, the diagram is saved, and a remote steps thro
   await expect(story).toContainText('etcd stores');
   await page.keyboard.press(' ');
   await expect(button(page, 'Play')).toBeVisible();
+});
+
+/** Texts in etcd's pictures and in the player that are too small, cut off at a side, or on each other. Runs in the page. */
+function flawsBesideDiagram(): string[] {
+  const found: string[] = [];
+  const boxes: [string, DOMRect][] = [];
+  for (const element of document.querySelectorAll('.raft-ring text, .raft-head *, .raft-cell, .raft-label, .raft-commit, .store-title, .player-caption')) {
+    const [words, box] = [element.textContent, element.getBoundingClientRect()];
+    if (!words || box.width === 0 || element.closest('.raft-packet')) continue;
+
+    const isDrawn = element instanceof SVGGraphicsElement;
+    const scale = isDrawn ? (element.getScreenCTM()?.a ?? 0) : 1;
+    if (Number.parseFloat(getComputedStyle(element).fontSize) * scale < 11.95) found.push(`“${words}” is too small`);
+    if (box.left < 0 || box.right > innerWidth || (!isDrawn && element.scrollWidth > element.clientWidth + 1)) found.push(`“${words}” is cut off`);
+
+    // The members scroll behind the other cards.
+    if (!element.closest('#etcd-members')) continue;
+    for (const [other, { left, right, top, bottom }] of boxes) {
+      if (box.left < right && left < box.right && box.top + 4 < bottom && top + 4 < box.bottom) found.push(`“${words}” lies on “${other}”`);
+    }
+    boxes.push([words, box]);
+  }
+  return found;
+}
+
+const STORIES = {
+  './': ['Kill a pod', 'Ship a bad image', "Pull a node's plug", 'Stop etcd'],
+  etcd: ['Write a key', 'Kill the leader', 'Split the network', 'Lose the majority'],
+};
+
+for (const [width, height] of [[1366, 700], [820, 1100], [390, 664]]) {
+  for (const [path, titles] of Object.entries(STORIES)) {
+    test(`each step of the stories at ${path} is legible at ${width} px`, async ({ site, page }) => {
+      test.slow();
+      await page.setViewportSize({ width, height });
+      // A discarded entry falls across the others.
+      await page.emulateMedia({ reducedMotion: 'reduce' });
+      await site.ready(path);
+
+      for (const title of titles) {
+        await page.getByRole('button', { name: new RegExp(`^${title}`) }).click();
+        const story = player(page, title);
+        await story.locator('[aria-current=step]:enabled').waitFor();
+        await expect(page.locator('.pane-cluster')).toBeInViewport({ ratio: 0.9 });
+
+        for (let step = 1; ; step++) {
+          for (const look of path === 'etcd' ? [flawsBesideDiagram] : [flaws, flawsBesideDiagram]) {
+            await expect.soft.poll(() => page.evaluate(look), `${title}, step ${step}`).toEqual([]);
+          }
+          if (process.env.SCENES) await page.screenshot({ path: `${process.env.SCENES}/${width}-${title.replace(/\W/g, '-')}-${step}.png`, animations: 'disabled' });
+          if (await story.getByRole('button', { name: 'Next' }).isDisabled()) break;
+          await next(story);
+        }
+      }
+    });
+  }
+}
+
+test('a cause sits on its object, and is legible', async ({ site, page }) => {
+  await site.ready('tour');
+  await site.outputOf('kubectl taint node worker1 repair=yes:NoSchedule; kubectl label $(kubectl get pods -o name | head -n 1) app=other --overwrite');
+  await expect(page.getByRole('img', { name: /^worker1: the taint repair=yes/ })).toBeVisible();
+  await expect(pods(page).filter({ hasText: 'it lacks app=web' })).toBeVisible();
+  await check(page, 'causes');
+
+  await site.outputOf('sed -i s/:2379/:2399/ /etc/kubernetes/manifests/kube-apiserver.yaml');
+  await expect(page.getByRole('img', { name: /^controlplane: .*:2399/ })).toBeVisible();
+  await check(page, 'edited');
 });

@@ -68,8 +68,8 @@ test('a click moves nothing, and typing leaves the text as it is', async ({ site
   expect((await box(page, '#text-pane')).width).toBeCloseTo(text.width, 0);
   expect(await violations(page, '.notes-nav')).toEqual([]);
   const scale = () => page.locator('svg.diagram').evaluate((svg: SVGSVGElement) => svg.getScreenCTM()?.a);
-  // At this scale, the smallest text has 11 px.
-  await expect.poll(scale).toBeGreaterThan(0.84);
+  // At this scale, the smallest text has 12 px.
+  await expect.poll(scale).toBeGreaterThan(0.92);
 
   const panel = await site.inspect('worker1');
   expect(await box(page, '#pane-console')).toEqual(inUse);

@@ -42,8 +42,8 @@ fn call(request: &Request) -> (String, bool) {
         _ => format!("{} {resource}/{subresource}", verb.name()),
     };
     let is_read = matches!(verb, Verb::Get | Verb::List | Verb::Watch);
-    // Controllers update the status of their objects after every step.
-    let is_bookkeeping = subresource == "status" && !matches!(&**resource, "pods" | "nodes");
+    // Controllers update the status of their objects after every step, and kubelets that of their nodes.
+    let is_bookkeeping = subresource == "status" && resource != "pods";
     (words, !is_read && !is_bookkeeping && !matches!(&**resource, "leases" | "events"))
 }
 

@@ -114,7 +114,7 @@ mod tests {
         least_scale: ZOOM_MIN,
     };
     const STRIP: Camera = Camera {
-        picture: (420.0, 900.0),
+        picture: (410.0, 900.0),
         window: (380.0, 180.0),
         is_long: true,
         magnifies: true,

@@ -3,7 +3,7 @@
 
 use super::{
     kubernetes::REPLICATES,
-    layout::{EDGE, Look, Picture, Point, Rect, TOOLS, on_ring},
+    layout::{EDGE, Look, Picture, Point, Rect, TOOLS},
     workers,
 };
 use crate::component::title;
@@ -21,6 +21,12 @@ const WATCHES: f32 = 26.0;
 const LOW_RING: f32 = 236.0;
 /// With more members, they are in rows, without lines.
 const RING: usize = 5;
+/// [`crate::layout::on_ring`] for three to five members. Computing it would make the front page download the sine.
+const SEATS: [&[Point]; 3] = [
+    &[(0.0, -1.0), (-1.0, 1.0), (1.0, 1.0)],
+    &[(0.0, -1.0), (-1.0, 0.0), (0.0, 1.0), (1.0, 0.0)],
+    &[(0.0, -1.0), (-1.0, -0.24), (-0.62, 1.0), (0.62, 1.0), (1.0, -0.24)],
+];
 
 const ASKS: &[&str] = &["reads and writes keys", "reads,\nwrites"];
 
@@ -129,7 +135,7 @@ fn card(area: Rect, index: usize, count: usize, is_wide: bool) -> Rect {
         // A single member has room for any name.
         0 | 1 => return Rect::centered(area.center(), (w + 78.0).min(area.w), h),
         2 => (0.0, if index == 0 { -1.0 } else { 1.0 }),
-        3..=RING => on_ring(index, count),
+        3..=RING => SEATS[count - 3][index],
         _ => {
             let columns = if count > 9 { 4 } else { count.div_ceil(3) };
             // A learner can only start a few members, so the conversion is exact.
@@ -174,6 +180,14 @@ mod tests {
 
     fn cluster(size: Point, count: u8) -> Picture {
         picture(size, &[(0..count).map(|index| format!("etcd-{index}")).collect()])
+    }
+
+    #[test]
+    fn the_members_sit_as_on_the_ring() {
+        use crate::layout::{distance, on_ring};
+        for seats in SEATS {
+            assert!((0..seats.len()).all(|seat| distance(seats[seat], on_ring(seat, seats.len())) < 0.01));
+        }
     }
 
     #[test]

@@ -52,6 +52,7 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let spare = if wants.is_zoomed_out { 0.0 } else { height } - if is_wide { 440.0 } else { 560.0 };
     let reach = match wants.density {
         Density::Easy => 32.0 + (spare / 5.0).clamp(0.0, 22.0).round(),
+        Density::Tight if picture.is_flat() && !wants.has_stuck_pod => 16.0,
         Density::Tight if height < LOW => 20.0,
         Density::Tight => 22.0,
         Density::Omitted => 6.0,
@@ -66,12 +67,13 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
 
     let mut picture = town.picture;
     let band = wants.band.max(TOOLS.1);
-    let top = bottom + if nodes.workers == 0 { 0.0 } else { reach + 2.0 };
-    let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - ABOVE - band - top);
+    let (to_workers, to_band) = if picture.is_flat() { (reach, ABOVE - 4.0) } else { (reach + 2.0, ABOVE) };
+    let top = bottom + if nodes.workers == 0 { 0.0 } else { to_workers };
+    let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - to_band - band - top);
     let bottom = workers::place(&mut picture, nodes, wants, within, (&name, hub));
-    picture.strip = Some(Rect::new(EDGE, bottom + ABOVE, within.w, band));
+    picture.strip = Some(Rect::new(EDGE, bottom + to_band, within.w, band));
     switches::place(&mut picture);
-    picture.finish(bottom + ABOVE + band + EDGE)
+    picture.finish(bottom + to_band + band + EDGE)
 }
 
 /// Places a component of the control plane, with the longest name that fits.
@@ -232,23 +234,27 @@ impl Town<'_> {
         let gap = match self.wants.density {
             _ if is_roomy => 12.0,
             Density::Easy => GAP,
+            _ if self.picture.is_flat() => 3.0,
             _ => 5.0,
         };
         let inner = Rect { w: room, ..frame }.inset(gap.max(GAP));
-        let has_jobs = self.is_wide && self.picture.height >= LOW;
+        // A pod without a node needs the same height beside them.
+        let has_jobs = self.is_wide && (self.picture.height >= LOW || self.wants.has_stuck_pod);
         let high = self.eased(if has_jobs { TWO_LINES + 2.0 } else { 0.0 }, if is_roomy { 50.0 } else { 40.0 });
         y += if is_roomy { 4.0 } else { 0.0 };
         if !self.is_wide && (self.wants.has_agents || self.picture.height >= 560.0) {
             let row = Rect { y, w: inner.w - beside, h: self.picture.target, ..inner };
             y = workers::own(&mut self.picture, &node, row) + gap;
         }
-        let hub = Rect { y: y + high + self.reach, h: self.eased(26.0, high - 4.0), ..inner };
+        let least = if self.picture.is_flat() { 0.0 } else { 26.0 };
+        let hub = Rect { y: y + high + self.reach, h: self.eased(least, high - 4.0), ..inner };
         let unit = (inner.w - 2.0 * GAP) / 100.0;
         let mut x = inner.x;
+        let shares = if self.is_wide { [42.0, 34.0, 24.0] } else { [40.0, 33.0, 27.0] };
         let callers = [
-            (Program::ControllerManager, 42.0, CONTROLS),
-            (Program::Scheduler, 34.0, SCHEDULES),
-            (Program::ApiServer, 24.0, STORES),
+            (Program::ControllerManager, shares[0], CONTROLS),
+            (Program::Scheduler, shares[1], SCHEDULES),
+            (Program::ApiServer, shares[2], STORES),
         ];
         for (program, share, words) in callers {
             let rect = Rect::new(x, y, unit * share, high);

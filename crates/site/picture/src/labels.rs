@@ -119,7 +119,9 @@ fn is_free(picture: &Picture, rect: Rect) -> bool {
         _ => placed.rect.overlaps(wider),
     });
     let hits_arrow = || {
-        let hits_label = |(_, label): (_, Rect)| label.overlaps(wider);
+        // Two labels that nearly touch read as one.
+        let hits_label =
+            |(_, label): (_, Rect)| label.overlaps(Rect { y: rect.y - ASIDE, h: rect.h + 2.0 * ASIDE, ..wider });
         picture.edges.iter().any(|edge| crosses(&edge.points, wider) || edge.label.is_some_and(hits_label))
     };
     let hits_caption =

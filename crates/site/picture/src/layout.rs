@@ -16,10 +16,12 @@ pub const TWO_LINES: f32 = 34.0;
 pub const TOOLS: Point = (94.0, 28.0);
 /// Below this width, the layouts are tall.
 pub const WIDE: f32 = 700.0;
-/// The pixels of a unit in the smallest pane, at which no text is below 11 px.
-pub const ZOOM_MIN: f32 = 0.85;
+/// The pixels of a unit in the smallest pane, at which no text is below 12 px.
+pub const ZOOM_MIN: f32 = 0.925;
 /// The same in a presentation, where no text is below 16 px.
 pub const PRESENTED_ZOOM_MIN: f32 = 1.25;
+/// The share of its size that a picture keeps when it zooms out.
+const ZOOM_STEP: f32 = 0.85;
 /// The space between the workers and the objects, through which the traffic runs.
 pub const ABOVE: f32 = 16.0;
 
@@ -224,7 +226,7 @@ impl Picture {
 
     /// Like [`Self::for_room`], but it can be zoomed out.
     pub fn for_wants(&Wants { size: (width, height), is_zoomed_out, .. }: &Wants) -> Self {
-        let step = if is_zoomed_out { ZOOM_MIN } else { 1.0 };
+        let step = if is_zoomed_out { ZOOM_STEP } else { 1.0 };
         let zoom_for = |(w, h): Point| ((width / w).min(height / h) * step).clamp(ZOOM_MIN, 2.6);
         let is_wide = width / ZOOM_MIN >= WIDE;
         let zoom = zoom_for(if is_wide { (800.0, 410.0) } else { (420.0, 436.0) });
@@ -238,6 +240,11 @@ impl Picture {
     /// Whether there is height to spare, which goes into padding.
     pub fn is_roomy(&self, wants: &Wants) -> bool {
         self.is_wide() && self.height >= 480.0 && !wants.is_zoomed_out && wants.density == Density::Easy
+    }
+
+    /// Whether the pane is so low that the first cluster only fits with the least gaps, as above a laptop's console.
+    pub fn is_flat(&self) -> bool {
+        self.is_wide() && self.height < 314.0
     }
 
     pub fn is_wide(&self) -> bool {

@@ -34,6 +34,8 @@ pub mod poster;
 pub mod press;
 pub mod question;
 pub mod raft;
+#[cfg(test)]
+mod reference;
 pub mod restore;
 pub mod routes;
 pub mod scene;

@@ -20,11 +20,8 @@ use protocol::{Election, MemberView, Part, Power, Program};
 /// The number of log entries shown for each member.
 const CELLS: u64 = 12;
 
-/// The room that a swatch and a lens need beside a name.
+/// The room that a swatch needs beside a name.
 const SWATCH: f32 = 26.0;
-const SWATCH_AND_LENS: f32 = 64.0;
-
-const LENS: &str = "M-3 0a3 3 0 1 0 6 0a3 3 0 1 0-6 0M2.2 2.2 5 5";
 
 pub fn rect(class: &str, at: Rect, radius: f32) -> Node {
     let [x, y, w, h, radius] = [at.x, at.y, at.w.max(0.0), at.h.max(0.0), radius].map(tenths);
@@ -93,7 +90,7 @@ fn jobs(part: &Part) -> &'static [&'static str] {
     match part {
         Part::Process(Program::ApiServer, _) => &["checks every request; stores objects in etcd", "checks requests"],
         Part::Process(Program::Scheduler, _) => &["picks a node for each pod", "picks nodes"],
-        Part::Process(Program::ControllerManager, _) => &["keeps the desired state"],
+        Part::Process(Program::ControllerManager, _) => &["creates what is missing"],
         Part::Process(Program::Kubelet, _) => &["keeps its node's pods going"],
         Part::Process(Program::KubeProxy, _) => &["writes the rules for Services"],
         Part::Process(Program::Runtime, _) => &["starts and stops containers"],
@@ -222,12 +219,6 @@ fn lines(mut group: Node, Placed { label, rect: at, look, .. }: &Placed, (class,
     group.kid(text(label_class, (x, y - 2.5), label)).kid(text(class, (at.center().0, y + 12.0), second))
 }
 
-/// The magnifying glass that invites you to look inside a component, if there is room beside its name.
-fn lens(Placed { label, rect, look, .. }: &Placed, state: State) -> Option<Node> {
-    let has_room = *look != Look::Minor && rect.w - width(label, STRONG) >= SWATCH_AND_LENS;
-    (has_room && state == State::Running).then(|| path_at("lens", LENS, (rect.right() - 12.0, rect.y + 11.5)))
-}
-
 fn chip(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     let Placed { part: name, rect: at, .. } = placed;
     let state = State::of(name, scene);
@@ -260,7 +251,6 @@ fn chip(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     let class = if is_off { State::Absent.class() } else { hindrance.map_or(state.class(), |_| "is-stalled") };
     let group = part(&format!("{look} {} {class}{acts}", Family::of(name).class()), name);
     let group = group.kid(button(rect("body", *at, 9.0), name, &spoken(name), about));
-    let group = group.kids_after(lens(placed, state).filter(|_| name.program().is_some()));
     lines(group, placed, second)
         .kids_after((state.is_broken() && !is_off).then(|| sign(state, (at.right() - 3.0, at.y + 1.0))))
 }
@@ -292,7 +282,6 @@ fn member(placed: &Placed, scene: &Scene, acts: &str) -> Node {
             State::Running | State::Absent if is_alone => ("job", fitting_job(name, at.w - 10.0)),
             _ => (class, role),
         };
-        group = group.kids_after(lens(placed, state).filter(|_| is_alone));
         group = lines(group, &Placed { label: fit(&placed.label, STRONG, at.w - 8.0), ..placed.clone() }, second);
     } else {
         let is_full = at.w >= 130.0 && at.h >= 60.0;

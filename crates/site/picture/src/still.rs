@@ -3,7 +3,7 @@
 use crate::{
     diagram::{Ground, Planner, Sight},
     element::el,
-    layout::Point,
+    layout::{Picture, Point},
     press::{Control, Node},
 };
 use lesson::spotlight::Spotlight;
@@ -57,7 +57,9 @@ impl Still<'_> {
 
     pub(crate) fn draw(&self, (class, size): Shape) -> Node {
         let objects = self.scene.known.objects.open().unwrap_or_default();
-        let sight = Sight::new(self.scene, &objects, self.flow, self.spotlight, &[]);
+        let mut sight = Sight::new(self.scene, &objects, self.flow, self.spotlight, &[]);
+        // A still cannot scroll, as the steps of a story do on a phone.
+        sight.is_step = !self.spotlight.is_whole_cluster() && Picture::for_room(size).is_wide();
         let plan = Planner::new(ground(size)).plan(&sight);
         let svg = el("svg", &format!("scene {class}")).with("viewBox", &plan.picture.view_box());
 

@@ -20,7 +20,7 @@ const GUTTER: f32 = 16.0;
 const SNUG: f32 = 168.0;
 const BROAD: f32 = 250.0;
 /// The minimum width of a worker in a crowd.
-const TILE: f32 = 42.0;
+const TILE: f32 = 40.0;
 /// The space between the edge of a tray and its pods.
 const TRAY: f32 = 4.0;
 
@@ -46,6 +46,7 @@ impl Heights {
         let title = picture.target;
         let (margin, chip, reach) = match wants.density {
             Density::Omitted => (4.0, 0.0, 0.0),
+            Density::Tight if picture.is_flat() => (3.0, title, 8.0),
             Density::Tight => (4.0, title, 11.0),
             Density::Easy if picture.is_roomy(wants) => (12.0, TWO_LINES, 28.0),
             Density::Easy => (6.0, title.max(28.0), 18.0),

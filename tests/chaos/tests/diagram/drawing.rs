@@ -47,6 +47,12 @@ impl Drawing {
         self.shapes().find(|shape| shape.name == name)
     }
 
+    /// Only what you see.
+    pub fn visible_words(&self) -> String {
+        let texts = self.elements.iter().filter(|node| node.tag == "text");
+        texts.map(Node::words).collect::<Vec<_>>().join(" ")
+    }
+
     /// What you see, and what a screen reader says.
     pub fn words(&self) -> String {
         self.elements.iter().filter(|node| !node.text.is_empty()).map(|node| format!("{}\n", node.text)).collect()
@@ -65,7 +71,7 @@ impl Shape<'_> {
     }
 
     /// The left, top, right and bottom of its outline.
-    fn bounds(&self) -> [f32; 4] {
+    pub fn bounds(&self) -> [f32; 4] {
         let outline = self.group.kids.iter().find(|kid| kid.tag == "rect").expect("a part has an outline");
         let [x, y, width, height] =
             ["x", "y", "width", "height"].map(|name| attribute(outline, name).parse::<f32>().expect("a number"));

@@ -1,9 +1,11 @@
 //! Checks the lines, marks and sentences of the drawn diagram against the cluster: the stored objects, and what
 //! `iptables-save` prints.
 
+mod causes;
 mod checks;
 mod drawing;
 mod session;
+mod stories;
 mod truth;
 
 use calendar::micros::SECOND;

@@ -17,13 +17,13 @@ use world::{Driver, Kubernetes};
 const FRAME: u64 = 100_000;
 /// The panes of a projector, in which everything has room, of a laptop and of a phone.
 const ROOMY: (f32, f32) = (1_600.0, 1_000.0);
-const SIZES: [(f32, f32); 3] = [ROOMY, (828.0, 412.0), (356.0, 372.0)];
+pub const SIZES: [(f32, f32); 3] = [ROOMY, (828.0, 412.0), (356.0, 372.0)];
 
 /// The front page's cluster, with its visitors.
 pub struct Session {
     driver: Driver,
     pub scene: Scene,
-    objects: ObjectsView,
+    pub objects: ObjectsView,
     flows: Vec<Flow>,
     /// What was done, for the message of a failure.
     diary: Vec<String>,
@@ -60,7 +60,7 @@ impl Session {
         session
     }
 
-    fn send(&mut self, message: ToWorld) {
+    pub fn send(&mut self, message: ToWorld) {
         self.driver.handle(message, &mut Vec::new());
     }
 

@@ -116,12 +116,18 @@ impl Driver {
         if let Some(history) = &mut self.world.history {
             history.keep_exactly(&self.world.cluster, now);
         }
-        // The objects must be of this moment too, although their next report is not due.
-        self.reporter.iter_mut().for_each(|reporter| reporter.subscribe(&self.time.view));
+        self.hasten_objects();
         self.time.spread = crate::inside::spread(&self.world.cluster);
         self.time.skips += 1;
         self.time.skipped = Skipped::Done;
         self.time.reported = None;
+    }
+
+    /// Has the objects reported before that is due, because a caption about this moment may follow.
+    fn hasten_objects(&mut self) {
+        if let Some(reporter) = &mut self.reporter {
+            reporter.subscribe(&self.time.view);
+        }
     }
 
     /// The moment that the views show instead of the present.
@@ -181,6 +187,9 @@ impl Driver {
         (self.time.skip, self.time.unattended) = (Some(skip), 0);
         if has_arrived {
             self.time.end_skip(if is_in_vain { Skipped::InVain } else { Skipped::Done });
+            if self.time.with_survey {
+                self.hasten_objects();
+            }
         }
         true
     }

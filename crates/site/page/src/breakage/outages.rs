@@ -63,7 +63,8 @@ impl<T: Theater> Director<T> {
             _ => None,
         };
         if let Some((at, process)) = self.next(self.began.get(), SOON, &exits).await? {
-            let text = "The controller manager loses its Lease and has to restart. Nobody would replace a lost pod.";
+            let text =
+                "The controller manager has lost its Lease, and cannot get it back. Nobody would replace a lost pod.";
             self.say(at, "The controllers give up", text, vec![process, Program::ApiServer.all()]);
             self.read().await?;
         }
@@ -105,7 +106,7 @@ impl<T: Theater> Director<T> {
         self.take_down(
             manager.clone(),
             "You stop the controller manager",
-            "It keeps the desired state. What works without it?",
+            "It creates what is missing, such as pods. What works without it?",
         )
         .await?;
 

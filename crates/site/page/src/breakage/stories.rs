@@ -6,7 +6,9 @@ use super::plan::{BAD_IMAGE, Plan, Repair};
 use super::{Conclusion, Effect, Theater};
 use crate::words::{count, quoted};
 use calendar::micros::SECOND;
-use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, PodChange, Pods, SERVICE, SKIP_LIMIT, TimelineRequest};
+use protocol::timeline::{
+    DEPLOYMENT, Event, NAMESPACE, PodChange, Pods, SERVICE, SKIP_LIMIT, Timeline, TimelineRequest,
+};
 use protocol::{Fault, Part, PodView, Program, Subject};
 use std::sync::Arc;
 
@@ -168,6 +170,8 @@ impl<T: Theater> Director<T> {
         let missing = format!("The pods on {node} have not been evicted.");
         let (at, _) = self.pods(lost_at, SKIP_LIMIT, &|change| *change == PodChange::Evicted, &missing).await?;
         let text = format!("Kubernetes gave the node {} to come back. Now it gives up.", span(at - lost_at));
+        // A second later, their replacements are already running.
+        self.next_moment.set(Some(at));
         self.say_by(manager, at, "Its pods are evicted", text, [part, vec![deployment()]].concat());
 
         self.replacement(at).await?;
@@ -214,7 +218,20 @@ impl<T: Theater> Director<T> {
     async fn replacement(&self, since: u64) -> Result<(), Halt> {
         let decides =
             |change: &PodChange| matches!(change, PodChange::Ready | PodChange::Unschedulable | PodChange::Failing(_));
-        let (at, new) = self.pods(since, SOON, &decides, "No replacement has become ready.").await?;
+        let outcome = || self.pods(since, SOON, &decides, "No replacement has become ready.");
+        if outcome().await?.1.change == PodChange::Ready {
+            // The picture of the last caption runs on, and would soon have more new pods than the caption.
+            let is_complete = |report: &Timeline| {
+                let web = report.survey.as_ref().and_then(|survey| survey.web.as_ref());
+                web.is_none_or(|web| web.ready.len() >= web.replicas as usize)
+            };
+            self.hurry((3 * SECOND, SECOND / 5), &is_complete).await?;
+            // The mark counts them at the next sample.
+            self.hurry((SECOND / 3, SECOND / 5), &|_| false).await?;
+        }
+        let (at, new) = outcome().await?;
+        self.next_moment.set(None);
+
         match (&new.change, &new.first.node, new.count) {
             (PodChange::Ready, Some(node), 1) => {
                 let text = format!("The kubelet on {node} has started it, and reports it as ready.{}", self.requests());

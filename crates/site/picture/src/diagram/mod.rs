@@ -30,6 +30,10 @@ const EASE: f32 = 52.0;
 const PODS_MAX: (f32, f32) = (100.0, 140.0);
 /// The height that a crowd of workers gets beyond its least, if no object needs that.
 const CROWD: f32 = 50.0;
+/// The height that a story reserves for the cards: a Service above a Deployment with two ReplicaSets and a cause.
+const STEP_BAND: f32 = 148.0;
+/// The most height that the pods give up for that in a low pane.
+const STEP_SQUEEZE: f32 = 24.0;
 
 /// Everything in its place.
 #[derive(Clone, Debug, PartialEq)]
@@ -121,13 +125,11 @@ impl Planner {
         let lead = choice::lead(sight);
         let (choice, census) = (Choice::of(sight, self.ground.assembled.is_some()), Census::of(sight, lead));
         let least = self.least_wants(sight);
-        let zoomed_out = Wants { is_zoomed_out: true, ..least.clone() };
-        let can_zoom_out = Picture::for_wants(&zoomed_out).width > Picture::for_wants(&least).width;
-
-        let mut share = self.share(least, sight, &choice, &census);
-        if !share.fits && can_zoom_out && !sight.unfolded.contains(&Fold::Objects) {
-            share = self.share(zoomed_out, sight, &choice, &census);
-        }
+        let share = if sight.is_step {
+            self.steady_share(least, sight, &choice, &census)
+        } else {
+            self.best_share(least, sight, &choice, &census)
+        };
 
         let picture = self.picture(share.wants);
         let band = picture.strip.map_or_else(Band::default, |strip| share.band.moved_to(strip));
@@ -137,14 +139,57 @@ impl Planner {
         Plan { picture, rooms, band, routes }
     }
 
+    /// With a band that is too high, everything else is as low as it can be.
+    fn squeezed(&self, wants: &Wants) -> Picture {
+        self.ground.lay_out(&Wants { band: f32::from(u16::MAX), ..wants.clone() })
+    }
+
+    fn room_for_band(&self, wants: &Wants) -> f32 {
+        self.squeezed(wants).strip.map_or(0.0, |strip| Picture::for_wants(wants).height - EDGE - strip.y)
+    }
+
+    /// Reserves room for whatever a story may show, so that only the pane decides where nodes and components are.
+    fn steady_share(&self, least: Wants, sight: &Sight, choice: &Choice, census: &Census) -> Share {
+        let tight = Wants { has_stuck_pod: true, more_pods: PODS_MAX.0 - ONE_ROW, ..least };
+        let easy = Wants { density: Density::Easy, ..tight.clone() };
+        let smallest = Wants { is_zoomed_out: true, ..tight.clone() };
+        // In a narrow picture, the pods of a worker are below each other.
+        let shortfall_max = if Picture::for_wants(&tight).is_wide() { STEP_SQUEEZE } else { 0.0 };
+        let mut wants = if self.room_for_band(&easy) >= STEP_BAND {
+            easy
+        } else if self.room_for_band(&tight) + shortfall_max >= STEP_BAND {
+            tight
+        } else {
+            smallest
+        };
+
+        let probe = self.squeezed(&wants);
+        if probe.strip.is_none() || probe.rooms.is_empty() {
+            return self.share(wants, sight, choice, census);
+        }
+        wants.more_pods += (self.room_for_band(&wants) - STEP_BAND).max(-shortfall_max);
+
+        let budget = Budget { spare: STEP_BAND, most: STEP_BAND };
+        let band = Band::arrange(choice, &probe, budget, sight.unfolded.contains(&Fold::Objects));
+        wants.band = band.height.max(self.room_for_band(&wants).min(STEP_BAND));
+        Share { wants, band, contents: contents(&probe, sight, census), fits: true }
+    }
+
+    /// Zooms out if something that matters does not fit otherwise.
+    fn best_share(&self, least: Wants, sight: &Sight, choice: &Choice, census: &Census) -> Share {
+        let zoomed_out = Wants { is_zoomed_out: true, ..least.clone() };
+        let can_zoom_out = Picture::for_wants(&zoomed_out).width > Picture::for_wants(&least).width;
+
+        let share = self.share(least, sight, choice, census);
+        if !share.fits && can_zoom_out && !sight.unfolded.contains(&Fold::Objects) {
+            return self.share(zoomed_out, sight, choice, census);
+        }
+        share
+    }
+
     /// Gives the pods and the objects what they need, and the components the rest.
     fn share(&self, mut wants: Wants, sight: &Sight, choice: &Choice, census: &Census) -> Share {
-        // With a band that is too high, everything else is as low as it can be.
-        let squeezed = |wants: &Wants| self.ground.lay_out(&Wants { band: f32::from(u16::MAX), ..wants.clone() });
-        let height = Picture::for_wants(&wants).height;
-        let room_for_band = |wants: &Wants| squeezed(wants).strip.map_or(0.0, |strip| height - EDGE - strip.y);
-
-        let probe = squeezed(&wants);
+        let probe = self.squeezed(&wants);
         let contents = contents(&probe, sight, census);
         if probe.strip.is_none() || probe.rooms.is_empty() {
             return Share { wants, band: Band::default(), contents, fits: true };
@@ -155,11 +200,11 @@ impl Planner {
             room.node.is_empty() && contents.occupants.iter().any(|occupant| occupant.alarm.is_some())
         });
 
-        let mut most = room_for_band(&wants);
+        let mut most = self.room_for_band(&wants);
         let is_cramped = Band::named_height(choice, &probe) + best - least > most;
         if is_cramped && self.ground.can_omit_components(sight, &wants) {
             wants.density = Density::Omitted;
-            most = room_for_band(&wants);
+            most = self.room_for_band(&wants);
         }
 
         let ease = if wants.density == Density::Tight { EASE } else { 0.0 };
@@ -168,7 +213,7 @@ impl Planner {
         wants.band = band.height;
 
         let easy = Wants { density: Density::Easy, ..wants.clone() };
-        if wants.density == Density::Tight && band.height + best - least <= room_for_band(&easy) {
+        if wants.density == Density::Tight && band.height + best - least <= self.room_for_band(&easy) {
             wants = easy;
         }
         Share { fits: band.height <= most && band.has_all_of(choice), wants, band, contents }

@@ -94,7 +94,7 @@ fn stuck(name: &str, node: &str, state: PodState, words: &str) -> PodView {
 
 #[test]
 fn the_first_cluster_shows_its_objects_without_scrolling() {
-    for size in ROOMS.into_iter().chain([FRONT]) {
+    for size in ROOMS.into_iter().chain([FRONT, (824.0, 268.0)]) {
         let cluster = Cluster::first();
         assert!(!cluster.plan(size).picture.is_long, "{size:?}");
         assert!(cluster.words(size).contains("selects app=web: 3 endpoints"), "{size:?}");
@@ -251,4 +251,18 @@ fn hundreds_of_pods_become_numbers_and_system_pods_a_line() {
 
     let words = cluster.words(LOW);
     assert!(words.contains("300 pods: 299 ready, 1 failing") && words.contains("2 system pods"), "{words}");
+}
+
+#[test]
+fn the_diagram_looks_like_its_references() {
+    let mut cluster = Cluster::first();
+    crate::reference::check("diagram-laptop", &cluster.plan(FRONT).draw(&cluster.sight()));
+    crate::reference::check("diagram-phone", &cluster.plan(PHONE).draw(&cluster.sight()));
+
+    cluster.put(stuck("big", "", PodState::Unschedulable, "no node has 64 CPUs free"));
+    cluster.put(stuck("crash", "worker2", PodState::Failing, "exits with code 1"));
+    cluster.spotlight.acting = Some(Program::Scheduler.all());
+    let mut sight = cluster.sight();
+    sight.is_step = true;
+    crate::reference::check("diagram-step", &Planner::new(ground(FRONT)).plan(&sight).draw(&sight));
 }

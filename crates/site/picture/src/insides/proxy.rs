@@ -62,7 +62,7 @@ pub fn draw(rules: &ServiceRules, selection: Option<&str>, stage: usize) -> Pict
 
     let headings = ["Call a Service", "Translate", "Reach a pod"].into_iter().enumerate();
     let headings = div("in-headings", headings.map(|(index, name)| stage.heading(index, name)).collect());
-    let legend = (!port.backends.is_empty()).then(|| {
+    let legend = port.backends.iter().any(|backend| backend.connections > 0).then(|| {
         let words = "recent connections, since the endpoints last changed";
         div(&format!("in-legend {}", stage.class(REACH)), vec![span("in-swatch", words)])
     });
@@ -104,7 +104,9 @@ fn backend_row(port: &ServicePort, backend: &Backend, stage: Stage) -> (Wire, Ve
     let name = backend.pod.as_deref().unwrap_or("Endpoint");
     let pod = card(if is_here { "is-now" } else { "" }, name, &format!("{}:{}", backend.address, backend.port))
         .kid(slot(&format!("to {}", backend.address), is_here));
-    let score = vec![share, el("strong", "").text(&backend.connections.to_string())];
+    // A column of zeros would look like an outage.
+    let score =
+        if busiest == 0 { Vec::new() } else { vec![share, el("strong", "").text(&backend.connections.to_string())] };
 
     let wire = if is_here || is_open { Wire::Taken } else { Wire::Possible };
     (wire, vec![pod, div(&format!("in-score {}", stage.class(REACH)), score)])

@@ -42,7 +42,7 @@ impl Stage {
 
     /// The numbered heading of a stage.
     pub fn heading(self, index: usize, name: &str) -> Node {
-        span(&format!("in-heading {}", self.class(index)), &format!("{} {name}", index + 1))
+        span(&format!("in-heading {}", self.class(index)), &format!("{}. {name}", index + 1))
     }
 }
 

@@ -14,8 +14,8 @@ use protocol::objects::LinkState;
 const GAP: f32 = 6.0;
 const ARROW: f32 = 24.0;
 const LANE: f32 = 12.0;
-/// The width that a Service needs for its name and its address.
-const SERVICE_MIN: f32 = 280.0;
+/// The width that a Service needs for its selector and its endpoints.
+const SERVICE_MIN: f32 = 256.0;
 /// The height of a row of cards with two lines.
 pub const ROW: f32 = 56.0;
 

@@ -135,6 +135,10 @@ impl Chooser<'_> {
             Health::Busy => usual.min(Rank::Changing),
             _ => usual,
         };
+        // It would move from step to step, to wherever the others leave room.
+        if rank == Rank::Minor && self.sight.is_step {
+            return None;
+        }
         let subject = summary.part().and_then(Part::subject);
         if rank != Rank::Named && subject.is_some_and(|subject| is_system_namespace(&subject.namespace)) {
             return None;

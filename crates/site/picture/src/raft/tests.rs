@@ -247,3 +247,11 @@ fn members_keep_apart_and_inside_the_ring() {
         }
     }
 }
+
+#[test]
+fn the_members_look_like_their_reference() {
+    let mut world = World::of(&["a", "b", "c"]);
+    world.set_log(0, &[2, 2], 1);
+    world.cut(0, 2);
+    crate::reference::check("members", &[world.picture()]);
+}

@@ -236,3 +236,10 @@ fn a_write_of_kubernetes_is_no_news_after_your_command() {
     let view = KeysView { changes, ..after(Action::Keys(put("color", "blue")), Progress::Done(9)) };
     assert_eq!(Scene::new(&view, &[], 0).details, ["This write makes revision 9."]);
 }
+
+#[test]
+fn the_store_looks_like_its_reference() {
+    let view = after(Action::Keys(put("color", "blue")), Progress::Done(9));
+    let scene = Scene::new(&view, b"", 0);
+    crate::reference::check("store", &[draw::sentences(&scene), draw::tables(&scene, Some(&view))].concat());
+}

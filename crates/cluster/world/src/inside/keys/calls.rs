@@ -275,7 +275,7 @@ impl EtcdCalls {
             command_of(line).is_some_and(|it| is_during(line, it.http_at.max(it.requests.back().map(|sent| sent.at))))
         };
 
-        let mut lines = world.typed_lines(0).into_iter().filter(|line| past.is_none_or(|at| line.started_at <= at));
+        let mut lines = world.typed_lines(0).into_iter().filter(|line| past.is_none_or(|at| line.started_at < at));
         let line = lines.rfind(|line| line.terminal.is_some() && (line.etcd_reports.is_some() || has_asked(line)))?;
         let command = command_of(&line);
         let mut requests: Vec<&Sent> = command.iter().flat_map(|command| &command.requests).collect();

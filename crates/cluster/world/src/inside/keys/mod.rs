@@ -152,6 +152,15 @@ fn default_member<'a>(
     let first_running = || cluster.members().iter().find(|member| cluster.is_running(member.node));
     let known = asked.or_else(first_running).or(cluster.members().first())?;
     let peers = peers_of(cluster, known.node);
+    if let Some(past) = &cluster.past {
+        // Today's leader may have been down or behind then.
+        let standing = |member: &&Member| {
+            let has_led =
+                past.members.iter().any(|view| view.name == member.name && view.role == protocol::Role::Leader);
+            (past.stores.get(&member.node).map(Store::revision), has_led)
+        };
+        return peers.into_iter().rev().max_by_key(standing);
+    }
     let applied = |member: &&Member| cluster.server(member.node).and_then(Server::inspect).map(|state| state.applied);
     leader(cluster, &peers).or_else(|| peers.into_iter().rev().max_by_key(applied))
 }

@@ -33,6 +33,7 @@ fn the_api_server_shows_the_write_of_a_command_rather_than_its_last_read() {
         ApiRequest { at: NOW + 1, verb: "get".into(), is_write: false, outcome: ApiOutcome::Answered, ..creation() };
     let picture = api_server(vec![creation(), read]);
 
+    assert_looks_like("api-server", &picture);
     assert_shows(&picture, &["create pods web", "by ClusterRole edit", "+ priority", "revision 42", "kubelet ×2"]);
     assert_eq!(
         picture.sentence,
@@ -132,6 +133,7 @@ fn without_a_majority_a_write_stays_uncommitted() {
     let pending = Some(PendingWrite { description: "put size".into(), holders: vec!["etcd-0".into()] });
     let picture = picture(Decisions::Etcd(Revisions { pending, ..store(2) }));
 
+    assert_looks_like("etcd", &picture);
     assert_shows(&picture, &["put size", "no revision yet", "✓ etcd-0 leader ✕ etcd-1 stopped", "Not committed"]);
     assert_eq!(picture.sentence, "No majority of the members is reachable, so etcd commits no more writes.");
     assert!(picture.is_trouble);
@@ -242,6 +244,7 @@ fn scaling(error: Option<&str>) -> Picture {
 fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
     let picture = scaling(None);
 
+    assert_looks_like("controllers", &picture);
     assert_shows(&picture, &["web 5 3 updated 1 ReplicaSet", "web-1 5 3 created 2 pods", "Deployment ReplicaSet Job"]);
     assert_eq!(picture.lead_in[1], "It counts what is there, and finds 3 pods. That is 2 too few.");
     assert_eq!(picture.sentence, "The ReplicaSet controller wanted 5 pods for web-1 and saw 3, so it created 2 pods.");

@@ -87,6 +87,11 @@ fn assert_shows(picture: &Picture, expected: &[&str]) {
     }
 }
 
+#[track_caller]
+fn assert_looks_like(name: &str, picture: &Picture) {
+    crate::reference::check(&format!("inside-{name}"), std::slice::from_ref(&picture.body));
+}
+
 fn kubelet_with(names: &[&str]) -> Report {
     let pods = names.iter().map(|name| node::pod(name, PodStep::Ready)).collect();
     report(Decisions::Kubelet(PodWorkers { pods, heartbeat_at: None, has_runtime: true }))

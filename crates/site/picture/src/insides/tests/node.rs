@@ -25,6 +25,7 @@ fn the_kubelet_puts_a_pod_in_trouble_before_newer_ones() {
     let stuck = PodProgress { obstacle, retry_at: Some(NOW + 20 * SECOND), ..pod("typo", PodStep::Image) };
     let picture = kubelet(vec![stuck, pod("web", PodStep::Ready)]);
 
+    assert_looks_like("kubelet", &picture);
     assert_shows(&picture, &["typo ✓ ✓ ✕ ImagePullBackOff next check in 20 s web ✓ ✓ ✓ ✓ ✓ ready", "Lease 5 s ago"]);
     assert_eq!(place_of_traveler(&picture.body, "in-station").as_deref(), Some("typo ✕ Image Its program fails"));
     assert!(with_class(&picture.body, "in-tick")[2].attributes.contains(&("aria-label", "Image: fails".into())));
@@ -71,6 +72,7 @@ fn runtime(containers: &[(&str, i64, Option<i64>)]) -> Picture {
 fn the_containers_of_a_sandbox_share_its_address() {
     let picture = runtime(&[("app", 0, None), ("cache", 0, None)]);
 
+    assert_looks_like("runtime", &picture);
     assert_shows(&picture, &["Image nginx redis", "web 10.244.1.5", "app running nginx cache running nginx"]);
     assert_eq!(
         picture.sentence,
@@ -113,6 +115,7 @@ fn proxy(ready: &[&str], unready: &[&str]) -> Picture {
 fn kube_proxy_shows_your_service_with_its_ready_pods() {
     let picture = proxy(&["web-1", "web-2"], &["web-3"]);
 
+    assert_looks_like("kube-proxy", &picture);
     assert_shows(&picture, &["website 10.96.0.20:80/TCP", "pick 1 of 2 at random", "web-3 not ready, so no rule"]);
     assert!(picture.sentence.ends_with("to one of 2 endpoints."));
     assert_eq!(place_of_traveler(&picture.body, "in-branch"), None, "no connection is on record");

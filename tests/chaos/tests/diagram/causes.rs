@@ -1,0 +1,74 @@
+//! The causes from "Why?" in the diagram.
+
+use crate::drawing::Drawing;
+use crate::session::{SIZES, Session};
+use calendar::micros::SECOND;
+use lesson::spotlight::Spotlight;
+use picture::diagram::Sight;
+use protocol::objects::{Packed, Space};
+use protocol::{ToWorld, help};
+
+fn causes(session: &Session) -> Vec<String> {
+    let cards = session.objects.spaces.iter().flat_map(Space::cards).filter(|card| !card.trouble.is_empty());
+    cards.map(|card| format!("{} {}: {}", card.subject.kind, card.subject.name, card.trouble)).collect()
+}
+
+/// Checks that a fault puts these words on an object at each size, and that its cure leaves no cause anywhere.
+#[track_caller]
+fn check(fault: &str, object: &str, words: &str, cure: &str) {
+    let mut session = Session::open(1);
+    session.send(ToWorld::Help(Packed::of(&help::Request::Tips(true))));
+    session.run("POD=$(kubectl get pods -o name | head -n 1)");
+    session.run(fault);
+    session.wait(20 * SECOND);
+
+    let found = causes(&session);
+    assert!(found.iter().any(|cause| cause.starts_with(object) && cause.contains(words)), "{found:#?}");
+    let spotlight = Spotlight::default();
+    let sight = Sight::new(&session.scene, &session.objects, None, &spotlight, &[]);
+    for size in SIZES {
+        let seen = Drawing::of(&sight, size).visible_words();
+        assert!(seen.contains(words), "at {size:?}: {seen}");
+    }
+
+    session.run(cure);
+    session.wait(45 * SECOND);
+    assert_eq!(causes(&session), [""; 0]);
+}
+
+#[test]
+fn a_node_shows_its_taint() {
+    let taint = "kubectl taint node worker1 repair=yes:NoExecute";
+    check(taint, "Node worker1", "repair=yes:NoExecute keeps pods away", &format!("{taint}-"));
+}
+
+#[test]
+fn a_node_shows_what_blocks_its_drain() {
+    let drain = "kubectl create pdb web --selector=app=web --min-available=3; kubectl drain worker1 --ignore-daemonsets --timeout=3s";
+    check(drain, "Node worker1", "a disruption budget blocks its drain", "kubectl uncordon worker1");
+}
+
+#[test]
+fn a_pod_shows_its_finalizer() {
+    let patch = |list: &str| format!(r#"kubectl patch $POD --type=merge -p '{{"metadata":{{"finalizers":{list}}}}}'"#);
+    let hold = patch(r#"["example.com/hold"]"#) + "; kubectl delete $POD --wait=false";
+    check(&hold, "Pod web-", "finalizer example.com/hold", &patch("null"));
+}
+
+#[test]
+fn a_pod_shows_the_label_that_it_has_lost() {
+    let relabel = "kubectl rollout pause deployment web; kubectl label $POD app=other --overwrite";
+    check(relabel, "Pod web-", "it lacks app=web", "kubectl rollout resume deployment web; kubectl delete $POD");
+}
+
+#[test]
+fn the_control_plane_shows_the_edit_that_has_stopped_the_api_server() {
+    let edit = |from, to| format!("sed -i s/:{from}/:{to}/ /etc/kubernetes/manifests/kube-apiserver.yaml");
+    check(&edit(2379, 2399), "Node controlplane", "--etcd-servers=https://127.0.0.1:2399", &edit(2399, 2379));
+}
+
+#[test]
+fn a_cause_without_a_label_of_its_own_has_its_sentence() {
+    let kubelet = |verb| format!("ssh worker2 systemctl {verb} kubelet");
+    check(&kubelet("stop"), "Node worker2", "The kubelet of worker2 is stopped", &kubelet("start"));
+}

@@ -1,0 +1,197 @@
+//! Compares each caption of the stories and of Follow with the picture that the page shows beside it.
+
+use crate::drawing::Drawing;
+use crate::session::SIZES;
+use page::breakage::headless::{Connection, Headless, TICK};
+use page::breakage::{Breakage, Caption, Director, Effect, Ending, FIRST_SEED, Theater};
+use page::cluster::diagram_query;
+use page::store::memory::run;
+use picture::diagram::Sight;
+use picture::element::{Node, el};
+use picture::raft::{self, Overlay, members::Clusters};
+use picture::store;
+use protocol::timeline::TimelineRequest;
+use protocol::{
+    EtcdRelease, FromWorld, Inside, KeysQuery, KeysView, MemberView, Nodes, RaftView, Session, Setup, Story,
+    Subscription, ToWorld,
+};
+use std::sync::LazyLock;
+use world::{Driver, Kubernetes};
+
+static FACTS: LazyLock<String> = LazyLock::new(|| {
+    std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/diagram/stories.txt")).expect("it is there")
+});
+
+/// A world, and what it has last reported about etcd.
+struct Worker {
+    driver: Driver,
+    unread: Vec<FromWorld>,
+    raft: RaftView,
+    keys: KeysView,
+    story: Option<Story>,
+}
+
+impl Connection for Worker {
+    fn send(&mut self, message: ToWorld) {
+        self.driver.handle(message, &mut self.unread);
+    }
+
+    fn tick(&mut self) -> Option<Vec<FromWorld>> {
+        self.driver.pump(TICK * 1_000, &mut || true, &mut self.unread);
+        for message in &self.unread {
+            match message {
+                FromWorld::Inside(Inside::Raft(raft)) => self.raft = raft.clone(),
+                FromWorld::Inside(Inside::Keys(keys)) => self.keys = keys.open()?,
+                FromWorld::Story(story) => self.story.clone_from(story),
+                _ => {}
+            }
+        }
+        Some(std::mem::take(&mut self.unread))
+    }
+}
+
+type Page = Headless<Worker>;
+
+fn open(setup: Setup, view: Subscription) -> Page {
+    let mut unread = Vec::new();
+    let session = Session::fresh(FIRST_SEED, setup).with_etcd(Some(EtcdRelease::CURRENT));
+    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut unread);
+    driver.stop_hashing();
+    while !driver.is_ready() {
+        driver.pump(0, &mut || true, &mut unread);
+    }
+
+    let worker = Worker { driver, unread, raft: RaftView::default(), keys: KeysView::default(), story: None };
+    let page = Headless::new(worker, EtcdRelease::CURRENT);
+    send(&page, ToWorld::Timeline(TimelineRequest::Watch));
+    send(&page, ToWorld::Subscribe(view));
+    page
+}
+
+fn send(page: &Page, message: ToWorld) {
+    page.world.borrow_mut().send(message);
+    run(page.wait());
+}
+
+/// Tells a story, and then looks at each caption's moment, as Back does.
+fn frames<T>(page: &Page, name: &str, look: impl Fn(&Caption) -> T) -> Vec<(String, T)> {
+    run(Director::new(page).run(Breakage::named(name)));
+    let card = page.card();
+    assert!(matches!(&card.ending, Ending::Told(end) if end.actor.is_some()), "{card:#?}");
+
+    let mut frames = Vec::new();
+    for caption in card.captions.iter().rev() {
+        send(page, ToWorld::Timeline(TimelineRequest::LookAt(caption.moment)));
+        frames.insert(0, (format!("{}. {}", caption.title, caption.text), look(caption)));
+    }
+    frames
+}
+
+/// The words of the members and of the store.
+fn etcd_words(page: &Page, members: &[MemberView]) -> String {
+    let worker = page.world.borrow();
+    let ring = el("g", "").kids(raft::draw(&Clusters::of(members, &worker.raft), &Overlay::default()));
+    let scene = store::Scene::new(&worker.keys, b"", 0);
+    let tables: Vec<String> = store::draw::tables(&scene, None).iter().map(Node::words).collect();
+    format!("{} {} {}", ring.words(), scene.title, tables.join(" "))
+}
+
+/// The facts of a story: for each caption, what it says, and what its picture therefore shows, or after `!` does not.
+fn facts(story: &str) -> Vec<(&'static str, Vec<&'static str>)> {
+    let lines = FACTS.lines().skip_while(|line| *line != format!("[{story}]")).skip(1);
+    let facts = lines.map_while(|line| line.split_once(" => "));
+    facts.map(|(said, shown)| (said, shown.split("; ").collect())).collect()
+}
+
+/// Whether a text has a phrase, in which `#` stands for any digit.
+fn has(text: &str, phrase: &str) -> bool {
+    let fits = |(found, wanted): (&u8, u8)| *found == wanted || wanted == b'#' && found.is_ascii_digit();
+    text.as_bytes().windows(phrase.len()).any(|window| window.iter().zip(phrase.bytes()).all(fits))
+}
+
+/// The captions whose pictures contradict them.
+fn contradictions(story: &str, frames: &[(String, String)]) -> Vec<String> {
+    let facts = facts(story);
+    let mut found = Vec::new();
+    for (index, (caption, picture)) in frames.iter().enumerate() {
+        let holds = |fact: &&str| fact.strip_prefix('!').map_or_else(|| has(picture, fact), |it| !has(picture, it));
+        let fact = facts.get(index).filter(|_| facts.len() == frames.len());
+        if !fact.is_some_and(|(said, shown)| has(caption, said) && shown.iter().all(holds)) {
+            found.push(format!("{story}: {caption}\n  expected: {fact:?}\n  picture: {picture}"));
+        }
+    }
+    found
+}
+
+/// Where the nodes and the components are.
+fn places(drawing: &Drawing) -> Vec<(String, [i32; 4])> {
+    let fixed = drawing.shapes().filter(|shape| ["node", "chip", "hub"].iter().any(|class| shape.has_class(class)));
+    fixed.map(|shape| (shape.name.to_owned(), shape.bounds().map(|edge| edge.round() as i32))).collect()
+}
+
+#[test]
+fn the_diagram_shows_what_each_caption_says_and_keeps_its_parts_in_place() {
+    let outages = protocol::decisions::COMPONENTS.map(|(component, _)| Breakage::Without(component).name());
+    let mut faults = Vec::new();
+
+    for story in ["pod", "image", "plug"].into_iter().chain(outages.iter().map(String::as_str)) {
+        let page = &open(Setup::Serving(Nodes::FEW), Subscription::Objects(diagram_query(&Default::default())));
+        let frames = frames(page, story, |caption| {
+            let moment = page.moments().pop().expect("the story has run");
+            let (objects, spotlight) = (moment.scene.known.objects.open().unwrap_or_default(), caption.spotlight());
+            let mut sight = Sight::new(&moment.scene, &objects, moment.flow.as_ref(), &spotlight, &[]);
+            sight.is_step = true;
+            SIZES.map(|size| Drawing::of(&sight, size))
+        });
+
+        for (caption, drawings) in &frames {
+            for ((drawing, first), size) in drawings.iter().zip(&frames[0].1).zip(SIZES) {
+                if places(drawing) != places(first) {
+                    faults.push(format!("{story}: parts have moved at {size:?}: {caption}"));
+                }
+            }
+        }
+        let words: Vec<_> =
+            frames.into_iter().map(|(caption, [_, laptop, _])| (caption, laptop.visible_words())).collect();
+        faults.extend(contradictions(story, &words));
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+#[test]
+fn the_members_and_the_store_show_what_each_caption_says() {
+    let mut faults = Vec::new();
+    for (story, _) in page::breakage::ETCD_STORIES {
+        let page = &open(Setup::default(), Subscription::Etcd(KeysQuery::default()));
+        faults.extend(contradictions(story, &frames(page, story, |_| etcd_words(page, &page.members()))));
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+#[test]
+fn a_followed_write_reaches_the_store_in_the_step_that_commits_it() {
+    let page = &open(Setup::default(), Subscription::Etcd(KeysQuery::default()));
+    let pass_seconds = || {
+        for _ in 0..4_000 / TICK {
+            run(page.wait());
+        }
+    };
+    pass_seconds();
+    let leader = page.members().iter().position(|member| member.role == protocol::Role::Leader).expect("one leads");
+    page.carry_out(Effect::Submit(format!(
+        "etcdctl put color blue --endpoints 127.0.0.1:{}",
+        Setup::etcd_ports(leader).0
+    )));
+    pass_seconds();
+    send(page, ToWorld::Replay(1));
+
+    let story = page.world.borrow_mut().story.take().expect("it has reached etcd");
+    let mut frames = Vec::new();
+    for step in story.steps {
+        let query = KeysQuery { revision: page::follow::revision(&step), ..KeysQuery::default() };
+        send(page, ToWorld::Subscribe(Subscription::Etcd(query)));
+        frames.push((step.caption, etcd_words(page, &step.members)));
+    }
+    let faults = contradictions("follow", &frames);
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
