@@ -116,9 +116,11 @@ impl<'a> Census<'a> {
         let has_notes = shown.len() <= NOTED_MAX;
         let mut occupants: Vec<Occupant> = shown.into_iter().map(|pod| self.occupant(pod, has_notes)).collect();
 
+        // A story's room does not grow, and the trace from an earlier story must not cost a failing pod its tile.
+        let is_full = self.sight.is_step && occupants.iter().any(|occupant| occupant.mark == Mark::Failing);
         // A trace keeps the place that its pod had.
         let is_trace = |pod: &&PodView| pod.node == room.node && known.pod(&pod.namespace, &pod.name).is_none();
-        for pod in known.deleted.iter().filter(is_trace).filter(|_| has_notes) {
+        for pod in known.deleted.iter().filter(is_trace).filter(|_| has_notes && !is_full) {
             let is_later = |other: &Occupant| {
                 is_own(&other.pod) || (&other.pod.namespace, &other.pod.name) > (&pod.namespace, &pod.name)
             };
