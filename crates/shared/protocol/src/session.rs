@@ -109,7 +109,8 @@ pub enum Setup {
     /// A running Kubernetes cluster: every node is ready, and three pods of the Deployment `web` are running before the
     /// learner starts.
     AtWork(Nodes),
-    /// Like [`Setup::AtWork`], with the Service `website` in front of these pods.
+    /// Like [`Setup::AtWork`], with the Service `website` in front of these pods. It is not named `web`, so that
+    /// `kubectl expose deployment web` works.
     Serving(Nodes),
 }
 

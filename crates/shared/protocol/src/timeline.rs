@@ -28,6 +28,7 @@ pub enum TimelineRequest {
     /// Pauses the clock, and keeps this moment for [`Self::LookAt`]. Counts as a skip.
     Hold,
     /// Runs until the [`Timeline::spread`] of etcd's newest log entry changes, and then acts like [`Self::Hold`].
+    /// A write takes two milliseconds, so the samples of the timeline would miss its steps.
     HoldAtNextCopy,
 }
 

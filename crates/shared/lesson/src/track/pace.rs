@@ -1,4 +1,4 @@
-//! How long the pages of a track take. The pace is an assumption, which `content/README.md` states.
+//! How long the pages of a track take. The pace is an assumption, not a measurement.
 
 use crate::folder::Content;
 use crate::track::{Page, Track};
