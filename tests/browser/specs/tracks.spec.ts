@@ -25,7 +25,7 @@ test('a track continues where you were, and a wrong answer comes back', { tag: '
   await page.getByRole('link', { name: /^Next note/ }).click();
 
   await expect(page.getByRole('heading', { level: 1 })).toContainText('key-value store');
-  await page.getByRole('link', { name: 'One page' }).click();
+  await page.locator('.chapters li a').last().click();
   // The lab after this note is already solved.
   await expect(page.getByRole('link', { name: /^Next lab/ })).toContainText('Delete a range of keys');
 

@@ -161,7 +161,7 @@ fn bring_cluster(chapters: Chapters, reading: FlowHandle<Steps>, turned_to: RwSi
         if status.current == all[open].steps.start {
             turned_to.set(status.current);
         } else if is_asked_for && chapters::starts_by_itself(&all, &all[open], &status) {
-            reading.ask(Request::GoTo(all[open].steps.start));
+            reading.ask(Request::Visit(all[open].steps.start));
         }
         Some(open)
     });

@@ -5,6 +5,8 @@
 use super::kinds::learning::{Level, Record};
 use super::tables::{Tables, Transaction, Trouble};
 use super::{Browser, Draft, Entry, Kind, Origin, Records, Remark, Store, Written};
+use crate::provenance::Section;
+use crate::reading::Tries;
 use crate::route::is_slug;
 use protocol::Session;
 
@@ -45,6 +47,9 @@ impl Ticks {
 /// A step that is done again has several ticks.
 fn ticked_steps(session: &Session) -> Vec<String> {
     let mut steps: Vec<String> = session.finished_steps().map(|(_, id)| id.to_owned()).collect();
+    if let Some(tries) = Tries::read(session) {
+        steps.retain(|step| !tries.is_only_passed(step));
+    }
     steps.sort_unstable();
     steps.dedup();
     steps

@@ -140,11 +140,27 @@ impl Steps {
 
     /// Ticks a step in the cluster, and records how the reader has done it.
     pub(super) fn credit(&mut self, index: usize, effects: &mut Vec<Effect>) {
+        effects.push(Effect::FinishStep(self.tasks[index].id.clone()));
+        self.is_visiting &= self.is_catching_up();
+        if self.is_visiting {
+            return;
+        }
+
+        // A visit has left these steps unrecorded.
+        for earlier in 0..index {
+            if self.tries.help(&self.tasks[earlier]) == Some(Help::Passed) {
+                self.record(earlier, effects);
+            }
+        }
+
         let is_suggested = |script: &str| self.turn.suggestions.iter().any(|tip| is_same_command(tip, script));
         if self.transcript.entries.last().is_some_and(|entry| is_suggested(&entry.script)) {
             self.add_help(index, Help::Advice);
         }
+        self.record(index, effects);
+    }
 
+    fn record(&mut self, index: usize, effects: &mut Vec<Effect>) {
         let task = &self.tasks[index];
         let help = self.tries.help(task);
         let level = match help {
@@ -153,7 +169,6 @@ impl Steps {
             Some(Help::Advice) => Level::Helped,
             None => best_level(task),
         };
-        effects.push(Effect::FinishStep(task.id.clone()));
 
         let is_last = index + 1 == self.tasks.len();
         let is_unaided = level == best_level(task);
@@ -190,7 +205,7 @@ impl Steps {
             effects.push(Effect::StoreTries(self.tries.clone()));
         }
         // A new cluster says nothing about where the reader was.
-        if self.current > 0 && !self.is_catching_up() {
+        if self.current > 0 && !self.is_catching_up() && !self.is_visiting {
             self.store_place(self.current, effects);
         }
     }

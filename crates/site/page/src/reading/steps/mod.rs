@@ -38,6 +38,8 @@ pub enum Request {
     Solve,
     /// Bring the cluster to the beginning of the step with this index. Going back takes a new cluster.
     GoTo(usize),
+    /// The same for a later chapter that the reader has only opened. The record of learning waits until they do a step.
+    Visit(usize),
     /// Begin the last step of a note again, with other values. The page does the steps that the cluster lacks.
     Again,
     /// Stop doing any of these.
@@ -92,6 +94,8 @@ pub struct Steps {
     /// Whether the console still shows the solution of an earlier try. A reopened one gets it with the first frame.
     shows_earlier_try: bool,
     standing: Standing,
+    /// Whether the reader has done no step since a [`Request::Visit`].
+    is_visiting: bool,
     plan: Option<Plan>,
     /// The seed of a cluster that is about to be replaced. The plan is meant for the next one.
     replaced_seed: Option<u64>,
@@ -184,6 +188,7 @@ impl Steps {
             is_again_pending: false,
             shows_earlier_try: false,
             standing,
+            is_visiting: false,
             tasks,
             plan: None,
             replaced_seed: None,
@@ -310,7 +315,10 @@ impl Steps {
                 self.plan = self.plan.or(Some(solving));
             }
             Request::GoTo(target) if target <= self.current => self.go_back(session, target, effects),
-            Request::GoTo(target) => self.plan = Some(Plan { may_restart: true, ..Plan::going_to(target) }),
+            Request::GoTo(target) | Request::Visit(target) => {
+                self.is_visiting = matches!(request, Request::Visit(_));
+                self.plan = Some(Plan { may_restart: true, ..Plan::going_to(target) });
+            }
             Request::Repair => self.repair(cluster, solving, effects),
 
             // The commands of a note's step run to their end, so that the step is not left half done.

@@ -38,6 +38,11 @@ impl Tries {
         self.help.iter().find(|(id, _)| *id == task.id).map(|(_, help)| *help)
     }
 
+    /// Whether the page has done the step with this ID for a [visit](super::Request::Visit), which has earned nothing.
+    pub(crate) fn is_only_passed(&self, step: &str) -> bool {
+        self.help.iter().any(|(id, help)| id == step && *help == Help::Passed)
+    }
+
     pub(super) fn add_help(&mut self, task: &Task, help: Help) {
         self.set_help(task, self.help(task).max(Some(help)));
     }

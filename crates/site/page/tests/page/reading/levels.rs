@@ -220,3 +220,19 @@ fn your_place_and_your_levels_outlast_the_cluster() {
     assert!(matches!(reader.states()[..], [Current(_), Later, Later]));
     assert_eq!((reader.status().place, reader.status().levels), (Some(1), vec![Some(Helped), None, None]));
 }
+
+#[test]
+fn a_visit_leaves_the_record_alone_until_you_do_a_step() {
+    let mut reader = reader();
+    let place = |reader: &Reader| reader.tab.core().learning().levels.place(&reader.note.slug).map(|it| it.number);
+
+    reader.request(Request::Visit(1));
+    assert_eq!(reader.status().current, 1);
+    assert_eq!((reader.levels()[0], place(&reader)), (None, None));
+
+    reader.pause(1);
+    reader.reload();
+    reader.enter("etcdctl get color");
+    assert_eq!((reader.levels()[1], place(&reader)), (Some(Alone), Some(3)));
+    assert_eq!(reader.levels()[0], Some(Seen));
+}
