@@ -53,7 +53,7 @@ fn Drawing() -> impl IntoView {
     view! {
         <section class="mechanism-view" aria-label="Drawing" tabindex="0">
             <button type="button" class="button small" on:click=close>"Back to the diagram"</button>
-            <div translate="no" node_ref=host></div>
+            <div node_ref=host></div>
         </section>
     }
 }

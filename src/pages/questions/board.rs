@@ -39,7 +39,7 @@ pub fn BoardView(
     };
 
     view! {
-        <div class="question-board" role="group" aria-label="The picture" translate="no">
+        <div class="question-board" role="group" aria-label="The picture">
             <div style:height=move || length(board.read().height)>
                 <For each=areas key=Area::clone children=area />
                 {order.into_iter().map(tile).collect_view()}

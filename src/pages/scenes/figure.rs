@@ -111,7 +111,7 @@ fn Picture(link: SceneLink) -> impl IntoView {
         }
     };
 
-    view! { <div class="scene-sides" translate="no" node_ref=host on:click=move |event: MouseEvent| press(&event) on:keydown=key></div> }
+    view! { <div class="scene-sides" node_ref=host on:click=move |event: MouseEvent| press(&event) on:keydown=key></div> }
 }
 
 /// The messages between members, slowed down. The signal changes for each drawing while one is on its way.

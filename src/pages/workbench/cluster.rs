@@ -176,12 +176,7 @@ fn Views(
     });
 
     view! {
-        <TabPanel
-            tab=DIAGRAM
-            class="stage-picture"
-            attr:translate="no"
-            attr:hidden=move || !has_diagram()
-        >
+        <TabPanel tab=DIAGRAM class="stage-picture" attr:hidden=move || !has_diagram()>
             // The cluster itself takes longer than this code, and the page already says that it is starting.
             <OnceShown shown=needs_diagram><Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () /></OnceShown>
         </TabPanel>
@@ -194,7 +189,7 @@ fn Views(
         <Show when=move || has_mechanism.get()>
             <Lazy view=lazy_mechanism />
         </Show>
-        <TabPanel tab=OBJECTS class="object-pane" attr:translate="no" attr:hidden=move || !is_chosen(ClusterView::Objects)>
+        <TabPanel tab=OBJECTS class="object-pane" attr:hidden=move || !is_chosen(ClusterView::Objects)>
             <OnceShown shown=shows_objects><Lazy view=move || lazy_objects(shows_objects) /></OnceShown>
         </TabPanel>
         <TabPanel tab=ETCD class="inside" attr:tabindex="0" attr:hidden=move || !shows_etcd.get()>

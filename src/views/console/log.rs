@@ -6,7 +6,7 @@ use crate::base::{
 };
 use leptos::prelude::*;
 use page::console::operations::{LINE_LIMIT, Op, clipped, ops};
-use page::console::prose::{is_prose, pieces};
+use page::console::prose::{is_explanation, is_prose, pieces};
 use page::console::text::{LastColumn, cells, is_echo_of, is_interrupt, is_progress, is_ruled};
 use page::time::duration;
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
@@ -406,6 +406,13 @@ impl Sheet {
         let wraps = stream == Stream::Echo || is_prose(shown) && !is_in_table;
         if wraps {
             dom::set(line, "data-prose", "");
+        }
+        if stream.is_output()
+            && let Some(typed) = self.typed.back()
+            && let Some(command) = self.commands.values().rfind(|command| is_echo_of(&typed.text, &command.text))
+            && is_explanation(&command.text, written)
+        {
+            dom::set(line, "translate", "yes");
         }
         // Inside `ssh`, the prompt is output, so a line with typed text need not have the class `echo`.
         if stream == Stream::Echo && !is_interrupt(shown) {

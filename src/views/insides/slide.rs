@@ -190,7 +190,6 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
         <div
             class="in-body"
             class:in-down=move || matches!(*body.read(), Body::Drawn { is_down: true, .. })
-            translate="no"
             tabindex="0"
             role="group"
             aria-label="Its decision"

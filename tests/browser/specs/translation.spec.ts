@@ -49,3 +49,22 @@ test('a translated drill keeps its names, and can be answered', async ({ page })
   await expect(page.locator(':is(.drill-log, .drill-items li > div, .store-keys tbody th, .store-value) font')).toHaveCount(0);
   await expect(button(page, '「Next」')).toBeVisible();
 });
+
+test('captions, insides and `why` are translated, but not their names and commands', async ({ site, page }) => {
+  await site.ready('');
+  const translated = page.locator('font');
+
+  await site.outputOf('kubectl run shop --image=nginx:nope; sleep 5');
+  await site.run('why');
+  await expect(site.log).toContainText(/「 cannot get the image 」nginx:nope「 for the pod 」shop/);
+  await expect(site.log.locator('font').filter({ hasText: /kubectl|describe/ })).toHaveCount(0);
+
+  await page.getByRole('button', { name: /Kill a pod/ }).click();
+  await expect(page.locator('.named var').filter({ hasText: /^web-/ }).first()).toBeVisible();
+  await expect(translated.filter({ hasText: /web-\w+/ })).toHaveCount(0);
+
+  await site.ready('notes/cluster-architecture');
+  await page.locator('.stage-picture').getByRole('button', { name: /scheduler/i }).first().click();
+  await expect(page.locator('.in-body font').first()).toBeVisible();
+  await expect(page.locator('.in-body font').filter({ hasText: /worker\d/ })).toHaveCount(0);
+});

@@ -12,6 +12,18 @@ pub fn is_prose(line: &str) -> bool {
         && line.split(' ').nth(WORDS_MIN - 1).is_some()
 }
 
+/// Whether a line of a command's output is Kubarium's own explanation, which a browser may translate.
+pub fn is_explanation(command: &str, line: &str) -> bool {
+    let is_compound = command.trim().contains([';', '&', '|', '\n']);
+    match command.split_whitespace().next() {
+        _ if is_compound => false,
+        Some("why" | "hint") => !line.trim_start().starts_with('$'),
+        // Its lists of commands are indented.
+        Some("help") => !line.starts_with(' '),
+        _ => false,
+    }
+}
+
 /// Splits a text at its flags, and says of each piece whether it is one. Browsers break lines after a dash, and a reader
 /// would type a space there.
 pub fn pieces(mut text: &str) -> Vec<(&str, bool)> {
