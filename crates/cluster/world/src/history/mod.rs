@@ -65,6 +65,8 @@ pub(crate) struct History {
     pub has_effect: bool,
     /// Oldest first, and never empty.
     moments: VecDeque<Arc<Moment>>,
+    /// When each process was first seen running.
+    first_runs: sorted::SortedMap<sim::NodeId, u64>,
     witness: Option<Box<dyn Witness>>,
     /// Only while the page draws a mechanism. It reads the world that holds it.
     pub recorder: Option<RefCell<Box<dyn Recorder>>>,
@@ -100,6 +102,7 @@ impl History {
             has_fault: false,
             has_effect: false,
             leader: leader(&first),
+            first_runs: first.running().map(|process| (process, first.at)).collect(),
             moments: [Arc::new(first)].into(),
             witness,
             recorder: None,
@@ -244,7 +247,16 @@ impl History {
         self.add_moment(Moment::of(cluster, at, self.moments.back().map(Arc::as_ref)));
     }
 
+    /// Whether a process has run between the end of the preparation and a world time.
+    pub fn has_run(&self, process: sim::NodeId, until: u64) -> bool {
+        self.first_runs.get(&process).is_some_and(|at| *at <= until)
+    }
+
     fn add_moment(&mut self, moment: Moment) {
+        for process in moment.running() {
+            self.first_runs.entry(process).or_insert(moment.at);
+        }
+
         self.moments.push_back(Arc::new(moment));
         let mut outdated: i64 = self.moments.iter().skip(1).map(|moment| moment.outdates).sum();
         while self.moments.len() > MOMENTS_MAX || outdated > OUTDATED_MAX {

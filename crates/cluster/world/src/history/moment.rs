@@ -45,6 +45,11 @@ impl Moment {
     pub fn power(&self, node: NodeId) -> Power {
         self.processes.get(&node).map_or(Power::Stopped, |(power, _)| *power)
     }
+
+    /// The processes that are alive, even if paused.
+    pub fn running(&self) -> impl Iterator<Item = NodeId> {
+        self.processes.keys().copied().filter(|node| self.power(*node) != Power::Stopped)
+    }
 }
 
 /// What [`Cluster::show_past`] has set aside.

@@ -270,8 +270,10 @@ impl Reporter for Observer {
                 cut_off: component.condition.cut_outgoing || component.condition.cut_incoming,
             };
             // A component that has never run does not exist yet.
-            let has_run =
-                view.power != Power::Stopped || cluster.past.is_none() && cluster.by_hand.contains(&component.node);
+            let shown_time = cluster.past.as_ref().map_or(world.now(), |moment| moment.at);
+            let has_run = view.power != Power::Stopped
+                || cluster.past.is_none() && cluster.by_hand.contains(&component.node)
+                || world.history.as_ref().is_some_and(|history| history.has_run(component.node, shown_time));
             if self.components.get(&view.part).map_or(has_run, |known| *known != view) {
                 self.components.insert(view.part.clone(), view.clone());
                 changes.components.push(view);

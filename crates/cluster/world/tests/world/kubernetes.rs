@@ -470,6 +470,20 @@ fn a_cluster_that_is_switched_off_runs_nothing_and_needs_no_controller_for_a_pod
 }
 
 #[test]
+fn a_reopened_session_reports_a_component_that_has_run_and_stopped() {
+    let mut page = Page::open(fresh());
+    page.pass(30 * SECOND, 100_000);
+    page.say(ToWorld::Input(Input::Fault { component: "kubelet worker2".into(), fault: Fault::Stop }));
+    page.pass(5 * SECOND, 100_000);
+
+    let mut reopened = Page::open(Session { log: page.log, now: page.driver.world().now(), ..fresh() });
+    reopened.pass(40 * SECOND, 100_000);
+    let components = reopened.take_news().components;
+    let kubelet = components.iter().find(|component| component.part == "kubelet worker2".into());
+    assert_eq!(kubelet.map(|kubelet| kubelet.power), Some(Power::Stopped));
+}
+
+#[test]
 fn a_rejected_edit_reopens_with_the_reason() {
     let mut page = Page::open(fresh());
     let terminal = TerminalId(0);
