@@ -171,6 +171,7 @@ fn footer(base: &str) -> String {
         ("docs/etcdctl-cheat-sheet", "etcdctl cheat sheet"),
         ("docs/embed", "Embed it in your page"),
         ("cluster?layout=teach", "Teach with it"),
+        ("docs/manual#teach-with-it", "Advice for instructors"),
         ("write", "Write a lab"),
         ("docs/program", "The program for your terminal"),
     ];

@@ -5,7 +5,7 @@ use super::{
     result::Results,
     retry::Retry,
     scoring::Scoring,
-    start::Start,
+    start::{Preparation, Start},
     task::{DeskBar, OpenTask},
     timed_restore::TimedRestore,
 };
@@ -105,10 +105,6 @@ fn Rules() -> impl IntoView {
                 "Afterward, you can retry each task with new values and without a clock."
             </li>
         </ul>
-        <p class="prose">
-            "Not ready yet? Follow the track for the "<a href="tracks/cka">"CKA"</a>" or the "
-            <a href="tracks/ckad">"CKAD"</a>". For a single task, "
-            <a href=format!("exam#{TIMED_RESTORE_FRAGMENT}")>"restore etcd against the clock"</a>"."
-        </p>
+        <Preparation />
     }
 }

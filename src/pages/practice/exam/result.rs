@@ -1,6 +1,6 @@
 //! The result of an exam: the score by domain, what to practice next, each task, and earlier results.
 
-use super::{PASS, duration, link::DeskLink, sheet::SheetResult, start::Start};
+use super::{PASS, duration, link::DeskLink, sheet::SheetResult, start::{Preparation, Start}};
 use crate::base::{dom, flow::FlowLink};
 use crate::link::store::kinds::exams::{Exam, score};
 use crate::pages::{learning::NextUp, practice::titles::LinkToNote};
@@ -38,6 +38,7 @@ pub fn Results() -> impl IntoView {
         {rows.map(|rows| view! { <h2>"All your results"</h2><ul class="exam-bars">{rows}</ul> })}
         <h2>"Another exam"</h2>
         <Start />
+        <Preparation />
     }
 }
 

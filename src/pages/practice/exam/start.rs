@@ -3,7 +3,7 @@
 use super::{link::DeskLink, trouble_text};
 use crate::base::{dom::random_seed, flow::FlowLink};
 use leptos::prelude::*;
-use page::exam::{Choice, Event};
+use page::exam::{Choice, Event, TIMED_RESTORE_FRAGMENT};
 
 /// The lengths to choose from, in minutes.
 const LENGTHS: [u32; 3] = [30, 60, Choice::REAL_LENGTH];
@@ -47,5 +47,17 @@ pub fn Start(#[prop(default = RwSignal::new(Choice::default()))] choice: RwSigna
             <span class="quiet">{tasks}</span>
         </div>
         <p role="status">{trouble}</p>
+    }
+}
+
+/// What to do before an exam, or between two.
+#[component]
+pub fn Preparation() -> impl IntoView {
+    view! {
+        <p class="prose">
+            "Not ready yet? Follow the track for the "<a href="tracks/cka">"CKA"</a>" or the "
+            <a href="tracks/ckad">"CKAD"</a>". For a single task, "
+            <a href=format!("exam#{TIMED_RESTORE_FRAGMENT}")>"restore etcd against the clock"</a>"."
+        </p>
     }
 }

@@ -37,7 +37,7 @@ pub fn OpenTask(began_at: u64, at: usize) -> impl IntoView {
     let exam = link.peek(|desk| desk.running().cloned())?;
     let sheet = exam.sheets.get(at)?;
     let count = exam.sheets.len();
-    let weight = format!("Weight: {} %", exam.share(sheet));
+    let weight = format!("Weight: about {} %", exam.share(sheet));
     let wording = match link.pool_of_exam(began_at).task(&sheet.task).cloned() {
         Some(task) => Either::Left(view! { <Wording task seed=sheet.seed /> }),
         None => Either::Right(view! { <Gone /> }),

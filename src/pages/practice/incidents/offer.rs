@@ -33,7 +33,7 @@ pub fn Offer(
     let taken = move || {
         let ticket = Ticket::parse(world.taken_incident()?.strip_prefix(INCIDENT)?)?;
         let about = format!("The cluster of {ticket} is as you left it.");
-        Some(view! { <ul class="tiles"><Card ticket title="Continue your incident" about /></ul> })
+        Some(view! { <ul class="tiles"><Card ticket title="Back to your last incident" about /></ul> })
     };
     let today = stock.draw(stock.of_day(date(0)));
     let emblem = today.as_ref().map(|incident| Emblem::Incident(suspects(incident)).markup());

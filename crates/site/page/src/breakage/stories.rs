@@ -239,7 +239,7 @@ impl<T: Theater> Director<T> {
                 self.say_by(Program::Kubelet.on(node), at, "A new pod is ready", text, about);
             }
             (PodChange::Ready, _, many) => {
-                let text = format!("The ReplicaSet replaced them by itself.{}", self.requests());
+                let text = format!("The ReplicaSet replaced the lost pods by itself.{}", self.requests());
                 self.say(at, format!("{many} new pods are ready"), text, website());
             }
             _ => self.say_stuck(at, &new, &self.requests()),

@@ -68,7 +68,8 @@ impl Desk {
             ("Finish the trial?", "Yes, finish the trial", reply)
         } else {
             let flagged = exam.sheets.iter().filter(|sheet| sheet.is_flagged).count();
-            ("End the exam?", "Yes, end the exam", format!("Flagged: {flagged}. Not opened: {}.", numbers.len()))
+            let reply = format!("You have flagged {flagged} of the tasks, and left {} unopened.", numbers.len());
+            ("End the exam?", "Yes, end the exam", reply)
         };
 
         // One press too many on Next task or Finish must not end it, so the last button does not.

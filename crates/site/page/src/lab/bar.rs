@@ -60,7 +60,7 @@ impl Lab {
 
         let missing = self.hints.marks().iter().position(|is_reached| !is_reached).unwrap_or(0);
         match items.get(missing) {
-            Some(item) if item.chars().count() <= TASK_MAX => format!("Goal: {item}"),
+            Some(item) if item.chars().count() <= TASK_MAX => format!("Goal: {}", item.trim_end_matches([';', ','])),
             _ if items.len() > 1 => format!("Reach item {} of the goal", missing + 1),
             _ => "Reach the goal in the text".to_owned(),
         }

@@ -141,7 +141,7 @@ fn the_bar_of_an_exam_does_not_name_its_task() {
 
     tab.send(Event::ToggleFlag);
     tab.send(Event::Finish);
-    assert_eq!(tab.desk.bar().unwrap().reply, "Flagged: 1. Not opened: 3.");
+    assert_eq!(tab.desk.bar().unwrap().reply, "You have flagged 1 of the tasks, and left 3 unopened.");
     tab.send(Event::KeepWorking);
     assert_eq!(tab.desk.bar(), Some(bar));
 }
