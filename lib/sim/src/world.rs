@@ -183,18 +183,6 @@ impl<A: Actor> Sim<A> {
         &self.network
     }
 
-    /// The network, for setting up its links.
-    pub const fn network_mut(&mut self) -> &mut Network {
-        &mut self.network
-    }
-
-    /// Sets how long the disk of a node usually takes to make a write durable (1 ms by default).
-    pub fn set_disk_sync(&mut self, node: NodeId, sync: Micros) {
-        if let Some(node) = self.nodes.get_mut(&node) {
-            node.disk.sync = sync;
-        }
-    }
-
     /// The trace.
     pub const fn trace(&self) -> &Trace<A> {
         &self.trace

@@ -74,10 +74,6 @@ impl<K, V> SortedMap<K, V> {
         if self.entries.is_empty() { None } else { Some(self.entries.remove(0)) }
     }
 
-    pub fn pop_last(&mut self) -> Option<(K, V)> {
-        self.entries.pop()
-    }
-
     /// Keeps the entries for which `keep` returns true. Visits them in the order of their keys.
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
         self.entries.retain_mut(|(key, value)| keep(key, value));
@@ -170,17 +166,6 @@ impl<K: Ord, V> SortedMap<K, V> {
         K: Borrow<Q>,
     {
         self.entries[self.span(bounds)].iter().map(by_ref)
-    }
-
-    pub fn range_mut<Q: Ord + ?Sized>(
-        &mut self,
-        bounds: impl RangeBounds<Q>,
-    ) -> impl DoubleEndedIterator<Item = (&K, &mut V)>
-    where
-        K: Borrow<Q>,
-    {
-        let span = self.span(bounds);
-        self.entries[span].iter_mut().map(by_mut)
     }
 
     /// The indexes for the bounds; empty if the start is after the end.
