@@ -1,4 +1,4 @@
-# For a tag such as v0.1.0: checks it, and drafts a release with the files of `cargo xtask release`.
+# For a tag such as v0.7.0: checks it, and drafts a release with the files of `cargo xtask release`.
 name: Release
 
 on:
