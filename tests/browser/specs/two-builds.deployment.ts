@@ -163,6 +163,51 @@ test.describe('with a service worker', () => {
     await expectWork(site, 'NEW');
   });
 
+  // The old build needs trials, which came with release 0.6.
+  test('an essay and a running trial outlast a deployment that is cut off halfway', async ({ site, page, context, host }) => {
+    const doneSteps = page.locator('.note-step[data-state=done]');
+    const expectBoth = async (build: Build) => {
+      await clearHttpCache(page);
+      await site.open('trials/etcd');
+      await expectBuild(page, build);
+      await site.answers();
+      expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['kept']);
+
+      await site.open(`${ESSAY}#one-page`);
+      await expectWork(site, build);
+      await expect.poll(() => doneSteps.count()).toBeGreaterThanOrEqual(16);
+    };
+
+    await site.ready(`${ESSAY}#one-page`);
+    await page.locator('.note-step').nth(16).getByRole('button', { name: 'Skip to here' }).click();
+    await expect(doneSteps).toHaveCount(16, { timeout: 180_000 });
+    await site.outputOf('echo my work > ~/essay');
+    await page.waitForFunction(() => navigator.serviceWorker.controller);
+
+    await site.open('trials/etcd');
+    await button(page, 'Start the trial').click();
+    await page.getByRole('link', { name: 'Task 2' }).click();
+    await site.answers();
+
+    host.folder = folder('NEW');
+    host.stalled = /_rest\.wasm/;
+    await clearHttpCache(page);
+    const later = await context.newPage();
+    await visitAfterDeployment(later);
+    host.disconnect();
+    await later.close();
+    expect(await site.outputOf('etcdctl put mine kept')).toEqual(['OK']);
+
+    await leaveSite(page);
+    await expectBoth('OLD');
+
+    host.reconnect();
+    await site.ready(START);
+    expect(await saveCopy(page)).toBe(SAVED);
+    host.disconnect();
+    await expectBoth('NEW');
+  });
+
   // The old build needs the essay, which came with release 0.5.
   test('a half-done essay and a finished note outlast a deployment under an open tab', async ({ site, page, context, host }) => {
     const doneSteps = () => page.locator('.note-step[data-state=done]').evaluateAll((steps) => steps.map(({ id }) => id));
