@@ -69,6 +69,20 @@ fn of_tab() -> Option<web_sys::Storage> {
     is_lasting().then(window)?.session_storage().ok().flatten()
 }
 
+/// What this tab has put by with [`set_scratch`]; empty if nothing.
+pub fn scratch(key: &str) -> String {
+    of_tab().and_then(|storage| storage.get_item(key).ok().flatten()).unwrap_or_default()
+}
+
+/// Keeps something half done until the tab closes, if the browser has room. It is not part of an export.
+pub fn set_scratch(key: &str, text: &str) {
+    if let Some(storage) = of_tab()
+        && (text.is_empty() || storage.set_item(key, text).is_err())
+    {
+        let _ = storage.remove_item(key);
+    }
+}
+
 /// The value of a key for this tab, or else the one that any tab has stored last.
 pub fn read_for_tab(key: &str) -> Option<String> {
     of_tab().and_then(|storage| storage.get_item(key).ok().flatten()).or_else(|| read(key))

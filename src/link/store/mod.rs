@@ -7,7 +7,7 @@ pub mod locks;
 mod setting;
 
 pub use database::Web;
-pub use local::{forget_with_the_page, is_lasting};
+pub use local::{forget_with_the_page, is_lasting, scratch, set_scratch};
 pub use page::store::*;
 pub use setting::use_setting;
 

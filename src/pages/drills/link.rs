@@ -26,10 +26,11 @@ pub struct RoundLink {
 }
 
 impl RoundLink {
-    /// Starts the first round of the named drills. `on_stop` gets the reason if a round cannot go on.
+    /// Starts or resumes a round of the named drills. `on_stop` gets the reason if a round cannot go on.
     pub fn start(drills: Arc<Drills>, names: String, setting: Setting, on_stop: Callback<String>) -> Self {
         let router: Router = expect_context();
         let mode = if router.embedded { Mode::Embedded } else { Mode::Teaching };
+        let key = format!("kubarium.round.{names}");
         let link = Self {
             round: RwSignal::new(Round::new(drills, names, mode)),
             worlds: StoredValue::new_local(Worlds::default()),
@@ -40,7 +41,8 @@ impl RoundLink {
             on_stop,
         };
 
-        link.send(Event::Command(Command::Start));
+        link.send(Event::Command(Command::Resume(store::scratch(&key))));
+        leptos::prelude::Effect::new(move || store::set_scratch(&key, &link.round.read().bookmark(dom::today())));
         link
     }
 

@@ -8,7 +8,7 @@ use crate::pages::learning::NextUp;
 use crate::views::prose::Prose;
 use leptos::{html::Button, prelude::*};
 use lesson::drill::TOOLS;
-use page::drills::{Command, Event, Round, Turn};
+use page::drills::{Command, Event, Recap, Round, Turn};
 use page::words::NOT_STORED;
 
 /// The score and the answers of the round that is over. Its first button takes the focus.
@@ -79,15 +79,13 @@ fn Standing(link: RoundLink, missed: usize) -> impl IntoView {
 
 /// A question with the learner's right answer, or else the model.
 fn row(turn: &Turn) -> Option<impl IntoView + use<>> {
-    let question = turn.question.as_ref()?;
-    let text = question.task();
-    let line = turn.solution().map_or_else(|| question.model(), |answer| answer.line.clone());
+    let Recap { task, line } = turn.recap()?;
     let (state, label) = if turn.is_missed() { ("missed", "Missed") } else { ("known", "Known") };
 
     Some(view! {
         <li>
             <i data-state=state role="img" aria-label=label></i>
-            <p><Prose text /></p>
+            <p><Prose text=task /></p>
             <CommandLine line />
         </li>
     })

@@ -13,6 +13,9 @@ use page::words::count;
 use std::sync::Arc;
 use tutorial::notes::{Address, intake};
 
+/// The key of a pasted text that is not opened yet.
+const PASTED: &str = "kubarium.pasted-notes";
+
 #[component]
 pub fn Start(notes: Arc<Notes>) -> impl IntoView {
     let hub: Hub = expect_context();
@@ -101,7 +104,8 @@ fn Remove(name: String) -> impl IntoView {
 #[component]
 fn Paste(notes: Arc<Notes>) -> impl IntoView {
     let router: Router = expect_context();
-    let text = RwSignal::new(String::new());
+    let text = RwSignal::new(store::scratch(PASTED));
+    Effect::new(move || store::set_scratch(PASTED, &text.read()));
     let failure = RwSignal::new(None::<String>);
 
     let open = move |event: web_sys::SubmitEvent| {
@@ -117,6 +121,7 @@ fn Paste(notes: Arc<Notes>) -> impl IntoView {
             };
             match stored.await {
                 Ok(name) => {
+                    store::set_scratch(PASTED, "");
                     store::announce();
                     router.go_to_fragment(&Route::YourNotes, &Address::of(&name).fragment());
                 }
@@ -133,6 +138,7 @@ fn Paste(notes: Arc<Notes>) -> impl IntoView {
                 rows="3"
                 required
                 spellcheck="false"
+                prop:value=text
                 on:input=move |event| text.set(event_target_value(&event))
             ></textarea>
             <button class="button">"Open the text"</button>

@@ -1,6 +1,11 @@
 //! The result of an exam: the score by domain, what to practice next, each task, and earlier results.
 
-use super::{PASS, duration, link::DeskLink, sheet::SheetResult, start::{Preparation, Start}};
+use super::{
+    PASS, duration,
+    link::DeskLink,
+    sheet::SheetResult,
+    start::{Preparation, Start},
+};
 use crate::base::{dom, flow::FlowLink};
 use crate::link::store::kinds::exams::{Exam, score};
 use crate::pages::{learning::NextUp, practice::titles::LinkToNote};

@@ -30,7 +30,9 @@ pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
     let is_trial = exam.series().is_trial();
     let facts = match is_trial {
         true => points,
-        false => format!("{points} · weight about {} % · {}{flagged}", exam.share(&sheet), duration(sheet.spent / 1000)),
+        false => {
+            format!("{points} · weight about {} % · {}{flagged}", exam.share(&sheet), duration(sheet.spent / 1000))
+        }
     };
 
     let can_retry = link.peek(|desk| desk.pool().is_some_and(|current| current.task(&sheet.task).is_some()));

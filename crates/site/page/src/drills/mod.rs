@@ -1,6 +1,7 @@
 //! Drills: which of them a round asks, how the round goes on after each answer, and how far the learner has come.
 
 mod bar;
+mod bookmark;
 mod completion;
 mod progress;
 mod round;
@@ -13,4 +14,4 @@ pub(crate) use completion::Completion;
 pub use progress::{Mastery, ToolProgress};
 pub use round::{Command, Context, Effect, Event, Round};
 pub use schedule::{Entry, Mode, Purpose, plan};
-pub use turn::{Answer, Comeback, Feedback, Grade, Turn};
+pub use turn::{Answer, Comeback, Feedback, Grade, Recap, Turn};

@@ -1,5 +1,6 @@
 //! The flow of rounds. Each turn opens its world, prepares its stage, rehearses, and then judges the learner's lines.
 
+use super::bookmark::{Bookmark, KeptTurn};
 use super::completion::{Candidates, Completion};
 use super::{Answer, Comeback, Grade, Mode, Purpose, Turn, plan};
 use crate::console::line::Line;
@@ -35,6 +36,8 @@ pub enum Command {
     SkipExamples,
     /// Starts the first round, or another after the end.
     Start,
+    /// Goes on at a [`Round::bookmark`]. With any other text, or on another day, it is [`Self::Start`].
+    Resume(String),
     RepeatMissed,
 }
 
@@ -160,6 +163,18 @@ impl Round {
         self.turns.iter().rev().find_map(|turn| turn.grade).is_some_and(|grade| grade.comeback == Comeback::NotStored)
     }
 
+    /// A text for [`Command::Resume`]; empty if there is nothing to go on with. `today` is that of [`Context`].
+    pub fn bookmark(&self, today: u32) -> String {
+        let is_solved = self.current().is_some_and(|turn| turn.solution().is_some());
+        let position = self.position + usize::from(is_solved);
+        if position == 0 || position >= self.turns.len() {
+            return String::new();
+        }
+
+        let turns = self.turns.iter().map(KeptTurn::of).collect();
+        Bookmark { day: today, mode: self.mode, position, turns }.to_text()
+    }
+
     /// Takes one step. If it ends the round with [`Effect::Stop`], that is its only effect.
     pub fn handle(&mut self, event: Event, context: Context<'_>) -> Vec<Effect> {
         if let Err(reason) = self.react(event, context) {
@@ -217,9 +232,27 @@ impl Round {
         self.turn().question.as_mut().ok_or_else(|| "the drill is not prepared".to_owned())
     }
 
+    fn resume(&mut self, bookmark: &str, today: u32) -> Option<()> {
+        let Bookmark { day, mode, position, turns } = Bookmark::from_text(bookmark)?;
+        if day != today || position >= turns.len() {
+            return None;
+        }
+
+        self.turns = turns.into_iter().map(|turn| turn.restore(&self.drills)).collect::<Option<_>>()?;
+        self.mode = mode;
+        self.begin_turn(position);
+        Some(())
+    }
+
     fn restart(&mut self, command: &Command, context: Context<'_>) {
+        if let Command::Resume(bookmark) = command
+            && self.resume(bookmark, context.today).is_some()
+        {
+            return;
+        }
+
         let planned = match command {
-            Command::Start => {
+            Command::Start | Command::Resume(_) => {
                 let record = Record::with_notes(context.store, &self.drills.entries());
                 plan(&self.drills, &self.names, self.mode, &record, context.today, context.seed)
             }

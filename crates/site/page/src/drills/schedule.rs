@@ -3,6 +3,7 @@
 use crate::store::kinds::drills::Record;
 use lesson::drill::{Deck, Drill, Drills};
 use lesson::exam::mix;
+use serde::{Deserialize, Serialize};
 
 /// The most drills in a round. With ten, the reviews leave too little room to learn a core in two weeks.
 const DRILLS_MAX: usize = 12;
@@ -17,7 +18,7 @@ const UNASKED_MAX: usize = 3;
 pub type Entry<'a> = (&'a Deck, &'a Drill);
 
 /// How rounds treat drills that the learner has not met.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Mode {
     /// Each comes as a worked example first, unless they have found its command in a note.
     Teaching,
@@ -28,7 +29,7 @@ pub enum Mode {
 }
 
 /// Why a drill has a turn in the round.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Purpose {
     /// It is shown with its answer, and not graded.
     Example,

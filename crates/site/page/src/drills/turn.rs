@@ -7,6 +7,7 @@ use lesson::judge::{AnswerKind, Item, Ruling};
 use protocol::help::{Tip, Word};
 use protocol::store::StillStore;
 use protocol::trial::Outcome;
+use serde::{Deserialize, Serialize};
 
 /// A drill of the round, and what has become of it.
 #[derive(Debug)]
@@ -30,6 +31,15 @@ pub struct Turn {
     /// The ids of the requests for those words.
     pub(super) model_request: Option<u64>,
     pub(super) line_request: Option<u64>,
+    /// What remains of its question and answers after a reload.
+    pub(super) kept_recap: Option<Recap>,
+}
+
+/// A task with the learner's right answer, or else the model.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Recap {
+    pub task: String,
+    pub line: String,
 }
 
 /// A line that the learner has tried.
@@ -43,14 +53,14 @@ pub struct Answer {
 }
 
 /// What the first try has decided.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grade {
     pub recall: Recall,
     pub comeback: Comeback,
 }
 
 /// When a drill is asked again.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Comeback {
     ThisRound,
     InDays(u32),
@@ -91,12 +101,20 @@ impl Turn {
             line_words: Vec::new(),
             model_request: None,
             line_request: None,
+            kept_recap: None,
         }
     }
 
     /// The first right answer.
     pub fn solution(&self) -> Option<&Answer> {
         self.answers.iter().find(|answer| answer.judgment.kind == AnswerKind::Right)
+    }
+
+    /// Its line in the summary of the round; `None` until its stage is prepared.
+    pub fn recap(&self) -> Option<Recap> {
+        let Some(question) = &self.question else { return self.kept_recap.clone() };
+        let line = self.solution().map_or_else(|| question.model(), |answer| answer.line.clone());
+        Some(Recap { task: question.task(), line })
     }
 
     /// Whether the first try was wrong, or the learner has asked for the answer.

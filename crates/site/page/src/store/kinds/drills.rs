@@ -4,6 +4,7 @@ use super::learning::{self, Level, Miss};
 use crate::route::is_slug;
 use crate::store::{Kind, Records};
 use lesson::syllabus::DrillEntry;
+use serde::{Deserialize, Serialize};
 
 /// The days until a drill comes back, by level. A miss leads to level 0, and each success to the next one.
 const INTERVALS: [u32; 5] = [1, 3, 7, 21, 60];
@@ -34,7 +35,7 @@ pub struct Card {
 }
 
 /// How well the learner has remembered a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Recall {
     Missed,
     /// Right, after an example, a program's help or a tip.

@@ -369,3 +369,22 @@ fn no_return_is_promised_unless_the_grade_is_stored() {
     embedded.enter(&embedded.model());
     assert_eq!(embedded.turn().feedback(), right(false, Comeback::Never));
 }
+
+#[test]
+fn a_round_resumes_after_the_last_right_answer_on_the_same_day() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "etcdctl", Mode::Teaching).start();
+    learner.command(Command::SkipExamples);
+    learner.enter(&learner.model());
+
+    let resumed = |day| {
+        let mut again = Learner::new(&store, "etcdctl", Mode::Teaching);
+        again.command(Command::Resume(learner.round.bookmark(day)));
+        again.round
+    };
+    let round = resumed(learner.context.today);
+    assert_eq!((round.position(), round.turns().len()), (2, learner.round.turns().len()));
+    assert_eq!((round.turns()[1].grade, round.turns()[1].recap()), (learner.turn().grade, learner.turn().recap()));
+    assert_eq!(resumed(learner.context.today - 1).position(), 0);
+}
