@@ -73,5 +73,5 @@ pub const CONNECTION_FLAGS: [&str; 6] = ["endpoints", "cacert", "cert", "key", "
 
 /// The sentence about a command of `etcdctl` that works on files.
 pub fn moved_to_etcdutl(command: &str) -> String {
-    format!("Since etcd 3.6, `{command}` is a command of `etcdutl`.")
+    format!("Since etcd 3.6, `{command}` only exists in `etcdutl`.")
 }

@@ -119,7 +119,7 @@ impl Trouble {
                 "The commands were stuck, probably waiting for something that your cluster lacks.".to_owned()
             }
             Cause::Busy => "Another command is still running in the console.".to_owned(),
-            Cause::OtherState => "Your cluster is not in the state that the text assumes.".to_owned(),
+            Cause::OtherState => "The commands of this step did not have the expected result.".to_owned(),
         }
     }
 
