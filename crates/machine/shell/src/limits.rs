@@ -13,6 +13,7 @@ pub(crate) enum Limit {
     Words,
     Matches,
     Capture,
+    Binary,
     Input,
     Line,
     Field,
@@ -62,6 +63,10 @@ impl Limit {
             Self::Capture => {
                 "Kubarium collects only 16 MiB of output for $( ), or for a command without a terminal, while a real \
                  machine has no such limit: the rest is lost; write it to a file."
+            }
+            Self::Binary => {
+                "Kubarium's shell keeps only UTF-8 text from $( ), while a real one keeps every byte except zero: the \
+                 other bytes are replaced; keep binary data in a file or a pipe."
             }
             Self::Input => {
                 "Kubarium's tools read at most 64 MiB at once, and some much less, while real ones use all memory: this \

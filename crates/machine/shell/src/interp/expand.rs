@@ -223,7 +223,10 @@ impl Shell {
         }
         Ok(match String::from_utf8(bytes) {
             Ok(text) => text,
-            Err(error) => String::from_utf8_lossy(error.as_bytes()).into_owned(),
+            Err(error) => {
+                Limit::Binary.report();
+                String::from_utf8_lossy(error.as_bytes()).into_owned()
+            }
         })
     }
 

@@ -98,10 +98,14 @@ pub(crate) fn explain(kernel: &Kernel, command: u64, name: &str, error: &SpawnEr
     let names: Vec<&str> = programs.keys().map(String::as_str).collect();
     let is_mistake = *error == SpawnError::NotFound && crate::spelling::is_mistaken_program(name, &names);
     if is_missing && name.starts_with(char::is_alphabetic) && !programs.contains_key(name) && !is_mistake {
-        let text = format!(
-            "Kubarium has no program {name} here, even if a real machine or image has one; the note \"What is simulated\" \
-             lists the programs."
-        );
+        let advice = match name {
+            "docker" | "podman" => {
+                "it is only on the node controlplane of a Kubernetes cluster. To start etcd without a container, run \
+                 `etcd` with the same flags and free ports; if it is missing, download its release with `curl`."
+            }
+            _ => "the note \"What is simulated\" lists the programs.",
+        };
+        let text = format!("Kubarium has no program {name} here, even if a real machine or image has one; {advice}");
         kernel.notices.borrow().give(command, text);
     }
 }

@@ -1,6 +1,7 @@
 //! `column`: fills columns, or aligns a table.
 
 use super::input::{lines, whole};
+use super::lossless;
 use crate::options::{Options, Spec};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -17,7 +18,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         let options = read_options!(process, OPTIONS, 1);
         let (data, fine) = whole(&process, &options.operands).await;
-        let lines: Vec<String> = lines(&data).into_iter().map(|l| String::from_utf8_lossy(l).into_owned()).collect();
+        let lines: Vec<String> = lines(&data).into_iter().map(lossless::decode).collect();
         let lines: Vec<&str> = lines.iter().map(String::as_str).filter(|line| !line.trim().is_empty()).collect();
         let out = if options.has('t') || options.has('J') || options.has('N') {
             table(&lines, &options)
@@ -26,7 +27,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 options.value('c').or(process.var("COLUMNS")).and_then(|width| width.parse().ok()).unwrap_or(80);
             filled(&lines, width, options.has('x'))
         };
-        process.print(out).await;
+        process.print(lossless::encode(out)).await;
         i32::from(!fine)
     })
 }

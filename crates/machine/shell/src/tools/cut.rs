@@ -1,6 +1,7 @@
 //! `cut`.
 
 use super::input::{LINE_LIMIT, open, or_stdin};
+use super::lossless;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -76,8 +77,12 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 continue;
             };
             while let Ok(Some(line)) = reader.read_line(LINE_LIMIT).await {
-                let text = String::from_utf8_lossy(line.strip_suffix(b"\n").unwrap_or(&line)).into_owned();
-                let out = if kind != 'f' {
+                let line = line.strip_suffix(b"\n").unwrap_or(&line);
+                let text = lossless::decode(line);
+                let out = if kind == 'b' {
+                    let bytes: Vec<u8> = (0..line.len()).filter(|at| wanted(at + 1)).map(|at| line[at]).collect();
+                    lossless::decode(&bytes)
+                } else if kind == 'c' {
                     text.chars().enumerate().filter(|(i, _)| wanted(i + 1)).map(|(_, c)| c).collect()
                 } else if text.contains(separator) {
                     let fields: Vec<&str> =
@@ -88,7 +93,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 } else {
                     text
                 };
-                process.print(format!("{out}\n")).await;
+                process.print(lossless::encode(format!("{out}\n"))).await;
             }
         }
         code

@@ -1,6 +1,7 @@
 //! `fold`.
 
 use super::input::{LINE_LIMIT, open, or_stdin};
+use super::lossless;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -38,7 +39,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                     str::len,
                 );
                 let begun = row.split_off(whole);
-                let mut text = folded(&String::from_utf8_lossy(&row), width, options.has('s')).into_bytes();
+                let mut text = lossless::encode(folded(&lossless::decode(&row), width, options.has('s')));
                 let done = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |at| at + 1);
                 let done = if text.len() - done > LINE_LIMIT { text.len() } else { done };
                 row = [text.split_off(done), begun].concat();

@@ -1,6 +1,7 @@
 //! `grep`.
 
 use super::input::{LINE_LIMIT, WHOLE_LIMIT, open_unchecked};
+use super::lossless;
 use super::regex::{Regex, escape};
 use crate::interp::pattern::Pattern;
 use crate::io::Reader;
@@ -89,7 +90,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
         if let Some(file) = options.value('f') {
             let Some(reader) = open_unchecked(&process, file) else { return 2 };
             let data = reader.read_to_end(LINE_LIMIT).await.unwrap_or_default();
-            texts.extend(String::from_utf8_lossy(&data).lines().map(str::to_owned));
+            texts.extend(lossless::decode(&data).lines().map(str::to_owned));
         } else if texts.is_empty() {
             if options.operands.is_empty() {
                 process.eprint(USAGE);
@@ -242,7 +243,7 @@ impl Search {
             let start = offset;
             offset += line.len();
             let line = line.strip_suffix(&[self.end as u8]).unwrap_or(&line);
-            let text = String::from_utf8_lossy(line);
+            let text = lossless::decode(line);
             // After the last match that is wanted, only the context follows.
             if selected >= self.limit && (after == 0 || silent) {
                 break;
@@ -278,7 +279,7 @@ impl Search {
                 self.print(process, &self.head(title, number, start, '-'), &text).await;
                 last_printed = number;
             } else if !silent && self.before > 0 {
-                held.push_back((number, text.into_owned()));
+                held.push_back((number, text));
                 if held.len() > self.before {
                     held.pop_front();
                 }
@@ -345,7 +346,7 @@ impl Search {
     }
 
     async fn print(&self, process: &Process, head: &str, line: &str) {
-        process.print(format!("{head}{line}{}", self.end)).await;
+        process.print(lossless::encode(format!("{head}{line}{}", self.end))).await;
     }
 
     async fn print_bytes(&self, process: &Process, head: &str, line: &[u8]) {

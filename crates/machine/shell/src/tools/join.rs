@@ -1,6 +1,7 @@
 //! `join`: joins the lines of two sorted files on a common field.
 
 use super::input::{lines, whole};
+use super::lossless;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -34,7 +35,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 return 1;
             };
             let split = |line: &[u8]| {
-                let line = String::from_utf8_lossy(line).into_owned();
+                let line = lossless::decode(line);
                 let fields: Vec<String> = match separator {
                     Some(separator) => line.split(separator).map(str::to_owned).collect(),
                     None => line.split_whitespace().map(str::to_owned).collect(),
@@ -100,10 +101,10 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 }
             }
             if out.len() > 1 << 20 {
-                process.print(std::mem::take(&mut out)).await;
+                process.print(lossless::encode(std::mem::take(&mut out))).await;
             }
         }
-        process.print(out).await;
+        process.print(lossless::encode(out)).await;
         0
     })
 }

@@ -1,6 +1,7 @@
 //! Small tools on names and lines: `basename`, `dirname`, `rev`, `nl`, `tac`, `paste`, `comm`, `expr`.
 
 use super::input::{lines, or_stdin, whole};
+use super::lossless;
 use super::regex::Regex;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
@@ -12,7 +13,7 @@ type Running = LocalBoxFuture<'static, i32>;
 
 async fn text(process: &Process, operands: &[String]) -> (Vec<String>, bool) {
     let (data, fine) = whole(process, operands).await;
-    (lines(&data).into_iter().map(|l| String::from_utf8_lossy(l).into_owned()).collect(), fine)
+    (lines(&data).into_iter().map(lossless::decode).collect(), fine)
 }
 
 pub fn basename(process: Process) -> Running {
@@ -70,7 +71,7 @@ pub fn rev(process: Process) -> Running {
         let options = read_options!(process, OPTIONS, 1);
         let (lines, fine) = text(&process, &options.operands).await;
         for line in lines {
-            process.print(format!("{}\n", line.chars().rev().collect::<String>())).await;
+            process.print(lossless::encode(format!("{}\n", line.chars().rev().collect::<String>()))).await;
         }
         i32::from(!fine)
     })
@@ -82,7 +83,7 @@ pub fn tac(process: Process) -> Running {
         let options = read_options!(process, OPTIONS, 1);
         let (lines, fine) = text(&process, &options.operands).await;
         for line in lines.iter().rev() {
-            process.print(format!("{line}\n")).await;
+            process.print(lossless::encode(format!("{line}\n"))).await;
         }
         i32::from(!fine)
     })
@@ -103,7 +104,7 @@ pub fn nl(process: Process) -> Running {
                 continue;
             }
             number += 1;
-            process.print(format!("{number:>width$}{separator}{line}\n")).await;
+            process.print(lossless::encode(format!("{number:>width$}{separator}{line}\n"))).await;
         }
         i32::from(!fine)
     })
@@ -145,13 +146,13 @@ pub fn paste(process: Process) -> Running {
         };
         if options.has('s') {
             for column in &columns {
-                process.print(join(&mut column.iter().map(String::as_str))).await;
+                process.print(lossless::encode(join(&mut column.iter().map(String::as_str)))).await;
             }
         } else {
             let rows = columns.iter().map(Vec::len).max().unwrap_or(0);
             for row in 0..rows {
                 let mut cells = columns.iter().map(|column| column.get(row).map_or("", String::as_str));
-                process.print(join(&mut cells)).await;
+                process.print(lossless::encode(join(&mut cells))).await;
             }
         }
         i32::from(!fine)
@@ -184,7 +185,7 @@ pub fn comm(process: Process) -> Running {
             j += usize::from(order.is_ge());
             if !options.has(column) {
                 let indent = "12".chars().filter(|c| *c < column && !options.has(*c)).count();
-                process.print(format!("{}{line}\n", "\t".repeat(indent))).await;
+                process.print(lossless::encode(format!("{}{line}\n", "\t".repeat(indent)))).await;
             }
         }
         i32::from(!(a && b))

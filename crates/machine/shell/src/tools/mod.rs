@@ -30,6 +30,7 @@ mod input;
 mod join;
 mod jq;
 mod lines;
+mod lossless;
 mod ls;
 mod machine;
 mod number;

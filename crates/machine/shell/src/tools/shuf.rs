@@ -1,6 +1,7 @@
 //! `shuf`.
 
 use super::input::{lines, whole};
+use super::lossless;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -27,7 +28,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             if !fine {
                 return 1;
             }
-            lines(&data).into_iter().map(|line| String::from_utf8_lossy(line).into_owned()).collect()
+            lines(&data).into_iter().map(lossless::decode).collect()
         };
         let text = options.value('n').unwrap_or("1000000");
         let Ok(most) = text.parse::<usize>() else {
@@ -38,7 +39,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         let random = |below: usize| ((process.random() >> 16) % below.max(1) as u64) as usize;
         if options.has('r') && !rows.is_empty() {
             for _ in 0..most {
-                process.print(format!("{}\n", rows[random(rows.len())])).await;
+                process.print(lossless::encode(format!("{}\n", rows[random(rows.len())]))).await;
             }
             return 0;
         }
@@ -46,6 +47,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             rows.swap(at, random(at + 1));
         }
         let out: String = rows.iter().take(most).map(|row| format!("{row}\n")).collect();
+        let out = lossless::encode(out);
         let Some(file) = options.value('o') else {
             process.print(out).await;
             return 0;

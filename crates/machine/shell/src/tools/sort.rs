@@ -1,6 +1,7 @@
 //! `sort`.
 
 use super::input::{lines_by, whole};
+use super::lossless;
 use crate::interp::redirect::{Open, open_writer};
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
@@ -214,8 +215,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             return 2;
         }
         let end = if options.has('z') { '\0' } else { '\n' };
-        let mut rows: Vec<String> =
-            lines_by(&data, end as u8).into_iter().map(|l| String::from_utf8_lossy(l).into_owned()).collect();
+        let mut rows: Vec<String> = lines_by(&data, end as u8).into_iter().map(lossless::decode).collect();
         let compare_keys = |a: &String, b: &String| {
             if keys.is_empty() {
                 return how.compare(a, b);
@@ -255,11 +255,12 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         if !rows.is_empty() {
             out.push(end);
         }
+        let out = lossless::encode(out);
         match options.value('o') {
             None => process.print(out).await,
             Some(file) => match open_writer(&process, file, Open::Truncate) {
                 Ok(writer) => {
-                    let _ = writer.write_all(out.as_bytes()).await;
+                    let _ = writer.write_all(&out).await;
                 }
                 Err(error) => {
                     process.eprint(format!("sort: open failed: {file}: {error}\n"));

@@ -1,6 +1,7 @@
 //! `uniq`.
 
 use super::input::{LINE_LIMIT, open};
+use super::lossless;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -31,14 +32,14 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         let mut current: Option<(String, String, u64)> = None;
         loop {
             let line = reader.read_line(LINE_LIMIT).await.ok().flatten();
-            let text = line.as_ref().map(|l| String::from_utf8_lossy(l.strip_suffix(b"\n").unwrap_or(l)).into_owned());
+            let text = line.as_ref().map(|l| lossless::decode(l.strip_suffix(b"\n").unwrap_or(l)));
             if let (Some((own, first, count)), Some(text)) = (&mut current, &text)
                 && *own == key(text)
             {
                 *count += 1;
                 if options.has('D') {
                     let start = if *count == 2 { format!("{first}\n") } else { String::new() };
-                    process.print(format!("{start}{text}\n")).await;
+                    process.print(lossless::encode(format!("{start}{text}\n"))).await;
                 }
                 continue;
             }
@@ -47,7 +48,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                     !options.has('D') && if options.has('d') { count > 1 } else { !options.has('u') || count == 1 };
                 if wanted {
                     let head = if options.has('c') { format!("{count:7} ") } else { String::new() };
-                    process.print(format!("{head}{first}\n")).await;
+                    process.print(lossless::encode(format!("{head}{first}\n"))).await;
                 }
             }
             match text {

@@ -16,6 +16,7 @@ use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use crate::read_options;
+use crate::tools::lossless;
 use arrays::array_of;
 use run::{Leave, Lines, Machine, Question, TYPED, UNREADABLE};
 use sorted::SortedMap;
@@ -300,7 +301,7 @@ impl Host {
         // `getline` needs the following records in advance. Without it, each line is processed as it arrives.
         if separator == "\n" && !self.machine.program.reads_ahead {
             while let Ok(Some(line)) = reader.read_line(LINE_LIMIT).await {
-                let text = String::from_utf8_lossy(line.strip_suffix(b"\n").unwrap_or(&line)).into_owned();
+                let text = lossless::decode(line.strip_suffix(b"\n").unwrap_or(&line));
                 if !self.record(&text).await {
                     return;
                 }
@@ -308,7 +309,7 @@ impl Host {
             return;
         }
         let data = reader.read_to_end(WHOLE_LIMIT).await.unwrap_or_default();
-        let text = String::from_utf8_lossy(&data);
+        let text = lossless::decode(&data);
         self.machine.waiting = match separator.as_str() {
             "" => {
                 let records = text.split("\n\n").map(|record| record.trim_matches('\n').to_owned());

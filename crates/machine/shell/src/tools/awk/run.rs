@@ -7,6 +7,7 @@ use super::value::{Value, number_text};
 use crate::limits::Limit;
 use crate::os::meter::{self, Work};
 use crate::tools::input;
+use crate::tools::lossless;
 use crate::tools::printf::Printer;
 use crate::tools::regex::Regex;
 use sorted::{SortedMap, SortedSet};
@@ -58,7 +59,7 @@ pub struct Lines {
 impl Lines {
     /// The lines of a text.
     pub fn of(text: &[u8]) -> Self {
-        Self::new(input::lines(text).into_iter().map(|line| String::from_utf8_lossy(line).into_owned()).collect())
+        Self::new(input::lines(text).into_iter().map(lossless::decode).collect())
     }
 
     pub fn new(all: Vec<String>) -> Self {
@@ -299,11 +300,11 @@ impl Machine {
                     }
                 }
                 line.push_str(&self.text_of("ORS"));
-                self.put(line.into_bytes(), target)?;
+                self.put(lossless::encode(line), target)?;
             }
             Statement::Printf(values, target) => {
                 let bytes = self.format(values)?;
-                self.put(bytes, target)?;
+                self.put(lossless::encode(bytes), target)?;
             }
             Statement::If(test, then, otherwise) => {
                 if self.truth(test)? {

@@ -12,6 +12,7 @@ use crate::os::future::LocalBoxFuture;
 use crate::os::meter;
 use crate::os::process::Process;
 use crate::read_options;
+use crate::tools::lossless;
 use parse::Action;
 use run::Machine;
 
@@ -82,7 +83,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             }
             let Some(reader) = open(&process, file) else { return 1 };
             let data = reader.read_to_end(WHOLE_LIMIT).await.unwrap_or_default();
-            script.push(String::from_utf8_lossy(&data).into_owned());
+            script.push(lossless::decode(&data));
         }
         if script.is_empty() {
             if options.operands.is_empty() {

@@ -1,5 +1,6 @@
 //! Parses `sed` scripts.
 
+use crate::tools::lossless;
 use crate::tools::regex::Regex;
 use std::rc::Rc;
 
@@ -151,6 +152,7 @@ impl Reader {
         if text.is_empty() {
             return self.last.clone().ok_or_else(|| self.fail("no previous regular expression"));
         }
+        let text = &with_bytes(text, b"\\");
         let compiled = if self.extended { Regex::extended(text, ignore_case) } else { Regex::basic(text, ignore_case) };
         let regex = Rc::new(compiled.map_err(|error| self.fail(&error))?);
         self.last = Some(regex.clone());
@@ -406,7 +408,34 @@ impl Reader {
     }
 }
 
+/// Replaces `\xHH` and `\r` with their bytes. Those in `special` get a backslash.
+fn with_bytes(text: &str, special: &[u8]) -> String {
+    let mut bytes = Vec::new();
+    let mut rest = text;
+    while let Some((before, escape)) = rest.split_once('\\') {
+        bytes.extend(lossless::encode(before));
+        let (kind, after) = escape.split_at(escape.chars().next().map_or(0, char::len_utf8));
+        let digits = after.bytes().take(2).take_while(u8::is_ascii_hexdigit).count();
+        rest = after;
+
+        match (kind, u8::from_str_radix(&after[..digits], 16)) {
+            ("x", Ok(byte)) => {
+                if special.contains(&byte) {
+                    bytes.push(b'\\');
+                }
+                bytes.push(byte);
+                rest = &after[digits..];
+            }
+            ("r", _) => bytes.push(b'\r'),
+            _ => bytes.extend(lossless::encode(format!("\\{kind}"))),
+        }
+    }
+    bytes.extend(lossless::encode(rest));
+    lossless::decode(&bytes)
+}
+
 fn replacement(text: &str) -> Vec<Piece> {
+    let text = with_bytes(text, b"\\&");
     let mut pieces = Vec::new();
     let mut literal = String::new();
     let mut chars = text.chars();

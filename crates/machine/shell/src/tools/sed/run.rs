@@ -3,6 +3,7 @@
 use super::parse::{Action, Address, Command, Piece, Range, Second};
 use crate::interp::slice::change_case;
 use crate::os::meter::{self, Work};
+use crate::tools::lossless;
 use crate::tools::regex::Regex;
 use sorted::SortedMap;
 
@@ -94,7 +95,7 @@ impl Machine {
     /// Prints a line, including its newline if it has one.
     pub fn raw_line(&mut self, line: &[u8], last: bool) {
         self.newline = line.ends_with(&[self.end]);
-        let text = String::from_utf8_lossy(line.strip_suffix(&[self.end]).unwrap_or(line)).into_owned();
+        let text = lossless::decode(line.strip_suffix(&[self.end]).unwrap_or(line));
         self.line(&text, last);
     }
 
@@ -106,7 +107,7 @@ impl Machine {
         } else {
             self.files.entry(name.to_owned()).or_default()
         };
-        file.extend_from_slice(self.pattern.as_bytes());
+        file.extend(lossless::encode(&self.pattern));
         file.push(b'\n');
     }
 
@@ -142,13 +143,13 @@ impl Machine {
     }
 
     fn print(&mut self, text: &str) {
-        self.out.extend_from_slice(text.as_bytes());
+        self.out.extend(lossless::encode(text));
         self.out.push(b'\n');
     }
 
     fn print_pattern(&mut self) {
         let text = std::mem::take(&mut self.pattern);
-        self.out.extend_from_slice(text.as_bytes());
+        self.out.extend(lossless::encode(&text));
         if self.newline {
             self.out.push(self.end);
         }
@@ -302,7 +303,7 @@ impl Machine {
                     next
                 }
                 Action::Append(text) => {
-                    self.after.extend_from_slice(format!("{text}\n").as_bytes());
+                    self.after.extend(lossless::encode(format!("{text}\n")));
                     next
                 }
                 Action::Read(_, content) => {
@@ -351,7 +352,7 @@ impl Machine {
                     next
                 }
                 Action::List => {
-                    let text = self.pattern.replace('\\', "\\\\").replace('\t', "\\t").replace('\n', "\\n");
+                    let text: String = lossless::encode(&self.pattern).into_iter().map(escaped).collect();
                     self.print(&format!("{text}$"));
                     next
                 }
@@ -384,6 +385,16 @@ impl Machine {
     fn target(&self, label: &str) -> usize {
         let found = self.commands.iter().position(|c| matches!(&c.action, Action::Label(own) if own == label));
         if label.is_empty() { self.commands.len() } else { found.unwrap_or(self.commands.len()) }
+    }
+}
+
+/// A byte as the command `l` shows it.
+fn escaped(byte: u8) -> String {
+    match byte {
+        b'\\' => "\\\\".to_owned(),
+        7..=13 => format!("\\{}", char::from(b"abtnvfr"[usize::from(byte - 7)])),
+        b' '..=b'~' => char::from(byte).to_string(),
+        _ => format!("\\{byte:03o}"),
     }
 }
 
