@@ -37,12 +37,12 @@ const COMMANDS: [(&[&str], Spec); 10] = [
             "--in FILE, --out FILE, --req, --text, --serial, --subject, --issuer, --startdate, --enddate, \
              --dates, --fingerprint, --ext NAMES, --pubkey, --modulus, --checkend SECONDS, --noout, --CA FILE, \
              --CAkey FILE, --signkey --key FILE, --extfile FILE, --extensions SECTION, --copy_extensions MODE, \
-             --set_serial N, --days N",
+             --set_serial N, --days N, --new, --subj --set_subject NAME, --force_pubkey FILE",
         )
         .inert("--sha256, --CAcreateserial, --CAserial FILE")
         .unsupported(
             "--sha1, --sha384, --sha512, --md5, --inform FORM, --outform FORM, --passin SOURCE, \
-             --nameopt OPTION, --certopt OPTION, --purpose, --hash --subject_hash, --subj NAME, \
+             --nameopt OPTION, --certopt OPTION, --purpose, --hash --subject_hash, \
              --checkhost NAME, --checkip ADDRESS",
         ),
     ),

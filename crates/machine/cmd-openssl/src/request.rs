@@ -1,6 +1,7 @@
 //! `openssl req`, `openssl x509`, `openssl verify`.
 
 use calendar::DAY;
+use x509_cert::der::DecodePem;
 use x509_cert::ext::Extension;
 use x509_cert::spki::SubjectPublicKeyInfoOwned;
 
@@ -8,6 +9,9 @@ use crate::Tool;
 use crate::certificate::{self, Signer, Wanted};
 use crate::{keys, show};
 use shell::options::Options;
+
+const UNMARKED_AUTHORITY: &str = "Kubarium accepts this CA although its certificate lacks `CA:TRUE`, while real programs \
+    may refuse what it signs; `openssl req -x509` creates a certificate with that mark.";
 
 /// The validity period of a new certificate in seconds since 1970.
 fn span(tool: &Tool, options: &Options) -> (i64, i64) {
@@ -138,10 +142,15 @@ pub(super) async fn run(tool: &Tool<'_>, options: &Options) -> Result<(), String
 /// `openssl x509`
 pub(super) async fn x509(tool: &Tool<'_>, options: &Options) -> Result<(), String> {
     let input = options.value("--in");
-    let pem = tool.input(input).await?;
-    let found = if options.has("--req") {
-        sign(tool, options, &pem)?
+    let found = if options.has("--new") {
+        sign(tool, options, from_options(tool, options)?)?
+    } else if options.has("--req") {
+        sign(tool, options, from_request(tool, options, &tool.input(input).await?)?)?
     } else {
+        if options.has("--subj --force_pubkey") {
+            tool.process.notice("Kubarium's openssl x509 leaves an existing certificate as it is; use -new or -req.");
+        }
+        let pem = tool.input(input).await?;
         let place = input.unwrap_or("<stdin>");
         certificate::read(&pem, tool.began()).ok_or_else(|| format!("Could not find certificate from {place}"))?
     };
@@ -195,11 +204,45 @@ pub(super) async fn x509(tool: &Tool<'_>, options: &Options) -> Result<(), Strin
     tool.output(options.value("--out"), text, false)
 }
 
-/// Signs a request with a CA or with its own key.
-fn sign(tool: &Tool, options: &Options, pem: &[u8]) -> Result<certificate::Certificate, String> {
+/// The public key in a file, which may also hold a private key.
+fn public_key(tool: &Tool, name: &str) -> Result<SubjectPublicKeyInfoOwned, String> {
+    let pem = tool.file(name)?;
+    let found = match keys::read(&pem) {
+        Some(key) => SubjectPublicKeyInfoOwned::from_key(&key.to_public_key()).ok(),
+        None => SubjectPublicKeyInfoOwned::from_pem(&pem).ok(),
+    };
+    found.ok_or_else(|| format!("Could not find key from {name}"))
+}
+
+/// The content of a certificate for `-new`, which needs no request.
+fn from_options(tool: &Tool, options: &Options) -> Result<Wanted, String> {
+    if let Some(option) = ["--in", "--req"].into_iter().find(|option| options.has(*option)) {
+        return Err(format!("The {} option cannot be used with -new", &option[1..]));
+    }
+    let subject = options.value("--subj").ok_or("The -new option requires a subject to be set using -subj")?;
+    let key = options.value("--force_pubkey").or(options.value("--key"));
+    let key = key.ok_or("The -new option requires using the -key or -force_pubkey option")?;
+    if options.has("--key") && options.has("--CA") {
+        return Err("Cannot use both -key/-signkey and -CA option".into());
+    }
+
+    Ok(Wanted { subject: certificate::name(subject)?, key: public_key(tool, key)?, extensions: Vec::new() })
+}
+
+/// The content of a certificate for `-req`. Options take precedence over the request.
+fn from_request(tool: &Tool, options: &Options, pem: &[u8]) -> Result<Wanted, String> {
     let request = certificate::read_request(pem).ok_or("Unable to load X509 request")?;
-    let subject = request.info.subject.clone();
-    tool.process.eprint(format!("Certificate request self-signature ok\nsubject={}\n", certificate::shown(&subject)));
+    let shown = certificate::shown(&request.info.subject);
+    tool.process.eprint(format!("Certificate request self-signature ok\nsubject={shown}\n"));
+
+    let extensions = if options.has("--copy_extensions") { certificate::requested(&request) } else { Vec::new() };
+    let subject = options.value("--subj").map_or(Ok(request.info.subject), certificate::name)?;
+    let key = options.value("--force_pubkey").map_or(Ok(request.info.public_key), |name| public_key(tool, name))?;
+    Ok(Wanted { subject, key, extensions })
+}
+
+/// Signs a certificate with a CA or with its own key.
+fn sign(tool: &Tool, options: &Options, mut wanted: Wanted) -> Result<certificate::Certificate, String> {
     let signer = match options.value("--CA") {
         Some(name) => {
             let authority = certificate::read(&tool.file(name)?, tool.began());
@@ -210,27 +253,25 @@ fn sign(tool: &Tool, options: &Options, pem: &[u8]) -> Result<certificate::Certi
             if own.as_ref() != Some(&key.to_public_key()) {
                 return Err("CA certificate and CA private key do not match".into());
             }
+            let mut stated = authority.tbs_certificate().extensions().into_iter().flatten();
+            if !stated.any(|one| certificate::kind_of(one) == "basicConstraints") {
+                tool.process.notice(UNMARKED_AUTHORITY);
+            }
             Signer { name: authority.tbs_certificate().subject().clone(), key }
         }
         None => {
             let name =
                 options.value("--signkey --key").ok_or("We need a private key to sign with, use -key or -CAkey")?;
             let key = keys::read(&tool.file(name)?).ok_or_else(|| format!("Could not find private key from {name}"))?;
-            Signer { name: subject.clone(), key }
+            Signer { name: wanted.subject.clone(), key }
         }
     };
-    let mut wanted = match options.value("--extfile") {
-        Some(name) => {
-            extensions(&String::from_utf8_lossy(&tool.file(name)?), options.value("--extensions").unwrap_or_default())
-        }
-        None => Vec::new(),
-    };
-    if options.value("--copy_extensions").is_some() {
-        wanted.extend(certificate::requested(&request));
+    if let Some(name) = options.value("--extfile") {
+        let section = options.value("--extensions").unwrap_or_default();
+        wanted.extensions.splice(0..0, extensions(&String::from_utf8_lossy(&tool.file(name)?), section));
     }
     let serial =
         options.value("--set_serial").and_then(|serial| serial.parse().ok()).unwrap_or_else(|| tool.process.random());
-    let wanted = Wanted { subject, key: request.info.public_key.clone(), extensions: wanted };
     certificate::issue(wanted, &signer, serial, span(tool, options))
         .ok_or_else(|| "no certificate could be made".into())
 }

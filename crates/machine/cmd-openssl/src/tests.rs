@@ -98,3 +98,18 @@ fn handshake_can_read_the_generated_certificates() {
     assert_eq!((read.subject, read.hosts), (certificate.subject, certificate.hosts));
     assert_eq!(machine_api::key_of(key.as_bytes()), Some(read.key));
 }
+
+#[test]
+fn x509_creates_a_certificate_without_a_request() {
+    let script = "openssl genrsa -out ca.key 2048; openssl genrsa 2048 | openssl pkey -pubout > ann.pub
+        echo basicConstraints=CA:TRUE > ext
+        openssl x509 -new -key ca.key -subj /CN=root/ -extfile ext -out ca.crt
+        openssl x509 -new -force_pubkey ann.pub -subj /CN=ann -CA ca.crt -CAkey ca.key -out ann.crt
+        openssl x509 -in ann.crt -noout -subject -issuer; openssl verify -CAfile ca.crt ann.crt
+        openssl x509 -in ann.crt -noout -pubkey | cmp - ann.pub
+        openssl x509 -new -key ca.key";
+    check(
+        script,
+        "subject=CN=ann\nissuer=CN=root\nann.crt: OK\nThe -new option requires a subject to be set using -subj\n",
+    );
+}
