@@ -7,7 +7,7 @@ use machine_api::firewall::{self, Rule, Target};
 use machine_api::node::{Chain, Table};
 use shell::Process;
 
-use super::{NET_ADMIN, refused};
+use super::{NET_ADMIN, refused, rule_listing};
 use crate::system::{text, write};
 use program::{Environment, Services};
 use shell::options::{self, Spec};
@@ -209,7 +209,6 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     }
     let chain = options.value("-L --list -S --list-rules").filter(|chain| !chain.is_empty());
     let chains = tables.iter().flat_map(|table| &table.chains);
-    let anywhere = if options.has("-n --numeric") { "0.0.0.0/0" } else { "anywhere" };
     let references = |name: &str| {
         let rules = tables.iter().flat_map(|table| &table.chains).flat_map(|chain| &chain.rules);
         rules.filter(|rule| rule.split(' ').skip_while(|word| *word != "-j").nth(1) == Some(name)).count()
@@ -231,32 +230,13 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
             if options.has("--line-numbers") { format!("{number:<4} ") } else { String::new() }
         };
         let about = if *is_built_in { "policy ACCEPT".to_owned() } else { format!("{} references", references(name)) };
-        text.push_str(&format!(
-            "Chain {name} ({about})\n{}target     prot opt source               destination\n",
-            number(&"num")
-        ));
-        for (at, rule) in rules.iter().enumerate() {
-            text.push_str(&number(&(at + 1)));
-            let words: Vec<&str> = rule.split(' ').collect();
-            let value = |flag: &str, usual: &'static str| {
-                let at = words.iter().position(|word| *word == flag);
-                at.and_then(|at| words.get(at + 1)).copied().unwrap_or(usual).to_owned()
-            };
-            let (target, protocol) = (value("-j", ""), value("-p", "all"));
-            let (source, to) = (value("-s", anywhere), value("-d", anywhere));
-            // The last column shows the rule's comment, match and target options.
-            let comment = rule.split_once("--comment ").map_or("", |(_, rest)| rest);
-            let comment = comment
-                .strip_prefix('"')
-                .and_then(|rest| rest.split('"').next())
-                .unwrap_or_else(|| comment.split(' ').next().unwrap_or(""));
-            let (port, goal) = (value("--dport", ""), value("--to-destination", ""));
-            let mut more = if comment.is_empty() { String::new() } else { format!(" /* {comment} */") };
-            more.extend((!port.is_empty()).then(|| format!(" {protocol} dpt:{port}")));
-            more.extend((!goal.is_empty()).then(|| format!(" to:{goal}")));
-            text.push_str(&format!("{target:<10} {protocol:<4} --  {source:<20} {to:<20}{more}\n"));
+        if !text.is_empty() {
+            text.push('\n');
         }
-        text.push('\n');
+        text.push_str(&format!("Chain {name} ({about})\n{}{}\n", number(&"num"), rule_listing::HEAD));
+        for (at, rule) in rules.iter().enumerate() {
+            text.push_str(&format!("{}{}\n", number(&(at + 1)), rule_listing::row(rule, options.has("-n --numeric"))));
+        }
     }
     process.print(text).await;
     0

@@ -4,6 +4,7 @@ pub mod firewall;
 mod links;
 pub mod old;
 mod reach;
+mod rule_listing;
 mod show;
 
 use std::rc::Rc;
