@@ -80,6 +80,7 @@ impl Local {
         let mut machine = Self::on(setup.clone(), code, os, net, hosting, guests);
         machine.base = setup.has_base.then(|| base::build(setup, code, &machine.net, &machine.guests));
         machine.initial_files = Some(machine.os.files().snapshot());
+        provision::remove_unused_data_dir(&machine.os.files(), setup);
         machine.initial_base_files = machine.base.as_ref().map(|base| base.files().snapshot());
         if setup.kubelet {
             let session = machine.log_in();

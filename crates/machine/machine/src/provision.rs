@@ -23,6 +23,8 @@ const ADMIN: &str = "/etc/kubernetes/admin.conf";
 const KUBELET: &str = "/etc/kubernetes/kubelet.conf";
 /// The folder of kubeadm for static pod manifests.
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
+/// The usual data directory of etcd.
+const ETCD_DATA: &str = "/var/lib/etcd";
 /// etcd's manifest from kubeadm.
 const ETCD_MANIFEST: &str = include_str!("etcd.yaml");
 
@@ -41,7 +43,7 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
         let _ = files.mkdir_all(directory);
     }
     if !setup.nodes.is_plain() {
-        let _ = files.mkdir_all("/var/lib/etcd");
+        let _ = files.mkdir_all(ETCD_DATA);
     }
     let _ = files.write("/etc/hostname", host_name(setup) + "\n");
     if !setup.neighbors.is_empty() {
@@ -56,7 +58,7 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
         }
     }
     if setup.kubelet {
-        for directory in [MANIFESTS, "/var/lib/etcd"] {
+        for directory in [MANIFESTS, ETCD_DATA] {
             let _ = files.mkdir_all(directory);
         }
         let _ = files.write(&format!("{MANIFESTS}/etcd.yaml"), ETCD_MANIFEST);
@@ -72,6 +74,15 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
     }
     install_own_programs(&os, code, net, hosting, setup);
     os
+}
+
+/// Removes etcd's data directory from a machine that starts without etcd. It still counts among the initial files,
+/// because it is part of the digest in stored disks, and a replay that changes the digest is not used.
+pub(crate) fn remove_unused_data_dir(files: &Files, setup: &Setup) {
+    if !setup.etcd && !setup.kubelet {
+        // A plain machine never had it.
+        let _ = files.remove_all(ETCD_DATA);
+    }
 }
 
 /// The host name of the learner's machine.

@@ -403,3 +403,12 @@ fn measure_a_session_of_20_hours() {
     measure("from disks", &mut || drop(Tab::open(session.clone())));
     println!("{}", Tab::open(session).run("kubectl get nodes,pods -A; date"));
 }
+
+#[test]
+fn a_bare_node_has_no_data_directory_but_the_digest_of_one_that_does() {
+    let mut tab = Tab::new(Setup::BareNodes(Nodes::FEW)).keeps("test ! -e /var/lib/etcd");
+    let before = tab.archive().disks.work;
+
+    tab.succeed("mkdir /var/lib/etcd");
+    assert_eq!(tab.archive().disks.work, before);
+}
