@@ -156,6 +156,8 @@ pub struct ControllerManager {
     /// Whether each controller is enabled (`--controllers`).
     is_on: Vec<bool>,
     ranges: options::Ranges,
+    /// Whether the ranges of the nodes still have to be compared with them, which only happens at the start.
+    must_check_ranges: bool,
     monitoring: options::Monitoring,
     log: Log,
 }
@@ -189,6 +191,7 @@ impl ControllerManager {
             serving: Invocation::default().serving(PORT),
             is_on: vec![true; CONTROLLERS.len()],
             ranges: options::Ranges::default(),
+            must_check_ranges: false,
             monitoring: options::Monitoring::default(),
             log: Log::new(Clock { epoch: config.epoch }),
         }
@@ -228,6 +231,7 @@ impl ControllerManager {
         for ((state, controller), _) in
             self.states.iter_mut().zip(CONTROLLERS).zip(&self.is_on).filter(|(_, is_on)| **is_on)
         {
+            self.must_check_ranges |= std::ptr::eq(*controller, &nodes::IPAM);
             controller.seeds.iter().for_each(|seed| state.queue.add((*seed).into(), out.cause()));
             let text = format!("\"Started controller\" controller={:?}", controller.account);
             self.log.info(now, "controllermanager.go:810", &text);
@@ -387,6 +391,13 @@ impl ControllerManager {
         if !self.elector.is_leader() || !self.client.synced() {
             return;
         }
+        if std::mem::take(&mut self.must_check_ranges)
+            && let Err(why) = self.ranges.check_nodes(self.client.cache(&kinds::NODES))
+        {
+            self.log.error(now, "controllermanager.go:265", &format!("\"Error starting controllers\" err={why:?}"));
+            return out.exit(1);
+        }
+
         let mut is_idle = false;
         while !is_idle {
             is_idle = true;
@@ -478,6 +489,7 @@ impl Actor for ControllerManager {
         self.elector = self.elector.restarted();
         self.states = vec![ControllerState::default(); CONTROLLERS.len()];
         self.calls.clear();
+        self.must_check_ranges = false;
     }
 
     fn wipe(&mut self) {}

@@ -2,6 +2,7 @@
 
 use certificate::Certificate;
 use kube_runtime::Invocation;
+use kube_runtime::client::Cache;
 use kube_runtime::clock::parse_duration;
 use kube_runtime::invocation::NO_CERTIFICATES;
 use kube_runtime::kubeconfig::Kubeconfig;
@@ -139,6 +140,8 @@ const MOST_RANGES: u32 = 1 << 16;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Ranges {
     first: u32,
+    /// The prefix length of the cluster's range.
+    whole: u32,
     /// The prefix length of a node's range.
     mask: u32,
     /// The number of ranges; `None` if nodes get none (`--allocate-node-cidrs`).
@@ -147,7 +150,7 @@ pub(super) struct Ranges {
 
 impl Default for Ranges {
     fn default() -> Self {
-        Self { first: u32::from(Ipv4Addr::new(10, 244, 0, 0)), mask: 24, count: Some(MOST_RANGES) }
+        Self { first: u32::from(Ipv4Addr::new(10, 244, 0, 0)), whole: 16, mask: 24, count: Some(MOST_RANGES) }
     }
 }
 
@@ -169,7 +172,29 @@ impl Ranges {
         }
 
         let count = if (first, whole) == (usual.first, 16) { MOST_RANGES } else { 1 << (mask - whole).min(16) };
-        Ok(Self { first, mask, count: Some(count) })
+        Ok(Self { first, whole, mask, count: Some(count) })
+    }
+
+    /// Checks the ranges that nodes already have (`pkg/controller/nodeipam/ipam`, `NewCIDRRangeAllocator`).
+    ///
+    /// # Errors
+    /// One is outside the cluster's range.
+    pub(super) fn check_nodes(self, nodes: &Cache) -> Result<(), String> {
+        let Some(count) = self.count else { return Ok(()) };
+        let Ok(cluster) = cidr::Ipv4Net::new(self.first.into(), self.whole as u8) else { return Ok(()) };
+        let has_grown = count == MOST_RANGES && nodes.all().count() as u64 > 1 << (self.mask - self.whole);
+        if has_grown {
+            return Ok(());
+        }
+
+        for node in nodes.all() {
+            let Some(range) = cidr::parse_v4(node.text("/spec/podCIDR")) else { continue };
+            if !cluster.contains(&range) && !range.contains(&cluster) {
+                let step = format!("failed to mark cidr[{range}] at idx [0] as occupied for node: {}", node.name());
+                return Err(format!("{step}: cidr {range} is out the range of cluster cidr {}", cluster.trunc()));
+            }
+        }
+        Ok(())
     }
 
     /// The range with this number. In large clusters, the numbers can exceed the cluster's range; the addresses then
