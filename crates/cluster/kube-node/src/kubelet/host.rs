@@ -260,7 +260,12 @@ impl Kubelet {
         })
     }
 
-    fn pod_context<'a>(&'a self, worker: &'a PodWorker, sandbox: &'a Sandbox, tokens: &'a Tokens) -> PodContext<'a> {
+    pub(super) fn pod_context<'a>(
+        &'a self,
+        worker: &'a PodWorker,
+        sandbox: &'a Sandbox,
+        tokens: &'a Tokens,
+    ) -> PodContext<'a> {
         let (pod, on_host_network) = (&worker.pod, sandbox.ip.is_empty());
         let hostname = match (on_host_network, pod.text("/spec/hostname")) {
             (true, _) => self.config.name.as_str(),
@@ -396,11 +401,7 @@ impl Kubelet {
             return false;
         };
         let target = target.id.clone();
-        let is_same = |one: &Probing| (&one.uid, &one.name, one.which) == (&probing.uid, &probing.name, probing.which);
-        let same = self.streams.probes.iter().find(|(_, one)| is_same(one)).map(|(number, _)| *number);
-        if let Some(number) = same {
-            self.streams.probes.remove(&number);
-            out.send(host, Msg::from(HostMsg::HangUp { id: number }));
+        if self.cancel_action(&probing.uid, &probing.name, probing.which, out).is_some() {
             return false;
         }
         self.streams.last += 1;
@@ -408,6 +409,14 @@ impl Kubelet {
         self.streams.probes.insert(self.streams.last, probing);
         out.send(host, Msg::from(HostMsg::Exec { id: self.streams.last, exec: Arc::new(exec) }));
         true
+    }
+
+    /// Ends the action of a probe or hook on the host, if one is running.
+    pub(super) fn cancel_action(&mut self, uid: &str, name: &str, which: &str, out: &mut Out) -> Option<Probing> {
+        let is_it = |one: &Probing| one.uid == uid && one.name == name && one.which == which;
+        let id = *self.streams.probes.iter().find(|(_, one)| is_it(one))?.0;
+        out.send(self.config.host?, Msg::from(HostMsg::HangUp { id }));
+        self.streams.probes.remove(&id)
     }
 
     /// Has the host respond to a client with the resource usage of the node.

@@ -8,7 +8,7 @@ use json::Value;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
 use net::{HttpRequest, Message, Request, Response};
-use sim::{Input, Micros, NodeId, Time};
+use sim::{Input, NodeId, Time};
 
 /// The ids of these requests begin here, so that they differ from those of the client for the API server.
 const FIRST_ID: u64 = 1 << 62;
@@ -88,8 +88,6 @@ pub(super) struct Pending {
     probe: ProbeKey,
     process: NodeId,
     target: Target,
-    /// When it times out.
-    pub(super) until: Time,
 }
 
 impl Pending {
@@ -130,13 +128,13 @@ impl Kubelet {
             None => Message::Dial { id },
         };
         out.send(process, Msg::Net(msg));
-        let until = now + Micros::secs(settings["timeoutSeconds"].as_u64().unwrap_or(1).max(1));
-        self.streams.local_probes.insert(id, Pending { probe, process, target, until });
+        self.streams.local_probes.insert(id, Pending { probe, process, target });
     }
 
-    /// The pending request of a probe, with its id.
-    pub(super) fn pending_probe(&self, probe: &ProbeKey) -> Option<(u64, &Pending)> {
-        self.streams.local_probes.iter().find(|(_, one)| one.probe == *probe).map(|(id, one)| (*id, one))
+    /// Gives up the request of a probe, if one is pending, and returns its address.
+    pub(super) fn cancel_request(&mut self, uid: &str, name: &str, which: &str) -> Option<Target> {
+        let id = *self.streams.local_probes.iter().find(|(_, one)| one.is_of(uid, name) && one.probe.2 == which)?.0;
+        self.streams.local_probes.remove(&id).map(|pending| pending.target)
     }
 
     /// Handles a response to a probe, or a broken connection.
@@ -164,11 +162,6 @@ impl Kubelet {
             }
             _ => {}
         }
-    }
-
-    /// Handles the timeout of a request.
-    pub(super) fn time_out_probe(&mut self, now: Time, id: u64, out: &mut Out) {
-        self.end_probe(now, id, |target| Err(target.timed_out()), out);
     }
 
     fn end_probe(&mut self, now: Time, id: u64, result: impl FnOnce(&Target) -> Result<(), String>, out: &mut Out) {

@@ -74,7 +74,7 @@ impl Kubelet {
         let mut due = Vec::new();
         for (uid, worker) in self.workers.iter().filter(|(_, worker)| worker.lifecycle == Lifecycle::Active) {
             due.extend(
-                worker.probes.iter().filter(|(_, probe)| probe.next <= now).map(|(key, _)| (uid.clone(), key.clone())),
+                worker.probes.iter().filter(|(_, probe)| probe.due() <= now).map(|(key, _)| (uid.clone(), key.clone())),
             );
         }
         for (uid, (name, which)) in due {
@@ -85,8 +85,34 @@ impl Kubelet {
                 self.run_hook(&uid, &name, which, out);
                 continue;
             }
-            self.start_probe(now, &uid, &name, which, out);
+            if self.probe_mut(&uid, &name, which).and_then(|probe| probe.deadline.take()).is_some() {
+                self.time_out_probe(now, &uid, &name, which, out);
+            }
+            if self.probe_mut(&uid, &name, which).is_some_and(|probe| probe.next <= now) {
+                self.start_probe(now, &uid, &name, which, out);
+            }
         }
+    }
+
+    fn probe_mut(&mut self, uid: &str, name: &str, which: &'static str) -> Option<&mut Probe> {
+        self.workers.get_mut(uid)?.probes.get_mut(&(name.to_owned(), which))
+    }
+
+    /// Ends a run that has reached its `timeoutSeconds`.
+    fn time_out_probe(&mut self, now: Time, uid: &str, name: &str, which: &'static str, out: &mut Out) {
+        let request = self.cancel_request(uid, name, which);
+        let printed = self.cancel_action(uid, name, which, out).unwrap_or_default().printed;
+        let is_running =
+            self.runtime.sandbox(uid).and_then(|one| one.last(name)).is_some_and(|last| last.is_running(now));
+        let Some(spec) = self.workers.get(uid).and_then(|worker| worker.container(name)).filter(|_| is_running) else {
+            return;
+        };
+
+        let found = match request {
+            Some(target) => Err(target.timed_out()),
+            None => result_at_timeout(spec, &spec[which], &self.address_of(uid), &printed),
+        };
+        self.record_result(now, uid, name, which, found, out);
     }
 
     fn start_probe(&mut self, now: Time, uid: &str, name: &str, which: &'static str, out: &mut Out) {
@@ -103,7 +129,9 @@ impl Kubelet {
         let Some(probe) = worker.probes.get_mut(&(name.to_owned(), which)) else { return };
         let period = Micros::secs(setting("periodSeconds", 10).unsigned_abs());
         let passes = process.is_some() && probe.verdict == Some(true) && probe.failed == 0;
-        probe.next = now + if passes { period.max(PASSED) } else { period };
+        // As with Go's ticker, a late run does not shift the following ones.
+        let to_next_tick = Micros(period.0 - now.since(probe.next).0 % period.0);
+        probe.next = now + if passes { to_next_tick.max(PASSED) } else { to_next_tick };
         if which == "startupProbe" && probe.verdict == Some(true) {
             probe.next = now + NEVER;
             return;
@@ -111,17 +139,10 @@ impl Kubelet {
         if !is_running || starts {
             return;
         }
+
+        probe.deadline = Some(now + timeout(&spec[which]));
         if let Some(process) = process.filter(|_| port(spec, &spec[which]).is_some()) {
-            let key = (uid.to_owned(), name.to_owned(), which);
-            match self.pending_probe(&key).map(|(id, pending)| (id, pending.until)) {
-                Some((_, until)) if until > now => {
-                    let probe = self.workers.get_mut(uid).and_then(|worker| worker.probes.get_mut(&(key.1, which)));
-                    probe.into_iter().for_each(|probe| probe.next = probe.next.min(until));
-                }
-                Some((id, _)) => self.time_out_probe(now, id, out),
-                None => self.probe_process(now, key, process, spec, out),
-            }
-            return;
+            return self.probe_process(now, (uid.to_owned(), name.to_owned(), which), process, spec, out);
         }
         if let Some(name_of_port) = unknown_port(spec, &spec[which]) {
             let why = format!("strconv.Atoi: parsing {name_of_port}: invalid syntax");
@@ -137,17 +158,11 @@ impl Kubelet {
             Handler::Port(port, request) => (vec![request], Some(port)),
         };
         let probing = Probing { uid: uid.to_owned(), name: name.to_owned(), which, printed: String::new() };
-        if !self.run_probe(probing, command.clone(), port, out) {
-            // The previous action has timed out.
-            let seconds = spec[which]["timeoutSeconds"].as_u64().unwrap_or(1).max(1);
-            let found = match (self.config.host, port) {
-                (Some(_), None) => {
-                    Err(format!("command timed out: {:?} timed out after {seconds}s", command.join(" ")))
-                }
-                (Some(_), Some(_)) => Err(Target::of(spec, &spec[which], &self.address_of(uid)).timed_out()),
-                (None, _) => Ok(()),
-            };
-            self.record_result(now, uid, name, which, found, out);
+        // The previous container may have left an action behind.
+        self.cancel_action(uid, name, which, out);
+        if !self.run_probe(probing, command, port, out) {
+            // Without a host, containers have no programs that could fail.
+            self.record_result(now, uid, name, which, Ok(()), out);
         }
     }
 
@@ -188,6 +203,9 @@ impl Kubelet {
 
     /// Reports a probe that could not be run. It has no result.
     fn probe_errored(&mut self, now: Time, uid: &str, name: &str, which: &'static str, why: &str, out: &mut Out) {
+        if let Some(probe) = self.probe_mut(uid, name, which) {
+            probe.deadline = None;
+        }
         let Some(worker) = self.workers.get(uid) else { return };
         let message = format!("{} probe errored and resulted in unknown state: {why}", title(which));
         let event = EventSpec::warning(&worker.pod, "", "Unhealthy", message).at(field_path(&worker.pod, name));
@@ -209,6 +227,7 @@ impl Kubelet {
         let Some(spec) = container(&pod, name) else { return };
         let setting = |field: &str, other: i64| spec[which][field].as_i64().unwrap_or(other).max(1);
         let Some(probe) = worker.probes.get_mut(&(name.to_owned(), which)) else { return };
+        probe.deadline = None;
         let before = probe.verdict;
         match found {
             Ok(()) => {
@@ -330,7 +349,7 @@ fn grpc_result(spec: &Value, probe: &Value, ip: &str, age: Micros) -> Result<(),
             "error: health rpc probe failed: rpc error: code = NotFound desc = unknown service".into()
         }
         None => {
-            let limit = format_duration(Micros::secs(probe["timeoutSeconds"].as_u64().unwrap_or(1).max(1)));
+            let limit = format_duration(timeout(probe));
             format!("timeout: failed to connect service \"{ip}:{port}\" within {limit}: context deadline exceeded")
         }
     })
@@ -341,6 +360,23 @@ pub(super) fn port(spec: &Value, probe: &Value) -> Option<u16> {
     let port = ["httpGet", "tcpSocket"].iter().find_map(|sort| probe[*sort].get("port"))?;
     let named = || spec["ports"].as_array()?.iter().find(|one| one["name"] == *port)?["containerPort"].as_u64();
     u16::try_from(port.as_u64().or_else(named)?).ok()
+}
+
+fn timeout(probe: &Value) -> Micros {
+    Micros::secs(probe["timeoutSeconds"].as_u64().unwrap_or(1).max(1))
+}
+
+/// The result of a probe whose action has not ended in time.
+fn result_at_timeout(spec: &Value, probe: &Value, ip: &str, printed: &str) -> Result<(), String> {
+    if let Handler::Command(command) = handler(spec, probe) {
+        let limit = format_duration(timeout(probe));
+        return Err(format!("command timed out: {:?} timed out after {limit}", command.join(" ")));
+    }
+    if probe["httpGet"].is_object() && printed.is_empty() {
+        return Err(Target::of(spec, probe, ip).timed_out());
+    }
+    // The kernel accepts a connection even for a program that hangs, and a server need not close it after its response.
+    result(spec, probe, ip, printed, &Ok(0))
 }
 
 /// The result of a probe, from the output of its action.

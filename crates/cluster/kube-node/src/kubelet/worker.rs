@@ -46,12 +46,22 @@ pub(super) enum Lifecycle {
 /// A probe of a container.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Probe {
+    /// The next tick of its period.
     pub(super) next: Time,
+    /// When the run in progress times out.
+    pub(super) deadline: Option<Time>,
     pub(super) passed: i64,
     pub(super) failed: i64,
     /// The last result, if there is one.
     pub(super) verdict: Option<bool>,
     pub(super) last_failure: String,
+}
+
+impl Probe {
+    /// When the kubelet has to attend to it. A tick waits for the end of the run in progress.
+    pub(super) fn due(&self) -> Time {
+        self.deadline.unwrap_or(self.next)
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -274,7 +284,7 @@ impl Kubelet {
             Stage::Idle if worker.pending => Some(worker.next_relist(self.relist)),
             Stage::Idle => worker.retry_at.map(|at| at.max(worker.next_relist(self.relist))),
         };
-        let probes = worker.probes.values().map(|probe| probe.next);
+        let probes = worker.probes.values().map(Probe::due);
         let doubted = worker.reconcile_at.filter(|_| worker.status_call.is_none());
         let probes = probes.filter(|_| worker.lifecycle == Lifecycle::Active);
         let leaving = worker.pre_stop.values().map(|one| one.until);
