@@ -7,6 +7,7 @@ pub const INSTALLED_FILES: &str = "installed files";
 
 mod actor;
 mod admission;
+mod api_references;
 mod backoff;
 mod by_hand;
 mod cni;

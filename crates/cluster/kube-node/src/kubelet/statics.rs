@@ -367,7 +367,14 @@ pub(super) fn manifest(content: &[u8]) -> Result<Value, String> {
     defaults::apply(resource, &mut pod);
     let mut faults = Faults::default();
     validate::create(resource, &pod, &mut faults);
-    if faults.is_empty() { Ok(first) } else { Err(format!("invalid pod: [{}]", faults.texts().join(" "))) }
+    if !faults.is_empty() {
+        return Err(format!("invalid pod: [{}]", faults.texts().join(" ")));
+    }
+
+    match super::api_references::first(&pod.into()) {
+        Some(resource) => Err(format!("static pods may not reference {resource}")),
+        None => Ok(first),
+    }
 }
 
 /// Creates the pod for a manifest on this node.
