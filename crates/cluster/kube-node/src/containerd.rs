@@ -5,7 +5,7 @@ use crate::toml;
 use json::Value;
 use kube_runtime::{Clock, Daemon, Log, Summary};
 use kube_runtime::{Msg, Note};
-use machine_api::node::{Request, Response, Service};
+use machine_api::node::{Cri, Request, Response, Service};
 use sim::{Actor, Input, Out, Time};
 
 pub(crate) const CONFIG: &str = "/etc/containerd/config.toml";
@@ -68,6 +68,8 @@ pub struct Containerd {
     clock: Clock,
     /// The configuration for its next start.
     file: Option<Vec<u8>>,
+    /// The configuration of its last start.
+    settings: Settings,
     log: Log,
 }
 
@@ -75,14 +77,17 @@ impl Containerd {
     /// `epoch` is the Unix time at which the simulation starts, in seconds.
     pub fn new(epoch: u64) -> Self {
         let clock = Clock { epoch };
-        Self { clock, file: None, log: Log::new(clock) }
+        Self { clock, file: None, settings: Settings::default(), log: Log::new(clock) }
     }
 
     fn start(&mut self, now: Time, out: &mut Out<Msg, Note>) {
         let line = |text: &str| format!("time={:?} level=info msg={text:?}", self.clock.micros(now));
         self.log.raw(line("starting containerd"));
         match Settings::of(self.file.as_deref()) {
-            Ok(_) => self.log.raw(line("containerd successfully booted")),
+            Ok(settings) => {
+                self.log.raw(line("containerd successfully booted"));
+                self.settings = settings;
+            }
             Err(why) => {
                 self.log.raw(format!("containerd: {why}"));
                 out.exit(1);
@@ -126,7 +131,10 @@ impl Daemon for Containerd {
     }
 
     fn answer(&self, request: &Request, _now: Time) -> Option<Response> {
-        let lines = || Response::Journal(self.log.lines().cloned().collect());
-        (*request == Request::Journal(Service::Containerd)).then(lines)
+        match request {
+            Request::Journal(Service::Containerd) => Some(Response::Journal(self.log.lines().cloned().collect())),
+            Request::Cri(Cri::HasPlugin) => Some(Response::HasPlugin(!self.settings.lacks_cri)),
+            _ => None,
+        }
     }
 }

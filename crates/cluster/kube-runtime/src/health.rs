@@ -25,7 +25,7 @@ pub fn answer(input: &Input<Msg>, mode: &str, out: &mut Out<Msg, Note>) -> bool 
 }
 
 /// The HTTP request in an input, with its sender and id.
-pub(crate) fn request(input: &Input<Msg>) -> Option<((sim::NodeId, u64), &net::HttpRequest)> {
+pub fn request(input: &Input<Msg>) -> Option<((sim::NodeId, u64), &net::HttpRequest)> {
     let Input::Message { from, msg: Msg::Net(Message::Call { id, request: Request::Http(request), .. }) } = input
     else {
         return None;
@@ -34,6 +34,6 @@ pub(crate) fn request(input: &Input<Msg>) -> Option<((sim::NodeId, u64), &net::H
 }
 
 /// Responds to such a request.
-pub(crate) fn reply((to, id): (sim::NodeId, u64), response: HttpResponse, out: &mut Out<Msg, Note>) {
+pub fn reply((to, id): (sim::NodeId, u64), response: HttpResponse, out: &mut Out<Msg, Note>) {
     out.send(to, Message::Reply { id, result: Ok(Response::Http(response)) }.into());
 }

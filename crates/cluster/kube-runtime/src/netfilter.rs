@@ -237,7 +237,8 @@ impl Table {
         node::Table { name: name.to_owned(), chains: built_in.chain(own).collect() }
     }
 
-    fn count(&self) -> usize {
+    /// The number of rules.
+    pub fn count(&self) -> usize {
         self.chains.values().map(Vec::len).sum()
     }
 }

@@ -52,7 +52,7 @@ pub(crate) fn sockets(member: &Member) -> impl Iterator<Item = Socket> {
 fn process(member: &Member) -> Process {
     let urls = format!("--listen-client-urls http://127.0.0.1:{}", member.client_port);
     let command_line = format!("etcd --name {} --data-dir {} {urls}", member.name, member.data_dir);
-    Process { pid: number(member.node), command_line }
+    Process { pid: number(member.node), uid: 0, command_line }
 }
 
 impl World {

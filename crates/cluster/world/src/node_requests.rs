@@ -84,18 +84,23 @@ impl World {
         let tasks = self.cluster.answer(&process_name(Service::Kubelet, node), &Request::Cri(Cri::Tasks));
         let Some(Response::Tasks(tasks)) = tasks else { return None };
         let task = tasks.into_iter().find(|task| task.pid == pid)?;
-        self.change_runtime(node, RuntimeVerb::StopContainer, task.id)
+        let verb = if task.is_pause() { RuntimeVerb::StopSandbox } else { RuntimeVerb::StopContainer };
+        self.change_runtime(node, verb, task.id)
     }
 
     /// The processes of a node outside its shell.
     fn processes(&self, node: &str) -> Vec<Process> {
-        let mut processes = vec![Process { pid: 1, command_line: "/sbin/init".into() }];
+        let mut processes = vec![Process { pid: 1, uid: 0, command_line: "/sbin/init".into() }];
         for (service, line) in [(Service::Containerd, "/usr/bin/containerd"), (Service::Kubelet, KUBELET_LINE)] {
             // The shell lists a process that you have started there.
             let process = self
                 .running(&process_name(service, node))
                 .filter(|process| self.links.values().all(|link| link.node != *process));
-            processes.extend(process.map(|process| Process { pid: number(process), command_line: line.into() }));
+            processes.extend(process.map(|process| Process {
+                pid: number(process),
+                uid: 0,
+                command_line: line.into(),
+            }));
         }
         let kubelet = process_name(Service::Kubelet, node);
         if let Some(Response::Processes(in_containers)) = self.cluster.answer(&kubelet, &Request::Processes) {

@@ -6,6 +6,7 @@ use etcd::apply::MEMORY_QUOTA;
 use etcd::server::Server;
 use machine_api::{Arrival, Message, node};
 use net::{Request, Response};
+use protocol::decisions::{Component, Decisions};
 
 /// The most writes that wait for their response. A client that has gone leaves its call behind.
 const WRITES_MAX: usize = 64;
@@ -61,12 +62,34 @@ impl World {
         }
     }
 
+    /// Gives a notice if a call asks for the metrics of kube-proxy.
+    pub(crate) fn review_metrics_request(&mut self, message: &Message) {
+        if let Message::Call { request: Request::Http(request), .. } = message
+            && kube_node::proxy::asks_for_metrics(request)
+        {
+            let text = "Kubarium's kube-proxy only reports the number of its rules, while a real one also counts and times \
+                its updates; `iptables-save` shows the rules themselves.";
+            self.machine.notice(text.to_owned());
+        }
+    }
+
+    /// Whether a controller manager is at work, so that a new workload is about to get its pods.
+    fn has_controllers(&self) -> bool {
+        let (nodes, program) = (self.cluster.setup().nodes, protocol::Program::ControllerManager);
+        let names = (0..nodes.count()).map(|index| nodes.process("kube-controller-manager", &nodes.name(index)));
+        names.filter_map(|name| self.running(&name)).any(|process| {
+            let decisions = crate::decisions::ask(&self.cluster, process, Component::Program(program), self.now());
+            matches!(decisions, Some(Decisions::Controllers(loops)) if loops.is_leader)
+        })
+    }
+
     /// Remembers a call if it stores an object, or lists pods sooner after that than a real program could.
     pub(crate) fn note_write(&mut self, message: &Message) {
         self.writes.extend(write_of(message));
         if let Message::Call { id, request: Request::Http(request), .. } = message
             && request.target.contains("/pods?")
             && self.workload_created.is_some_and(|at| self.now() < at + KUBECTL_START)
+            && self.has_controllers()
         {
             self.writes.push(*id);
         }
@@ -86,7 +109,9 @@ impl World {
         let Some(at) = self.writes.iter().position(|write| write == id) else { return };
         self.writes.remove(at);
         let Ok(object) = json::from_slice(&response.body) else { return };
-        if response.status == 201 && object["spec"]["template"].is_object() {
+        let spec = &object["spec"];
+        let is_idle = spec["replicas"].as_i64() == Some(0) || spec["paused"] == true || spec["suspend"] == true;
+        if response.status == 201 && spec["template"].is_object() && !is_idle {
             self.workload_created = Some(self.now());
         }
         if response.status == 201 {

@@ -419,6 +419,7 @@ impl World {
             }
             self.note_write(&sending.message);
             self.review_log_request(&sending.message);
+            self.review_metrics_request(&sending.message);
             self.note_request(&sending);
             self.note_etcd_call(&sending);
             self.cluster.inject(sending);

@@ -1,6 +1,7 @@
 //! The images of a control plane (`cmd/kubeadm/app/images`).
 
 use etcd_api::release::kubeadm_tag;
+use program::versions::PAUSE;
 
 use crate::upgrade::numbers;
 
@@ -8,7 +9,6 @@ use crate::upgrade::numbers;
 pub const REPOSITORY: &str = "registry.k8s.io";
 /// The versions for this release (`cmd/kubeadm/app/constants`).
 pub const COREDNS: &str = "v1.14.1";
-const PAUSE: &str = "3.10.1";
 
 /// The last minor release of Kubernetes for which newer releases of kubeadm install etcd 3.5.
 const LAST_WITH_ETCD_3_5: u32 = 33;

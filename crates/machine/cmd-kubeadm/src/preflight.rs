@@ -56,7 +56,7 @@ pub async fn machine(cli: &Cli, node: &Registration<'_>) -> Result<Vec<Check>, F
     }
     let error =
         read(FORWARD).filter(|value| value.trim() != "1").map(|_| format!("{FORWARD} contents are not set to 1"));
-    Ok(vec![node.check_runtime(cli), Check { name: format!("FileContent-{}", FORWARD.replace('/', "-")), error }])
+    Ok(vec![node.check_runtime(cli).await, Check { name: format!("FileContent-{}", FORWARD.replace('/', "-")), error }])
 }
 
 /// Checks that no process listens on a port.

@@ -88,18 +88,27 @@ impl Registration<'_> {
     }
 
     /// Checks that the container runtime listens on the socket. Only containerd does.
-    pub fn check_runtime(&self, cli: &Cli) -> Check {
+    pub async fn check_runtime(&self, cli: &Cli) -> Check {
         let given = Some(cli.flags.text("cri-socket")).filter(|socket| !socket.is_empty());
         let socket = given.or(self.field("criSocket").as_str()).unwrap_or(CONTAINERD);
         let path = socket.trim_start_matches("unix://");
-        let error = (path.trim_start_matches("/var") != CONTAINERD).then(|| {
-            format!(
-                "could not connect to the container runtime: failed to create new CRI runtime service: validate service \
-                 connection: validate CRI v1 runtime API for endpoint \"unix://{path}\": rpc error: code = Unavailable \
-                 desc = connection error: desc = \"transport: Error while dialing: dial unix {path}: connect: no such \
-                 file or directory\""
-            )
-        });
+
+        let why = if path.trim_start_matches("/var") != CONTAINERD {
+            Some(format!(
+                "validate service connection: validate CRI v1 runtime API for endpoint \"unix://{path}\": rpc error: code = \
+                 Unavailable desc = connection error: desc = \"transport: Error while dialing: dial unix {path}: connect: \
+                 no such file or directory\""
+            ))
+        } else if let Some(services) = cli.node.as_ref().and_then(|node| node.services())
+            && services.has_cri_plugin().await == Some(false)
+        {
+            Some(machine_api::node::missing_cri_plugin(&format!("unix://{path}")))
+        } else {
+            None
+        };
+
+        let step = "could not connect to the container runtime: failed to create new CRI runtime service";
+        let error = why.map(|why| format!("{step}: {why}"));
         Check { name: "CRI".into(), error }
     }
 }

@@ -101,7 +101,7 @@ async fn reset(cli: &Cli) -> Result<(), Failure> {
     node.run_kubelet(false);
     cli.process.sleep(SECOND).await;
     cli.println("[reset] Unmounting mounted directories in \"/var/lib/kubelet\"");
-    if let Some(why) = Registration(&json::Value::Null).check_runtime(cli).error {
+    if let Some(why) = Registration(&json::Value::Null).check_runtime(cli).await.error {
         cli.eprintln(format_args!("W [reset] Failed to remove containers: {why}"));
         cli.process
             .notice("Kubarium's kubeadm reset removes the containers of containerd, whatever --cri-socket names.");

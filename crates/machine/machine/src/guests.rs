@@ -238,7 +238,7 @@ impl Transport for FromNode {
             let net = self.net.clone();
             let to = to.clone();
             return Box::pin(async move {
-                if net.has_pod_at(&to).await {
+                if net.is_open_on_node(&to).await {
                     return Ok(());
                 }
                 net.record_failure(command, &to, &CallError::Refused);

@@ -502,7 +502,7 @@ impl Transport for Net {
         let to = to.clone();
         Box::pin(async move {
             match call.next().await {
-                Err(CallError::Refused) if call.net.has_pod_at(&to).await => Ok(()),
+                Err(CallError::Refused) if call.net.is_open_on_node(&to).await => Ok(()),
                 result => result.map(drop).inspect_err(|error| call.net.record_failure(command, &to, error)),
             }
         })

@@ -98,7 +98,7 @@ async fn write_processes(files: Files, services: Services) {
         let _ = files.remove_all(&format!("/proc/{name}"));
     }
     let ended = |words: &[String]| words.iter().map(|word| format!("{word}\0")).collect::<String>();
-    for Process { pid, command_line } in processes {
+    for Process { pid, command_line, .. } in processes {
         let task: Option<&Task> = tasks.iter().find(|task| task.pid == pid);
         let name = shell::path::file_name(command_line.split(' ').next().unwrap_or_default());
         let ((uid, gid), capabilities) = task.map_or(((0, 0), (1 << 41) - 1), |task| (task.user, task.capabilities));
@@ -125,7 +125,7 @@ impl Outside for Processes {
         let services = self.0.clone();
         Box::pin(async move {
             let all = services.processes().await.unwrap_or_default().into_iter();
-            all.map(|Process { pid, command_line }| (pid, command_line)).collect()
+            all.map(|Process { pid, command_line, .. }| (pid, command_line)).collect()
         })
     }
 

@@ -120,10 +120,12 @@ impl Services {
         fn journal(service: Service) -> Journal(Vec<String>) = Request::Journal(service);
         /// The running and the exited containers, the newest first.
         fn containers() -> Containers(Vec<Container>) = Request::Cri(Cri::Containers);
-        /// The first processes of the running containers.
+        /// The first processes of the running containers, including the pause containers.
         fn tasks() -> Tasks(Vec<Task>) = Request::Cri(Cri::Tasks);
         /// The connections that have recently passed the node's rules.
         fn recent_connections() -> Connections(Vec<Connection>) = Request::Connections;
+        /// Whether containerd has loaded its plugin for the CRI.
+        fn has_cri_plugin() -> HasPlugin(bool) = Request::Cri(Cri::HasPlugin);
         /// The sandboxes of the pods.
         fn sandboxes() -> Sandboxes(Vec<Sandbox>) = Request::Cri(Cri::Sandboxes);
         /// The images that the runtime has pulled.

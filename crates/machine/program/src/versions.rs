@@ -11,3 +11,5 @@ pub const CURL: &str = "8.14.1";
 pub const IPTABLES: &str = "1.8.11";
 pub const OPENSSL: &str = "3.5.1";
 pub const RUNC: &str = "1.3.4";
+/// The tag of the image `registry.k8s.io/pause`.
+pub const PAUSE: &str = "3.10.1";

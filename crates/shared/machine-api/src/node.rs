@@ -62,8 +62,18 @@ pub enum Cri {
     Resolve(String),
     /// Changes the image with this name, or the container or sandbox with this id.
     Change(RuntimeVerb, String),
-    /// The first processes of the running containers.
+    /// The first processes of the running containers, including the pause containers.
     Tasks,
+    /// Whether containerd has loaded its plugin for the CRI. Only `ctr` works without it.
+    HasPlugin,
+}
+
+/// What a client of the CRI reports if containerd runs without that plugin.
+pub fn missing_cri_plugin(endpoint: &str) -> String {
+    format!(
+        "validate service connection: validate CRI v1 runtime API for endpoint \"{endpoint}\": rpc error: code = \
+         Unimplemented desc = unknown service runtime.v1.RuntimeService"
+    )
 }
 
 /// The response to a [`Request`].
@@ -97,6 +107,7 @@ pub enum Response {
     /// Each with the uid of its pod.
     Peers(Vec<(String, net::Peer)>),
     Lookup(why::Lookup),
+    HasPlugin(bool),
 }
 
 /// A service that every Kubernetes node has.
@@ -179,6 +190,7 @@ pub enum ActiveState {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Process {
     pub pid: u32,
+    pub uid: u32,
     pub command_line: String,
 }
 
@@ -208,6 +220,13 @@ pub struct Task {
     pub ports: Vec<u16>,
     /// Its seccomp filter in JSON.
     pub seccomp: Option<String>,
+}
+
+impl Task {
+    /// Whether it belongs to the pause container, which holds the namespaces of its pod.
+    pub fn is_pause(&self) -> bool {
+        self.id == self.pod.sandbox_id()
+    }
 }
 
 /// An entry in the kernel's connection table.

@@ -4,6 +4,7 @@ use super::decisions::{QUERIES_MAX, describe_query};
 use super::dns::Reply;
 use super::traffic::Origin;
 use super::{Host, Running};
+use crate::proxy::metrics;
 use container_api::{Answer, Packet, PacketAnswer, PacketRequest, Query, short};
 use kube_runtime::client::Out;
 use kube_runtime::decisions::remember;
@@ -14,7 +15,6 @@ use sim::Micros;
 
 pub(super) const KUBELET_PORT: u16 = 10_250;
 const KUBELET_HEALTH_PORT: u16 = 10_248;
-const PROXY_METRICS_PORT: u16 = 10_249;
 /// The path of the kubelet's metrics for metrics-server.
 pub(super) const METRICS_PATH: &str = "/metrics/resource";
 /// How long a name server waits for another one (`plugin/forward`, `readTimeout`).
@@ -36,8 +36,11 @@ impl Host {
         }
         let response = match self.rules.health_checks.iter().find(|check| check.port == *port) {
             Some(check) => health(check),
-            None if *port == PROXY_METRICS_PORT && http.is_some_and(|request| request.target == "/proxyMode") => {
+            None if *port == metrics::PORT && http.is_some_and(|request| request.target == "/proxyMode") => {
                 HttpResponse::new(200, "text/plain; charset=utf-8", &self.rules.mode)
+            }
+            None if *port == metrics::PORT && http.is_some_and(|request| metrics::asks_for_metrics(request)) => {
+                metrics::response(&self.rules)
             }
             None => return false,
         };

@@ -16,6 +16,8 @@ use sim::{Micros, NodeId, Time};
 const KILLED: i64 = 137;
 /// The size of every image in bytes.
 const IMAGE_SIZE: u64 = 62_706_233;
+/// The user and the group of the image `pause`.
+const PAUSE_USER: u32 = 65_535;
 
 /// The full name of an image, with registry, folder and tag (`distribution/reference`, `ParseNormalizedNamed`).
 fn full_name(image: &str) -> String {
@@ -62,7 +64,7 @@ impl Kubelet {
                 Response::Resolve(self.runtime.look_up(name).map_err(|why| pull_error(name, Some(why))))
             }
             Cri::Tasks => Response::Tasks(self.list_tasks(now)),
-            Cri::Change(..) => return None,
+            Cri::Change(..) | Cri::HasPlugin => return None,
         })
     }
 
@@ -89,7 +91,7 @@ impl Kubelet {
         containers
     }
 
-    fn list_tasks(&self, now: Time) -> Vec<node::Task> {
+    pub(super) fn list_tasks(&self, now: Time) -> Vec<node::Task> {
         let mount = |mount: &container_api::Mount| {
             let source = mount.volume.on_node().map(str::to_owned);
             (mount.path.clone(), source, mount.read_only)
@@ -115,7 +117,36 @@ impl Kubelet {
                 seccomp: self.seccomp_filter(uid, &one.name),
             })
         };
-        self.all_containers().filter(|(.., one)| one.is_running(now)).filter_map(task).collect()
+        let running = self.all_containers().filter(|(.., one)| one.is_running(now));
+        let ready = self.runtime.sandboxes.iter().filter(|(_, sandbox)| sandbox.is_ready);
+        running.filter_map(task).chain(ready.map(|(uid, sandbox)| self.pause_task(uid, sandbox))).collect()
+    }
+
+    /// The process that holds the namespaces of a sandbox.
+    fn pause_task(&self, uid: &str, sandbox: &Sandbox) -> node::Task {
+        let pod = pod(uid, sandbox);
+        let hostname = match self.workers.get(uid) {
+            Some(worker) => self.pod_context(worker, sandbox, &Default::default()).hostname.to_owned(),
+            None => pod.name.clone(),
+        };
+
+        node::Task {
+            id: pod.sandbox_id(),
+            pod,
+            pid: sandbox.pid,
+            args: vec!["/pause".to_owned()],
+            env: Vec::new(),
+            cwd: String::new(),
+            hostname,
+            user: (PAUSE_USER, PAUSE_USER),
+            capabilities: 0,
+            is_read_only: true,
+            is_on_host_network: sandbox.ip.is_empty(),
+            memory: None,
+            mounts: Vec::new(),
+            ports: Vec::new(),
+            seccomp: None,
+        }
     }
 
     fn list_sandboxes(&self) -> Vec<node::Sandbox> {

@@ -1,7 +1,6 @@
 //! The panels of a kubelet and of its node's container runtime, and their responses to tools on the node.
 
 use super::actor::Kubelet;
-use super::host::Tokens;
 use super::startup::Disk;
 use super::statics::MANIFESTS;
 use super::{BOOT_ID, INSTALLED_FILES};
@@ -10,9 +9,8 @@ use kube_runtime::Log;
 use kube_runtime::Msg;
 use kube_runtime::connection::{self, Access, Listener, Port};
 use kube_runtime::decisions::Inquiry;
-use kube_runtime::process::number;
 use kube_runtime::{Daemon, Summary};
-use machine_api::node::{Process, Request, Response, RuntimeVerb, Service, Socket};
+use machine_api::node::{Process, Request, Response, RuntimeVerb, Service, Socket, Task};
 use protocol::Program;
 use protocol::decisions::{Component, Decisions};
 use sim::{NodeId, Time};
@@ -104,15 +102,7 @@ impl Daemon for Kubelet {
 impl Kubelet {
     /// The first processes of the running containers.
     fn processes(&self, now: Time) -> Vec<Process> {
-        let mut processes = Vec::new();
-        for (uid, sandbox) in &self.runtime.sandboxes {
-            for one in sandbox.containers.iter().filter(|container| container.is_running(now)) {
-                let Some(container) = self.container_of(uid, &one.id, &Tokens::default()) else { continue };
-                let command_line = container.spec.args.join(" ");
-                let pid = one.process.map_or_else(|| container.spec.host_pid(), number);
-                processes.push(Process { pid, command_line });
-            }
-        }
-        processes
+        let process = |task: Task| Process { pid: task.pid, uid: task.user.0, command_line: task.args.join(" ") };
+        self.list_tasks(now).into_iter().map(process).collect()
     }
 }

@@ -102,9 +102,7 @@ impl Kubelet {
         let (disk, wrong) = (&self.setup.disk, |why: &str| failed(&format!("failed to run Kubelet: {why}")));
         self.runtime.settings = disk.runtime();
         if self.runtime.settings.lacks_cri {
-            let step = "validate CRI v1 runtime API for endpoint \"unix:///var/run/containerd/containerd.sock\"";
-            let why = "rpc error: code = Unimplemented desc = unknown service runtime.v1.RuntimeService";
-            return Err(wrong(&format!("validate service connection: {step}: {why}")));
+            return Err(wrong(&machine_api::node::missing_cri_plugin("unix:///var/run/containerd/containerd.sock")));
         }
         self.config.resources = Resources::of(config, disk).map_err(|why| wrong(&why))?;
         let Some(resource) = RESERVABLE.into_iter().find(|resource| self.config.allocatable(resource) < 0) else {

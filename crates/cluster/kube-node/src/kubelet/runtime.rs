@@ -17,6 +17,8 @@ const PULL: Micros = Micros::millis(600);
 const FAILED_PULL: Micros = Micros::millis(700);
 /// How long the runtime can be unavailable before the node is not ready.
 const PATIENCE: Micros = Micros::secs(30);
+/// The ids of pause processes begin above those of services and other containers.
+const FIRST_PAUSE_PID: u32 = 31_000;
 
 /// A container.
 #[derive(Clone, Debug)]
@@ -125,6 +127,8 @@ pub(super) struct Sandbox {
     pub(super) ip: String,
     pub(super) is_ready: bool,
     pub(super) made: Time,
+    /// The id of the process in its pause container.
+    pub(super) pid: u32,
     /// The namespace and name of the pod.
     pub(super) pod: (String, String),
     /// In the order of their start. For each name, the last two are kept.
@@ -168,6 +172,8 @@ pub(super) struct Pull {
 pub(super) struct Runtime {
     /// By the pod's uid.
     pub(super) sandboxes: SortedMap<String, Sandbox>,
+    /// The number of sandboxes that it has created since the boot.
+    sandboxes_made: u32,
     /// The pulled images, with their digests.
     images: SortedMap<String, Text>,
     /// The latest answers of the registry about images that are not in the table.
@@ -224,7 +230,9 @@ impl Runtime {
         // The containers in a sandbox that somebody has stopped count as earlier attempts.
         let containers = self.sandboxes.remove(pod.uid()).map_or(Vec::new(), |old| old.containers);
         let allocated = Some((specification(pod), None));
-        let sandbox = Sandbox { ip, is_ready: true, made: now, pod: name, containers, allocated };
+        let pid = FIRST_PAUSE_PID + self.sandboxes_made;
+        self.sandboxes_made += 1;
+        let sandbox = Sandbox { ip, is_ready: true, made: now, pid, pod: name, containers, allocated };
         self.sandboxes.insert(pod.uid().to_owned(), sandbox);
     }
 

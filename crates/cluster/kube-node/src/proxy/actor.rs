@@ -1,6 +1,7 @@
 //! The process: watches Services, and updates the kernel's rules at most once per second.
 
 use super::build::{PODS, build};
+use super::metrics;
 use kube_api::User;
 use kube_runtime::Clock;
 use kube_runtime::Log;
@@ -156,6 +157,11 @@ impl Actor for Proxy {
     type Note = Note;
 
     fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out) {
+        if let Some((caller, request)) = health::request(&input)
+            && metrics::asks_for_metrics(request)
+        {
+            return health::reply(caller, metrics::response(&self.rules), out);
+        }
         if health::answer(&input, &self.mode, out) {
             return;
         }

@@ -5,7 +5,9 @@
 
 mod actor;
 mod build;
+pub(crate) mod metrics;
 mod names;
 
 pub use actor::{Config, Proxy};
 pub use build::build;
+pub use metrics::asks_for_metrics;

@@ -27,6 +27,9 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
         ("date -s now", "keep their own time"),
         ("helm template wordpress --repo https://charts.bitnami.com/bitnami", "only a few charts"),
         ("echo 'kubeReserved: {memory: 1Gi}' >> /var/lib/kubelet/config.yaml", "100Mi too high"),
+        ("ssh worker1 docker run etcd", "run `etcd` with the same flags"),
+        ("curl -s localhost:10249/metrics", "only reports the number of its rules"),
+        (r"value=$(printf '\377')", "only UTF-8 text"),
         ("trivy version", "no program trivy"),
         ("ssh worker1 falco", "no program falco"),
         ("du --apparent-size /tmp", "the option --apparent-size of du"),
@@ -100,6 +103,15 @@ fn a_described_image_gives_no_notice_and_still_answers_in_a_fork() {
     }
     let (output, _) = typed(&mut world.fork(), "kubectl exec plain -- curl -s script localhost");
     assert!(output.contains("pod default/script") && output.contains("running on plain"), "{output}");
+}
+
+#[test]
+fn an_empty_list_gives_no_notice_if_no_pods_will_follow() {
+    let mut world = cluster();
+    assert_eq!(typed(&mut world, "kubectl create deploy none --image=nginx --replicas=0; kubectl get pods").1, [""; 0]);
+
+    typed(&mut world, "mv /etc/kubernetes/manifests/kube-controller-manager.yaml .");
+    assert_eq!(typed(&mut world, "kubectl create deploy web --image=nginx; kubectl get pods").1, [""; 0]);
 }
 
 #[test]

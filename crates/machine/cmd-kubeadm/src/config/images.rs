@@ -72,7 +72,7 @@ fn list(cli: &Cli) -> Result<(), Failure> {
 }
 
 async fn pull(cli: &Cli) -> Result<(), Failure> {
-    if let Some(why) = Registration(&json::Value::Null).check_runtime(cli).error {
+    if let Some(why) = Registration(&json::Value::Null).check_runtime(cli).await.error {
         return Err(Failure::plain(why));
     }
 

@@ -1,11 +1,11 @@
 //! The programs of containerd (`github.com/containerd/containerd/cmd`). `ctr` has a namespace for each client of the
 //! runtime: containers and images of the kubelet are in `k8s.io`. The other namespaces only contain images.
 
-use machine_api::node::{Container, Image, RuntimeVerb};
+use machine_api::node::{Image, RuntimeVerb, Task};
 use sha2::{Digest, Sha256};
 use shell::Process;
 
-use super::crictl::{fetch, refused};
+use super::crictl::{fetch, pause_image, refused};
 use program::Services;
 use program::versions::CONTAINERD;
 use shell::options::{self, Options, Spec, Style};
@@ -132,17 +132,12 @@ async fn carry_out(process: &Process, node: &Services, options: &Options) -> Res
     let is_listing = matches!(word(1), "ls" | "list");
     match word(0) {
         "containers" | "container" | "c" if is_listing => {
-            let found = if space == OF_KUBELET { node.containers().await.ok_or_else(refused)? } else { Vec::new() };
-            let cells = |one: &Container| vec![one.id.clone(), one.image.clone(), "io.containerd.runc.v2".to_owned()];
-            Ok(table(&["CONTAINER", "IMAGE", "RUNTIME"], found.iter().map(cells).collect(), is_quiet))
+            let rows = if space == OF_KUBELET { containers(node).await.ok_or_else(refused)? } else { Vec::new() };
+            Ok(table(&["CONTAINER", "IMAGE", "RUNTIME"], rows, is_quiet))
         }
         "tasks" | "task" | "t" if is_listing => {
-            let found = if space == OF_KUBELET { node.containers().await.ok_or_else(refused)? } else { Vec::new() };
-            let cells = |one: &Container| {
-                let state = if one.exit.is_none() { "RUNNING" } else { "STOPPED" };
-                let pid = one.id.bytes().take(6).fold(0_u32, |sum, byte| sum * 7 + u32::from(byte)) % 30_000 + 700;
-                vec![one.id.clone(), pid.to_string(), state.to_owned()]
-            };
+            let found = if space == OF_KUBELET { node.tasks().await.ok_or_else(refused)? } else { Vec::new() };
+            let cells = |task: &Task| vec![task.id.clone(), task.pid.to_string(), "RUNNING".to_owned()];
             Ok(table(&["TASK", "PID", "STATUS"], found.iter().map(cells).collect(), is_quiet))
         }
         "images" | "image" | "i" => images(process, node, space, &options.operands[1..], is_quiet).await,
@@ -162,6 +157,13 @@ async fn carry_out(process: &Process, node: &Services, options: &Options) -> Res
             .to_owned()),
         other => Err(format!("ctr: No help topic for '{}'\n", [other, word(1)].join(" ").trim())),
     }
+}
+
+/// The rows for the kubelet's containers. Unlike the CRI, containerd counts each sandbox as one.
+async fn containers(node: &Services) -> Option<Vec<Vec<String>>> {
+    let of_pods = node.containers().await?.into_iter().map(|one| (one.id, one.image));
+    let pauses = node.sandboxes().await?.into_iter().map(|one| (one.pod.sandbox_id(), pause_image()));
+    Some(of_pods.chain(pauses).map(|(id, image)| vec![id, image, "io.containerd.runc.v2".to_owned()]).collect())
 }
 
 /// `ctr images`: image names include registry, folder and tag.

@@ -35,7 +35,11 @@ async fn enter(process: &Process, node: &Services, options: &shell::options::Opt
     let program = words[0].clone();
     // With the container's files, the programs are those of its image.
     let in_container = task.as_ref().filter(|_| options.has("--all --mount"));
+    let missing = || (127, format!("failed to execute {program}: No such file or directory"));
     if let Some(task) = in_container {
+        if task.is_pause() {
+            return Err(missing());
+        }
         let streams =
             if process.stdin_is_terminal() && process.stdout_is_terminal() { &["-i", "-t"][..] } else { &["-i"] };
         let before = ["crictl", "exec"].iter().chain(streams).map(|word| (*word).to_owned()).chain([task.id.clone()]);
@@ -43,7 +47,7 @@ async fn enter(process: &Process, node: &Services, options: &shell::options::Opt
     }
     let (stdin, stdout, stderr) = (process.stdin.clone(), process.stdout.clone(), process.stderr.clone());
     let child = process.spawn(words, process.env.clone(), stdin, stdout, stderr);
-    let child = child.map_err(|_| (127, format!("failed to execute {program}: No such file or directory")))?;
+    let child = child.map_err(|_| missing())?;
     if let Some(task) =
         task.as_ref().filter(|task| in_container.is_none() && options.has("--net") && !task.is_on_host_network)
     {

@@ -208,11 +208,6 @@ pub async fn ps(process: &Process, found: &Rc<Environment>) -> i32 {
 /// All processes, sorted by id.
 async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
     let of_services = Services::of(found).processes().await.unwrap_or_default();
-    let of_service = |node::Process { pid, command_line }| {
-        // A script in the arguments does not break the table.
-        let args = command_line.replace('\n', " ");
-        Row { pid, parent: u32::from(pid != 1), user: "root".to_owned(), args, has_terminal: false, age: None }
-    };
     let accounts = text(process, "/etc/passwd");
     let name = |uid: u32| {
         if uid == 0 {
@@ -221,6 +216,11 @@ async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
         let fields = accounts.lines().map(|line| line.split(':').collect::<Vec<_>>());
         let mut known = fields.filter(|fields| fields.get(2) == Some(&uid.to_string().as_str()));
         known.next().map_or_else(|| uid.to_string(), |fields| fields[0].to_owned())
+    };
+    let of_service = |node::Process { pid, uid, command_line }| {
+        // A script in the arguments does not break the table.
+        let args = command_line.replace('\n', " ");
+        Row { pid, parent: u32::from(pid != 1), user: name(uid), args, has_terminal: false, age: None }
     };
     let everyone = process.everyone();
     // Processes started by a service manager have no terminal, because they have no shell as an ancestor.

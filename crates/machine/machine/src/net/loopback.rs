@@ -1,9 +1,9 @@
 //! Pods that answer at `localhost` on their node: those with a `hostPort` (the CNI plugin `portmap`), and those in the
-//! node's network.
+//! node's network. A port that the kubelet opens on all addresses is reached in the same way.
 
 use super::Net;
 use crate::hosting::Hosting;
-use machine_api::node::{Request, Response};
+use machine_api::node::{Request, Response, Socket};
 use machine_api::why::Connection;
 use program::host::Host;
 use program::transport::{Endpoint, Tls};
@@ -40,9 +40,9 @@ impl Net {
         Endpoint { host: self.address().to_owned(), port: to.port, tls }
     }
 
-    /// Whether a pod answers at an endpoint on the loopback interface. It asks the node's kernel without a packet, so a
-    /// closed port refuses a connection at once.
-    pub async fn has_pod_at(&self, to: &Endpoint) -> bool {
+    /// Whether a pod or the kubelet answers at an endpoint on the loopback interface. It asks the node's kernel without
+    /// a packet, so a closed port refuses a connection at once.
+    pub async fn is_open_on_node(&self, to: &Endpoint) -> bool {
         let address = self.address();
         let is_first = self.1.is_none();
         let has_server = self.listens(address, to.port) || is_first && self.listens(&to.host, to.port);
@@ -51,14 +51,16 @@ impl Net {
         let connection = Connection { source: address.into(), to: address.into(), port: to.port, is_udp: false };
         let answer = kernel.ask(Request::Route(connection)).await;
         let has_pod = matches!(answer, Some(Response::Route(route)) if route.listens || route.is_host_port);
+        let is_it = |socket: &Socket| socket.port == to.port && socket.address == "*";
+        let is_open = has_pod || kernel.services().sockets().await.unwrap_or_default().iter().any(is_it);
 
-        if has_pod && is_first {
+        if is_open && is_first {
             self.0.borrow_mut().pod_ports.push(to.port);
         }
-        has_pod
+        is_open
     }
 
-    /// Forgets the result of [`Net::has_pod_at`] before a new connection.
+    /// Forgets the result of [`Net::is_open_on_node`] before a new connection.
     pub(super) fn forget_pod_at(&self, to: &Endpoint) {
         self.0.borrow_mut().pod_ports.retain(|port| *port != to.port || !is_loopback(to));
     }

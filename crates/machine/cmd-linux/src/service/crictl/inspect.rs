@@ -113,10 +113,10 @@ pub(super) fn of_container(container: &Container, task: Option<&Task>) -> Value 
     info
 }
 
-/// The details of a sandbox. It has no process of its own here, so it shows that of a container, which has the same
-/// network.
+/// The details of a sandbox; `task` is its pause process while it runs.
 pub(super) fn of_sandbox(task: Option<&Task>) -> Value {
-    let mut info = json!({ "pid": task.map_or(0, |task| task.pid), "runtimeType": RUNTIME });
+    let mut info =
+        json!({ "pid": task.map_or(0, |task| task.pid), "image": super::pause_image(), "runtimeType": RUNTIME });
     if let Some(task) = task {
         info["runtimeSpec"] = json!({ "hostname": task.hostname, "linux": { "namespaces": namespaces(task) } });
     }

@@ -10,14 +10,14 @@ use base64::engine::general_purpose::STANDARD;
 use calendar::micros::SECOND;
 use json::{Value, json};
 use machine_api::Certificate;
-use machine_api::node::{Container, Image, RuntimeVerb, Sandbox, Usage};
+use machine_api::node::{Container, Image, RuntimeVerb, Sandbox, Usage, missing_cri_plugin};
 use shell::Process;
 
 pub use completion::complete;
 use inspect::inspect;
 use objects::{Object, short};
 use program::Services;
-use program::versions::{CONTAINERD, CRICTL};
+use program::versions::{CONTAINERD, CRICTL, PAUSE};
 use shell::options::Options;
 
 const CONFIG: &str = "/etc/crictl.yaml";
@@ -45,6 +45,22 @@ fn unreachable(why: &str) -> String {
         "FATA[0000] validate service connection: validate CRI v1 runtime API for endpoint \"{SOCKET}\": rpc error: code = \
          Unavailable desc = connection error: desc = \"transport: Error while dialing: dial unix {socket}: connect: {why}\"\n"
     )
+}
+
+/// Checks the connection to the runtime, as every command does first.
+async fn connect(process: &Process, node: &Services) -> Result<(), String> {
+    if denied_socket(process).is_some() {
+        return Err(unreachable("permission denied"));
+    }
+    if !node.has_cri_plugin().await.ok_or_else(refused)? {
+        return Err(format!("FATA[0000] {}\n", missing_cri_plugin(SOCKET)));
+    }
+    Ok(())
+}
+
+/// The image of the container that holds the namespaces of a sandbox.
+pub(crate) fn pause_image() -> String {
+    format!("registry.k8s.io/pause:{PAUSE}")
 }
 
 pub async fn run(process: Process, node: Services) -> i32 {
@@ -77,10 +93,11 @@ async fn carry_out(process: &Process, node: &Services, line: &Options) -> Result
     let (command, rest) = line.operands.split_first().map_or(("", &[][..]), |(first, rest)| (first.as_str(), rest));
     let id = rest.first().map_or("", String::as_str);
     let needs = |what: &str| if id.is_empty() { Err(format!("FATA[0000] {what} cannot be empty\n")) } else { Ok(()) };
+    if !matches!(command, "" | "config") {
+        connect(process, node).await?;
+    }
+
     match command {
-        _ if !matches!(command, "" | "config") && denied_socket(process).is_some() => {
-            Err(unreachable("permission denied"))
-        }
         "ps" => list::<Container>(process, node, line).await,
         "pods" => list::<Sandbox>(process, node, line).await,
         "images" | "image" | "img" => list::<Image>(process, node, line).await,

@@ -138,7 +138,7 @@ impl Object for Sandbox {
     }
 
     fn info(&self, tasks: &[Task]) -> Value {
-        super::inspect::of_sandbox(tasks.iter().find(|task| task.pod == self.pod))
+        super::inspect::of_sandbox(tasks.iter().find(|task| task.id == self.id()))
     }
 }
 
