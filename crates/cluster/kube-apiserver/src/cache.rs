@@ -8,12 +8,16 @@ use std::sync::Arc;
 use etcd::rpc::KeyValue;
 use json::Value;
 
+use crate::codec::{Owner, has_other_format};
 use crate::encryption::Encryption;
 use crate::meta;
 use crate::modes::Modes;
-use crate::undecodable::Undecodable;
+use crate::unreadable::{ReadError, Unreadable};
 use kube_api::Object;
 use kube_runtime::store::Store;
+
+/// The prefix of the definitions of custom resources.
+pub(super) const DEFINITIONS: &str = "/registry/apiextensions.k8s.io/customresourcedefinitions/";
 
 /// The number of changes that are kept for watches that start at an earlier revision.
 const MAX_CHANGES: usize = 4_096;
@@ -27,6 +31,8 @@ pub(super) struct Change {
     pub(super) before: Option<Object>,
     /// The new state; `None` if the object was deleted.
     pub(super) after: Option<Object>,
+    /// See [`Cache::is_named`].
+    pub(super) is_named: bool,
 }
 
 /// An object in a pending transaction. Several tasks can write the same object at a time; only one of them succeeds.
@@ -57,10 +63,12 @@ pub(super) struct Cache {
     /// The enabled authorizers.
     pub(super) modes: Modes,
     encryption: Arc<Encryption>,
-    /// Keys of objects that the encryption configuration now stores differently, so they are written even if they do
-    /// not change.
+    /// Keys of objects that the server would encrypt or encode differently, so they are written even if they do not
+    /// change.
     stale: BTreeSet<String>,
-    pub(super) undecodable: Undecodable,
+    /// These keys keep their last readable object.
+    pub(super) unreadable: Unreadable,
+    unnamed: BTreeSet<String>,
 }
 
 /// The maximum number of users with cached roles.
@@ -75,6 +83,9 @@ fn is_policy(key: &str) -> bool {
 /// The key prefixes of webhook configurations, admission policies and quotas. Most clusters have none, so their writes
 /// need not search for one.
 const RARE: [&str; 3] = ["/registry/mutating", "/registry/validating", "/registry/resourcequotas/"];
+
+/// The key prefixes of what the creation of a Service and an eviction also store.
+const SIDE_WRITES: [&str; 2] = ["/registry/ipaddresses/", "/registry/poddisruptionbudgets/"];
 
 /// The roles that bindings grant to a user.
 #[derive(Clone, Debug, Default)]
@@ -201,10 +212,14 @@ impl Cache {
     /// Replaces the content with a list at `revision`.
     pub(super) fn replace(&mut self, kvs: &[KeyValue], revision: i64) {
         self.stale.clear();
-        self.undecodable = Undecodable::default();
+        self.unreadable = Unreadable::default();
+        self.unnamed.clear();
         self.objects = Store::default();
         self.has_rare = Default::default();
-        for kv in kvs {
+        // Custom resources are decoded with their definitions.
+        let (definitions, others): (Vec<_>, Vec<_>) =
+            kvs.iter().partition(|kv| kv.key.starts_with(DEFINITIONS.as_bytes()));
+        for kv in definitions.into_iter().chain(others) {
             let (key, Some(object)) = (kv.key.to_lossy(), self.read(kv)) else { continue };
             self.note_rare(&key);
             self.objects.insert(&key, object);
@@ -221,13 +236,15 @@ impl Cache {
         let kv = &event.kv;
         self.advance(kv.mod_revision);
         let key = String::from_utf8_lossy(&kv.key);
-        self.undecodable.remove(&key);
+        self.unreadable.remove(&key);
         if is_policy(&key) {
             self.granted.clear();
         }
         let change = if event.r#type == etcd::rpc::EventType::Delete {
             let (key, before) = self.objects.remove(&key)?;
-            Change { revision: kv.mod_revision, key, before: Some(before), after: None }
+            self.stale.remove(&*key);
+            let is_named = !self.unnamed.remove(&*key);
+            Change { revision: kv.mod_revision, key, before: Some(before), after: None, is_named }
         } else {
             let known = self.take_pending(&key, |pending| pending.bytes == kv.value);
             let after = match known {
@@ -235,13 +252,20 @@ impl Cache {
                     self.stale.remove(&*key);
                     with_resource_version(pending.object, kv.mod_revision)
                 }
-                None => self.read(kv)?,
+                None => {
+                    let object = self.read(kv)?;
+                    if matches!(Owner::of(&key), Some(Owner::BuiltIn(resource)) if has_other_format(resource, &kv.value))
+                    {
+                        self.stale.insert(key.to_string());
+                    }
+                    object
+                }
             };
             let (key, before) = self.objects.insert(&key, after.clone());
             if before.is_none() {
                 self.note_rare(&key);
             }
-            Change { revision: kv.mod_revision, key, before, after: Some(after) }
+            Change { revision: kv.mod_revision, is_named: self.is_named(&key), key, before, after: Some(after) }
         };
         if self.changes.len() == MAX_CHANGES
             && let Some(forgotten) = self.changes.pop_front()
@@ -266,35 +290,68 @@ impl Cache {
         Some(self.changes.range(first..).filter(move |change| change.key.starts_with(prefix)))
     }
 
-    /// Replaces the encryption configuration.
-    pub(super) fn set_encryption(&mut self, encryption: Arc<Encryption>) {
+    /// Replaces the encryption configuration. Returns whether that may change which values can be read.
+    pub(super) fn set_encryption(&mut self, encryption: Arc<Encryption>) -> bool {
         let keys = self.range("/registry/", "").map(|(key, _)| key);
         let stale: Vec<String> =
             keys.filter(|key| !self.encryption.writes_like(&encryption, key)).map(str::to_owned).collect();
         self.stale.extend(stale);
+
+        let loses_key = self.stale.iter().any(|key| !encryption.reads_all_of(&self.encryption, key));
         self.encryption = encryption;
+        loses_key || !self.unreadable.is_empty()
     }
 
-    /// Whether the encryption configuration now stores an object differently.
+    /// Whether the server would now store an object differently.
     pub(super) fn is_stale(&self, key: &str) -> bool {
         self.stale.contains(key)
     }
 
+    /// Whether an object has a name, and a namespace if it needs one. The real cache drops the others, so no watch
+    /// gets them.
+    pub(super) fn is_named(&self, key: &str) -> bool {
+        !self.unnamed.contains(key)
+    }
+
     fn read(&mut self, kv: &KeyValue) -> Option<Object> {
         let key = kv.key.to_lossy();
-        let encryption = Arc::clone(&self.encryption);
-        let (text, is_stale) = encryption.decrypt(&key, &kv.value)?;
-        if is_stale {
-            self.stale.insert(key);
-        } else {
-            self.stale.remove(&key);
-        }
-
-        let Some(value) = kube_api::stored::read(&text).filter(Value::is_object) else {
-            self.undecodable.add(kv);
-            return None;
+        let object = match Owner::of(&key) {
+            Some(owner) => {
+                self.decode(owner, &key, &kv.value).map_err(|error| self.unreadable.add(key.clone(), error)).ok()?
+            }
+            // The servers' own keys, by which they find each other.
+            None => kube_api::stored::read(&kv.value).filter(Value::is_object)?.into(),
         };
-        Some(with_resource_version(value.into(), kv.mod_revision))
+        Some(with_resource_version(object, kv.mod_revision))
+    }
+
+    fn decode(&mut self, owner: Owner, key: &str, stored: &[u8]) -> Result<Object, ReadError> {
+        let (bytes, is_stale) = match self.encryption.decrypt(key, stored) {
+            // The server does not encrypt what it writes along with another object.
+            Err(_)
+                if SIDE_WRITES.iter().any(|prefix| key.starts_with(prefix))
+                    && kube_api::stored::deferred(stored).is_some() =>
+            {
+                (stored.into(), true)
+            }
+            result => result.map_err(ReadError::Decrypt)?,
+        };
+        let definition = match owner {
+            Owner::Custom { group, plural } => self.get(&format!("{DEFINITIONS}{plural}.{group}")),
+            Owner::BuiltIn(_) => None,
+        };
+        let object = Object::from(owner.decode(&bytes, definition).map_err(ReadError::Decode)?);
+
+        let (namespace, _) = owner.names_in(key);
+        let is_unnamed = object.name().is_empty() || object.namespace().is_empty() && !namespace.is_empty();
+        for (keys, belongs) in [(&mut self.stale, is_stale), (&mut self.unnamed, is_unnamed)] {
+            if belongs {
+                keys.insert(key.to_owned());
+            } else {
+                keys.remove(key);
+            }
+        }
+        Ok(object)
     }
 
     /// The oldest revision after which a watch can start.

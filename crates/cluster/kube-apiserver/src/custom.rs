@@ -4,12 +4,10 @@
 use json::Value;
 
 use crate::cache::Cache;
+pub(super) use crate::cache::DEFINITIONS;
 use kube_api::validate::Faults;
 use kube_api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds, schema};
 use kube_runtime::client::pods::is;
-
-/// The prefix of the definitions.
-pub(super) const DEFINITIONS: &str = "/registry/apiextensions.k8s.io/customresourcedefinitions/";
 
 const VERBS: [&str; 8] = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 

@@ -30,6 +30,36 @@ enum Provider {
     Cipher { prefix: String, key: Vec<u8>, added: usize },
 }
 
+/// Why a value cannot be decrypted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum DecryptError {
+    NotConfigured,
+    NoProvider,
+    NoAesKey,
+    NoSecretboxKey,
+    TooShort,
+    PartialBlock,
+    Padding,
+    GcmMismatch,
+    SecretboxMismatch,
+}
+
+impl DecryptError {
+    pub(super) fn message(self) -> &'static str {
+        match self {
+            Self::NotConfigured => "identity transformer tried to read encrypted data",
+            Self::NoProvider => "no matching prefix found",
+            Self::NoAesKey => "no matching key was found for the provided AES transformer",
+            Self::NoSecretboxKey => "no matching key was found for the provided Secretbox transformer",
+            Self::TooShort => "the stored data was shorter than the required size",
+            Self::PartialBlock => "the stored data is not a multiple of the block size",
+            Self::Padding => "invalid padding on input",
+            Self::GcmMismatch => "cipher: message authentication failed",
+            Self::SecretboxMismatch => "output array was not large enough for encryption",
+        }
+    }
+}
+
 /// The providers for some resources. The first one writes, and all of them can read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Rule {
@@ -126,13 +156,18 @@ impl Encryption {
         own.unwrap_or(&Provider::Identity) == other.unwrap_or(&Provider::Identity)
     }
 
+    /// Whether it has every provider with which another configuration reads the value of a key.
+    pub(super) fn reads_all_of(&self, other: &Self, key: &str) -> bool {
+        let plain = [Provider::Identity];
+        let [own, other] = [self, other].map(|config| config.rule(key).map_or(&plain[..], |rule| &rule.providers));
+        other.iter().all(|provider| own.contains(provider))
+    }
+
     /// Encrypts the value of a key.
     pub(super) fn encrypt(&self, key: &str, text: &[u8]) -> etcd::Bytes {
         match self.rule(key).and_then(|rule| rule.providers.first()) {
             Some(Provider::Cipher { prefix, key: secret, added }) => {
-                // The nonce is derived from the text, so that a replay writes the same bytes.
-                let nonce = Sha256::new().chain_update(secret).chain_update(key).chain_update(text).finalize();
-                let nonce = [&nonce[..], &nonce[..]].concat();
+                let nonce = nonce_of(secret, key, text);
                 // A block cipher pads its last block.
                 let filler = if *added == 16 { 16 - text.len() % 16 } else { 0 };
                 let mut body = text.to_vec();
@@ -145,23 +180,53 @@ impl Encryption {
         }
     }
 
-    /// Decrypts a stored value. Also returns whether the configuration now stores it differently. Returns `None` if no
-    /// provider can read the value.
-    pub(super) fn decrypt<'a>(&self, key: &str, stored: &'a [u8]) -> Option<(Cow<'a, [u8]>, bool)> {
+    /// Decrypts a stored value. Also returns whether the configuration now stores it differently.
+    pub(super) fn decrypt<'a>(&self, key: &str, stored: &'a [u8]) -> Result<(Cow<'a, [u8]>, bool), DecryptError> {
         let is_sealed = stored.starts_with(b"k8s:enc:");
-        let Some(rule) = self.rule(key) else { return (!is_sealed).then_some((stored.into(), false)) };
-        rule.providers.iter().enumerate().find_map(|(at, provider)| match provider {
-            Provider::Identity => (!is_sealed).then_some((stored.into(), at > 0)),
-            Provider::Cipher { prefix, key, added } => {
-                let (nonce, body) = stored.strip_prefix(prefix.as_bytes())?.split_at_checked(*added)?;
-                let mut text = apply_key_stream(key, nonce, body);
-                if *added == 16 {
-                    let filler = usize::from(*text.last()?);
-                    text.truncate(text.len().saturating_sub(filler));
+        let Some(rule) = self.rule(key) else {
+            return if is_sealed { Err(DecryptError::NotConfigured) } else { Ok((stored.into(), false)) };
+        };
+
+        let mut error = DecryptError::NoProvider;
+        for (at, provider) in rule.providers.iter().enumerate() {
+            let (prefix, secret, added) = match provider {
+                Provider::Identity if is_sealed => continue,
+                Provider::Identity => return Ok((stored.into(), at > 0)),
+                Provider::Cipher { prefix, key, added } => (prefix, key, *added),
+            };
+
+            let (cipher, _) = prefix.split_once(":v1:").unwrap_or_default();
+            if let Some(sealed) = stored.strip_prefix(prefix.as_bytes()) {
+                match open(cipher, secret, key, sealed.split_at_checked(added).ok_or(DecryptError::TooShort)?) {
+                    Ok(text) => return Ok((text.into(), at > 0)),
+                    Err(why) => error = why,
                 }
-                Some((text.into(), at > 0))
+            } else if error == DecryptError::NoProvider && stored.starts_with(cipher.as_bytes()) {
+                error =
+                    if cipher.ends_with("secretbox") { DecryptError::NoSecretboxKey } else { DecryptError::NoAesKey };
             }
-        })
+        }
+        Err(error)
+    }
+}
+
+/// The nonce is derived from the text, so that a replay writes the same bytes.
+fn nonce_of(secret: &[u8], key: &str, text: &[u8]) -> Vec<u8> {
+    Sha256::new().chain_update(secret).chain_update(key).chain_update(text).finalize().repeat(2)
+}
+
+/// Decrypts a value, and notices a wrong secret as its cipher would. Only `aesgcm` ties a value to its key in etcd.
+fn open(cipher: &str, secret: &[u8], key: &str, (nonce, body): (&[u8], &[u8])) -> Result<Vec<u8>, DecryptError> {
+    let text = apply_key_stream(secret, nonce, body);
+    match cipher.trim_start_matches("k8s:enc:") {
+        "aescbc" if !text.len().is_multiple_of(16) => Err(DecryptError::PartialBlock),
+        "aescbc" => {
+            let filler = text.last().copied().filter(|filler| *filler > 0).ok_or(DecryptError::Padding)?;
+            text.strip_suffix(&vec![filler; filler.into()][..]).map(<[u8]>::to_vec).ok_or(DecryptError::Padding)
+        }
+        "aesgcm" if !nonce_of(secret, key, &text).starts_with(nonce) => Err(DecryptError::GcmMismatch),
+        "secretbox" if kube_api::stored::read(&text).is_none() => Err(DecryptError::SecretboxMismatch),
+        _ => Ok(text),
     }
 }
 
@@ -224,12 +289,15 @@ mod tests {
             let stored = sealing.encrypt(place, text.as_bytes());
             assert!(stored.starts_with(format!("k8s:enc:{cipher}:v1:first:").as_bytes()));
             assert!(stored.len() >= added + text.len() && !stored.windows(4).any(|part| part == b"hush"));
-            assert_eq!(sealing.decrypt(place, &stored), Some((text.as_bytes().into(), false)));
-            assert_eq!(sealing.decrypt(place, text.as_bytes()), Some((text.as_bytes().into(), true)), "from before");
+            assert_eq!(sealing.decrypt(place, &stored), Ok((text.as_bytes().into(), false)));
+            assert_eq!(sealing.decrypt(place, text.as_bytes()), Ok((text.as_bytes().into(), true)), "from before");
             assert_eq!(sealing.encrypt("/registry/configmaps/default/a", text.as_bytes()).as_slice(), text.as_bytes());
             let back = config(&format!("[{{ identity: {{}} }}, {key}]")).expect("it is good");
-            assert_eq!(back.decrypt(place, &stored), Some((text.as_bytes().into(), true)));
-            assert_eq!(Encryption::default().decrypt(place, &stored), None, "nobody can read it without the key");
+            assert_eq!(back.decrypt(place, &stored), Ok((text.as_bytes().into(), true)));
+            assert_eq!(Encryption::default().decrypt(place, &stored), Err(DecryptError::NotConfigured));
+            let other = config(&format!("[{}]", key.replace(&secret, &STANDARD.encode([8; 32])))).expect("it is good");
+            assert!(other.decrypt(place, &stored).is_err(), "another secret with the same name");
+            assert_eq!(other.decrypt(place, text.as_bytes()), Err(DecryptError::NoProvider));
         }
         let short = config("[{ aescbc: { keys: [{ name: key1, secret: abcd }] } }]").expect_err("it is too short");
         assert_eq!(

@@ -26,29 +26,14 @@ pub(super) fn needs_current_revision(request: &Request) -> bool {
 /// The error for a request for the objects at a version that the cache has not reached.
 pub(super) fn too_new(cache: &Cache, request: &Request) -> Option<Status> {
     let (wanted, now) = (request.options.resource_version.parse::<i64>().ok()?, cache.revision());
-    (wanted > now && (matches!(request.verb, Verb::Get | Verb::List) || request.options.send_initial_events)).then(
-        || {
-            let cause = json!({ "reason": "ResourceVersionTooLarge", "message": "Too large resource version" });
-            let message = format!("Timeout: Too large resource version: {wanted}, current: {now}");
-            Status { reason: Reason::Timeout, message, details: json!({ "causes": [cause], "retryAfterSeconds": 1 }) }
-        },
-    )
+    (wanted > now && (matches!(request.verb, Verb::Get | Verb::List) || request.options.send_initial_events))
+        .then(|| too_large(wanted, now))
 }
 
-/// The error of a request that reads a value which is not an object. With a resource version, it gets the cache's last
-/// good state instead.
-pub(super) fn decoding_failure(cache: &Cache, request: &Request, resource: &Resource) -> Option<Status> {
-    if cache.undecodable.is_empty() || resource.custom {
-        return None;
-    }
-
-    let message = match request.verb {
-        Verb::Watch | Verb::Create => return None,
-        Verb::Get | Verb::List if !needs_current_revision(request) => return None,
-        Verb::List | Verb::DeleteCollection => cache.undecodable.error_below(&prefix(request, resource))?,
-        _ => cache.undecodable.error_at(&resource.key(&request.namespace, &request.name))?,
-    };
-    Some(Status::new(Reason::Unknown, message.clone()))
+pub(super) fn too_large(wanted: i64, now: i64) -> Status {
+    let cause = json!({ "reason": "ResourceVersionTooLarge", "message": "Too large resource version" });
+    let message = format!("Timeout: Too large resource version: {wanted}, current: {now}");
+    Status { reason: Reason::Timeout, message, details: json!({ "causes": [cause], "retryAfterSeconds": 1 }) }
 }
 
 /// The key prefix of a list or watch.
@@ -271,8 +256,9 @@ pub(super) fn open(cache: &Cache, request: &Request, resource: &Resource) -> Res
     let from = options.resource_version.as_ref();
     let mut events = Vec::new();
     if options.send_initial_events || from.is_empty() || from == "0" {
-        let all =
-            cache.range(&prefix, "").filter(|(_, object)| !options.omit_initial_events && selector.matches(object));
+        let all = cache
+            .range(&prefix, "")
+            .filter(|(key, object)| !options.omit_initial_events && cache.is_named(key) && selector.matches(object));
         events.extend(all.map(|(_, object)| (EventKind::Added, object.clone())));
         if options.send_initial_events {
             let end = bookmark(cache, resource);

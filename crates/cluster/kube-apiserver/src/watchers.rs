@@ -60,7 +60,7 @@ impl Watcher {
 
     /// The event for this watcher. A change can move an object into or out of its selection.
     pub(super) fn event_for(&self, change: &Change) -> Option<(EventKind, Object)> {
-        if change.revision <= self.since {
+        if change.revision <= self.since || !change.is_named {
             return None;
         }
         let matched = |object: &Option<Object>| object.as_ref().filter(|object| self.selector.matches(object)).cloned();
@@ -151,6 +151,13 @@ impl Watchers {
         let all = std::mem::take(&mut self.all).into_values().collect();
         *self = Self { last: self.last, ..Self::default() };
         all
+    }
+
+    /// Removes and returns the watchers of the keys with a prefix.
+    pub(super) fn take_below(&mut self, prefix: &str) -> Vec<Watcher> {
+        let below = self.all.values().filter(|watcher| watcher.prefix.starts_with(prefix));
+        let addresses: Vec<_> = below.filter_map(|watcher| watcher.caller.address()).collect();
+        addresses.into_iter().filter_map(|(node, id)| self.remove(node, id)).collect()
     }
 
     /// The watchers that a change may affect, in the order of their creation.

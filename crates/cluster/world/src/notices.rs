@@ -83,6 +83,16 @@ impl World {
         })
     }
 
+    /// Gives a notice if a call changes a key of Kubernetes with another effect than on a real cluster.
+    pub(crate) fn review_registry(&mut self, message: &Message) {
+        if let Message::Call { request: Request::Etcd(request), .. } = message
+            && let Some(gap) = kube_apiserver::RegistryGap::of(request)
+            && !self.stored("/registry/masterleases/").is_empty()
+        {
+            self.machine.notice(gap.notice().to_owned());
+        }
+    }
+
     /// Remembers a call if it stores an object, or lists pods sooner after that than a real program could.
     pub(crate) fn note_write(&mut self, message: &Message) {
         self.writes.extend(write_of(message));

@@ -28,6 +28,8 @@ pub(crate) struct Supervision {
     pub execute_request: fn(&mut World, NodeId, &Msg),
     /// Gives the notices for an object that a program has stored.
     pub review: fn(&mut World, &machine_api::Arrival),
+    /// Gives the notice for a program's change under `/registry`.
+    pub review_registry: fn(&mut World, &machine_api::Message),
     /// Encodes the objects in a response of etcd.
     pub encode: fn(&mut machine_api::Arrival, &crate::WorldSetup),
     /// Makes the ports of a process known that has started.
@@ -67,6 +69,7 @@ impl Supervision {
         forward_output: World::forward_output,
         press_by_hand: World::press_by_hand,
         review: World::review_write,
+        review_registry: World::review_registry,
         encode: crate::deferred::encode,
         connection_error: World::admin_error,
         publish_ports: World::publish_ports,

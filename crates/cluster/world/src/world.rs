@@ -420,6 +420,9 @@ impl World {
             self.note_write(&sending.message);
             self.review_log_request(&sending.message);
             self.review_metrics_request(&sending.message);
+            if let Some(supervision) = self.supervision {
+                (supervision.review_registry)(self, &sending.message);
+            }
             self.note_request(&sending);
             self.note_etcd_call(&sending);
             self.cluster.inject(sending);

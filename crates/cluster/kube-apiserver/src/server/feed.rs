@@ -28,6 +28,7 @@ impl Server {
                 self.backend.watch(range.header.revision, out);
                 (self.ready, self.lacks_etcd) = (true, false);
                 self.update_resources();
+                self.find_outages(self.identity.next.is_none());
                 self.set_up(out);
                 self.accept_names(out);
                 self.clean_up_definitions(true, out);
@@ -153,13 +154,20 @@ impl Server {
         let (mut affects_api_services, mut affects_definitions, mut has_deletions) = (false, false, false);
         let mut to_resume = Vec::new();
         for event in &watch.events {
-            let Some(change) = self.cache.apply(event) else { continue };
+            let Some(change) = self.cache.apply(event) else {
+                self.stall_if_unreadable(&event.kv.key.to_lossy(), event.kv.mod_revision);
+                continue;
+            };
             affects_api_services |= Self::affects_api_services(&change.key);
             has_deletions |= change.after.is_none();
             affects_definitions |= change.key.starts_with(custom::DEFINITIONS);
             if change.key.starts_with(custom::DEFINITIONS) || change.key.starts_with(aggregation::API_SERVICES) {
                 self.update_resources();
             }
+            if self.outages.at(&change.key).is_some() {
+                continue;
+            }
+
             let mut interrupted = Vec::new();
             let mut notified = Vec::new();
             for watcher in self.watchers.affected_by(&change) {
@@ -180,6 +188,7 @@ impl Server {
             let removed = interrupted.into_iter().filter_map(|(node, id)| self.watchers.remove(node, id));
             to_resume.extend(removed.map(|watcher| Watcher { since: change.revision - 1, ..watcher }));
         }
+        self.advance_outages(out);
         to_resume.into_iter().for_each(|watcher| self.resume_watch(watcher, out));
         if !watch.fragment && !watch.created {
             self.cache.advance(watch.header.revision);
@@ -230,8 +239,8 @@ impl Server {
         self.relist(out);
     }
 
-    /// The cache has missed changes that were compacted. It lists all objects again, and so must all watchers.
-    fn relist(&mut self, out: &mut Out) {
+    /// Lists all objects again, because the cache has missed changes or has other encryption keys. So must all watchers.
+    pub(super) fn relist(&mut self, out: &mut Out) {
         self.ready = false;
         for watcher in self.watchers.take_all() {
             let why = format!("too old resource version: {} ({})", watcher.since, self.cache.revision());

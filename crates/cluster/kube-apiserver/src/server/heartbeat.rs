@@ -50,7 +50,7 @@ impl Server {
             self.restore(self.identity.beats, out);
         }
         if self.identity.beats % HEARTBEATS_PER_MINUTE == 0 {
-            self.reload_encryption();
+            self.reload_encryption(out);
         }
         self.identity.beats += 1;
         let known = self.cache.get(&format!("{LEASES}{}", self.identity.name)).is_some();

@@ -15,7 +15,8 @@ impl Server {
         let watch_end = self.watch_ends.first().map(|(at, _)| *at);
         let bookmark = self.bookmarks.first().map(|(at, _)| *at);
         let webhook = self.forwarded.values().filter_map(|response| response.until).min();
-        [deadline, watch_end, bookmark, webhook, self.backend.retry_at, self.identity.next, self.compaction.next]
+        let list = self.outages.next_list();
+        [deadline, list, watch_end, bookmark, webhook, self.backend.retry_at, self.identity.next, self.compaction.next]
             .into_iter()
             .flatten()
             .min()
@@ -109,6 +110,7 @@ impl Server {
                 self.backend.probe(Vec::new(), self.cache.revision(), out);
             }
         }
+        self.advance_outages(out);
         self.send_bookmarks(out);
         while let Some((at, (node, id))) = self.watch_ends.first().copied()
             && at <= self.now

@@ -11,6 +11,7 @@ mod components;
 mod connections;
 mod controllers;
 mod conversion;
+mod damage;
 mod exec;
 mod feed;
 mod forward;

@@ -112,7 +112,7 @@ impl Server {
                 too_new.map_or(Ok(resource), Err)
             });
             if let Ok(resource) = found
-                && let Some(status) = read::decoding_failure(&self.cache, &request, resource)
+                && let Some(status) = self.storage_failure(&request, resource)
             {
                 // The key may have been repaired a moment ago.
                 return if fresh { self.finish(number, Err(status), out) } else { self.need_revision.push(number) };

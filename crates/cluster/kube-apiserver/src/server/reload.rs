@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::encryption::{Encryption, RELOAD_FLAG};
-use crate::server::state::Server;
+use crate::server::state::{Out, Server};
 use kube_runtime::Invocation;
 
 impl Server {
@@ -18,12 +18,16 @@ impl Server {
     }
 
     /// Uses the encryption configuration from the changed file. An invalid one only causes an error in the log.
-    pub(super) fn reload_encryption(&mut self) {
+    pub(super) fn reload_encryption(&mut self, out: &mut Out) {
         match self.next_encryption.take() {
             Some(Ok(encryption)) if encryption != *self.config.encryption => {
                 let encryption = Arc::new(encryption);
-                self.cache.set_encryption(Arc::clone(&encryption));
+                let is_outdated = self.cache.set_encryption(Arc::clone(&encryption));
                 Arc::make_mut(&mut self.config).encryption = encryption;
+                if is_outdated && self.ready {
+                    self.backend.stop_watching(out);
+                    self.relist(out);
+                }
             }
             Some(Err(why)) => {
                 let text = format!("\"Unhandled Error\" err=\"error processing encryption config file: {why}\"");

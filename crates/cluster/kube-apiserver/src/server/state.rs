@@ -10,6 +10,7 @@ use crate::cache::Cache;
 use crate::config::Config;
 use crate::counts::Counts;
 use crate::decisions::RequestLog;
+use crate::outages::Outages;
 use crate::task::Task;
 use crate::watchers::Watchers;
 use kube_api::{Reason, Request, Resource, Status, served};
@@ -26,6 +27,7 @@ pub(crate) struct Server {
     pub(super) resources: Arc<Vec<Resource>>,
     pub(crate) cache: Cache,
     pub(super) watchers: Watchers,
+    pub(super) outages: Outages,
     pub(super) backend: Backend,
     pub(crate) network: Network,
     pub(super) ready: bool,
@@ -110,6 +112,7 @@ impl Server {
             resources: Arc::new(served(&config.version)),
             cache: Cache::new(config.modes, Arc::clone(&config.encryption)),
             watchers: Watchers::default(),
+            outages: Outages::default(),
             backend: Backend::new(config.etcd.clone()),
             config,
             network: Network::default(),

@@ -5,6 +5,7 @@ use sim::Micros;
 
 use crate::audit::Stage;
 use crate::cache::with_resource_version;
+use crate::outages::Outage;
 use crate::server::http;
 use crate::server::reply::fail_watch;
 use crate::server::state::{Out, Server};
@@ -27,7 +28,11 @@ impl Server {
         match opened {
             Err(status) if task.is_resumed => fail_watch(caller, &status, out),
             Err(status) => self.reply(caller, request, Err(status), &[], out),
-            Ok(opened) => {
+            Ok(mut opened) => {
+                if let Some(Outage::Stalled { revision, .. }) = self.outages.at(&opened.prefix) {
+                    opened.events.retain(|(_, object)| object.revision() <= revision);
+                }
+
                 let (view, mut since) = (View::of(&self.cache, request, resource), self.cache.revision());
                 match caller {
                     Caller::Component { node, id } => {
@@ -84,7 +89,7 @@ impl Server {
             self.bookmarks.remove(&(at, address));
             let Some(watcher) = self.watchers.get(address) else { continue };
             let bookmark = with_resource_version(watcher.bookmark.clone(), self.cache.revision());
-            if watcher.since <= self.cache.revision() {
+            if watcher.since <= self.cache.revision() && self.outages.at(&watcher.prefix).is_none() {
                 let line = watcher.view.line(EventKind::Bookmark, bookmark, self.clock.seconds(self.now));
                 out.with_cause(watcher.cause, |out| http::send_lines(address.0, address.1, line, out));
             }

@@ -73,7 +73,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
     let attributes = admission::AdmissionAttributes { request, resource, old: None, new: Some(&value) };
     admission::check(context, &attributes, None)?;
     let old = context.cache.get(&key);
-    if old.is_some() || context.cache.undecodable.error_at(&key).is_some() {
+    if old.is_some() || context.cache.unreadable.at(&key).is_some() {
         let mut status = Status::already_exists(&resource.qualified(), &name);
         if old.is_some_and(kube_api::Object::is_terminating) {
             status.message = format!("object is being deleted: {}", status.message);

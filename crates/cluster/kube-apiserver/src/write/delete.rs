@@ -31,7 +31,7 @@ pub(super) fn delete_object(
     admission::delete(resource, old)?;
     let attributes = admission::AdmissionAttributes { request, resource, old: Some(old), new: None };
     admission::check_policies(context, &attributes)?;
-    let key = resource.key(old.namespace(), old.name());
+    let key = resource.key(&request.namespace, &request.name);
     let revision = old.revision();
     let mut new: Value = (**old).clone();
     meta::of(&mut new).remove("resourceVersion");
@@ -111,7 +111,7 @@ fn terminate(context: &Context, resource: &Resource, new: &mut Value, grace: i64
         && counts
         && first
     {
-        metadata.insert("generation", (generation + 1).into());
+        metadata.insert("generation", generation.saturating_add(1).into());
     }
 }
 

@@ -47,7 +47,7 @@ pub(super) fn bind(context: &mut Context, request: &Request, resource: &Resource
     // Binding a pod does not change its desired state, so the generation stays the same.
     set_scheduled(&mut new, &context.clock.stamp(context.now));
     let response = ChangeResponse::Other(success());
-    let key = resource.key(old.namespace(), old.name());
+    let key = resource.key(&request.namespace, &request.name);
     Ok(Plan::store(key, old.revision(), new, response))
 }
 

@@ -40,6 +40,10 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
         return Err(Status::new(Reason::UnsupportedMediaType, message));
     }
     let old = current(context, request, resource)?;
+    // The real server tells by the UID whether there is anything to patch.
+    if old.uid().is_empty() && request.verb != Verb::Update && !applies {
+        return Err(Status::not_found(&resource.qualified(), &request.name));
+    }
     let new = match request.verb {
         Verb::Patch(Patch::Apply { .. }) => apply::applied(context, request, resource, Some(&old))?,
         Verb::Patch(kind) => patched(&old, request, kind)?,
@@ -202,7 +206,7 @@ pub(super) fn replace(
     }
     let with_status = strategy::has_status(resource) || custom::has_subresource(context.cache, resource, "status");
     strategy::prepare_update(resource, &request.subresource, with_status, &mut new, old);
-    let key = resource.key(old.namespace(), old.name());
+    let key = resource.key(&request.namespace, &request.name);
     let revision = old.revision();
     if is_done(&new) && old.is_terminating() && leaves_when_done(resource, &new) {
         return Ok(Plan::remove(key, revision, crate::cache::with_resource_version(new.into(), revision)));
@@ -253,7 +257,8 @@ fn carry_over(new: &mut Value, request: &Request, resource: &Resource, old: &Obj
         let message = format!("the name of the object ({name}) does not match the name on the URL ({})", request.name);
         return Err(Status::new(Reason::BadRequest, message));
     }
-    if !namespace.is_empty() && namespace != old.namespace() {
+    let own_namespace = if resource.is_namespaced() { &*request.namespace } else { old.namespace() };
+    if !namespace.is_empty() && namespace != own_namespace {
         let message = "the namespace of the provided object does not match the namespace sent on the request";
         return Err(Status::new(Reason::BadRequest, message));
     }
@@ -276,6 +281,18 @@ fn carry_over(new: &mut Value, request: &Request, resource: &Resource, old: &Obj
         let message = format!("Operation cannot be fulfilled on {resource_name} \"{}\": {why}", old.name());
         return Err(Status::of(Reason::Conflict, &resource_name, old.name(), message));
     }
+
+    // A value that was put into etcd can have other names than its key.
+    let mut faults = Faults::default();
+    for (path, wanted, stored) in
+        [("metadata.name", &*request.name, old.name()), ("metadata.namespace", own_namespace, old.namespace())]
+    {
+        if wanted != stored {
+            faults.invalid(path, wanted.into(), "field is immutable");
+        }
+    }
+    faults.into_result(resource, &request.name)?;
+
     for field in [
         "name",
         "namespace",

@@ -86,6 +86,27 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
 }
 
 #[test]
+fn a_change_under_registry_gives_a_notice_only_if_its_effect_differs() {
+    let mut world = cluster();
+    let etcdctl = "cd /etc/kubernetes/pki/etcd; etcdctl --cacert ca.crt --cert server.crt --key server.key";
+    let put = |name: &str, version: &str| {
+        let value = format!(r#"{{"apiVersion":"storage.k8s.io/{version}","metadata":{{"name":"a"}}}}"#);
+        format!("put /registry/storageclasses/{name} '{value}'")
+    };
+
+    assert_eq!(typed(&mut world, &format!("{etcdctl} {}", put("a", "v1"))).1, [""; 0]);
+    for (change, subject) in [
+        (put("b", "v1"), "one object for each key"),
+        (put("a", "v1beta1"), "current API version"),
+        (put("a", "v7"), "cannot read this value"),
+        ("del /registry/ipaddresses/10.96.0.10".to_owned(), "IPAddress"),
+    ] {
+        let (_, notices) = typed(&mut world, &format!("{etcdctl} {change}"));
+        assert!(matches!(&notices[..], [one] if one.contains(subject)), "{change}: {notices:?}");
+    }
+}
+
+#[test]
 fn the_command_in_the_notice_of_a_stand_in_works() {
     let mut world = cluster();
     let (_, notices) = typed(&mut world, "kubectl run one --image=example.org/shop:1");

@@ -112,13 +112,18 @@ fn checks(which: &str) -> impl Iterator<Item = &'static str> {
 }
 
 fn health(server: &Server, which: &str, check: &str, query: &Query) -> Option<HttpResponse> {
-    let ill = |name: &str| name.starts_with("etcd") && !server.is_etcd_reachable();
+    let failure = |name: &str| match name {
+        "etcd" | "etcd-readiness" if !server.is_etcd_reachable() => Some("etcd failed: reason withheld".to_owned()),
+        "informer-sync" => server.outages.informer_failure(),
+        _ => None,
+    };
+    let ill = |name: &str| failure(name).is_some();
     let text = |code: u16, words: String| HttpResponse::new(code, "text/plain; charset=utf-8", words);
     if !check.is_empty() {
         let known = checks(which).any(|name| name == check);
         return known.then(|| {
-            if ill(check) {
-                text(500, "internal server error: etcd failed: reason withheld\n".into())
+            if let Some(why) = failure(check) {
+                text(500, format!("internal server error: {why}\n"))
             } else {
                 text(200, "ok".into())
             }
