@@ -93,7 +93,7 @@ jobs:
         include:
           - name: kubectl
             etcd: v3.6.11
-            comparisons: kubectl:10:95 describe:1:98 flags:1:98
+            comparisons: kubectl:10:95 registry:3:70 describe:1:98 flags:1:98
           - name: etcd 3.5
             etcd: v3.5.30
             comparisons: etcdctl:20:98 drills:1:90 flags:1:98

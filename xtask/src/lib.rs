@@ -53,7 +53,7 @@ usage: cargo xtask COMMAND
   conformance DIR [--answers OUT]        replay a folder of recorded cases
   replay --throwaway | --kubeconfig FILE | --endpoints URL [--programs DIR] [--jobs N] [--at-least PERCENT] [NAME...]
                                          score the transcripts on real servers; CHANGES AND DELETES data in yours
-  replay --compare etcdctl|kubectl|drills|describe|flags [--seeds N] [--from SEED] [--programs DIR] [NAME...]
+  replay --compare etcdctl|kubectl|registry|drills|describe|flags [--seeds N] [--from SEED] [--programs DIR] [NAME...]
                                          give the same commands to the simulation and to the real programs
   raft-scenarios DIR                     run the scenarios in a clone of etcd's Raft library against lib/raft
   fuzz [--runs N] [--from SEED] [TARGET...]

@@ -5,8 +5,9 @@ PKI=/run/pki
 
 start() { "$@" &>> /log & }
 await() {
+  local limit=$((SECONDS + 240))
   until "$@" > /dev/null 2>> /log; do
-    if ((SECONDS > 240)); then tail -n 20 /log; exit 1; fi
+    if ((SECONDS > limit)); then tail -n 20 /log; exit 1; fi
     sleep 0.5
   done
 }
@@ -30,6 +31,26 @@ start_etcd() {
   if ((MEMBERS > 1)); then sleep 6; fi
 }
 
+start_api_server() {
+  start kube-apiserver --etcd-servers=http://127.0.0.1:2379 --bind-address=127.0.0.1 --advertise-address=172.18.0.10 \
+    --allow-privileged --authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction --enable-bootstrap-token-auth \
+    --client-ca-file=$PKI/ca.crt --tls-cert-file=$PKI/apiserver.crt --tls-private-key-file=$PKI/apiserver.key \
+    --requestheader-{client-ca-file=$PKI/front-proxy-ca.crt,allowed-names=front-proxy-client} \
+    --requestheader-{username-headers=X-Remote-User,group-headers=X-Remote-Group,extra-headers-prefix=X-Remote-Extra-} \
+    --service-account-key-file=$PKI/sa.pub --service-account-signing-key-file=$PKI/sa.key \
+    --service-account-issuer=https://kubernetes.default.svc.cluster.local --service-cluster-ip-range=10.96.0.0/12
+  API_SERVER=$!
+}
+
+# With a value that it cannot read, the server may never become ready.
+restart_api_server() {
+  kill -9 $API_SERVER
+  sleep 1
+  start_api_server
+  await curl -sSf --cacert $PKI/ca.crt https://127.0.0.1:6443/livez
+  sleep 3
+}
+
 start_control_plane() {
   mkdir -p /tmp/stage ~/.kube
   cd /tmp/stage
@@ -47,13 +68,7 @@ encryptionAlgorithm: ECDSA-P256" > kubeadm.yaml
   kubeadm init phase kubeconfig all --config=kubeadm.yaml --kubeconfig-dir=. > /dev/null
   cp admin.conf ~/.kube/config
 
-  start kube-apiserver --etcd-servers=http://127.0.0.1:2379 --bind-address=127.0.0.1 --advertise-address=172.18.0.10 \
-    --allow-privileged --authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction --enable-bootstrap-token-auth \
-    --client-ca-file=$PKI/ca.crt --tls-cert-file=$PKI/apiserver.crt --tls-private-key-file=$PKI/apiserver.key \
-    --requestheader-{client-ca-file=$PKI/front-proxy-ca.crt,allowed-names=front-proxy-client} \
-    --requestheader-{username-headers=X-Remote-User,group-headers=X-Remote-Group,extra-headers-prefix=X-Remote-Extra-} \
-    --service-account-key-file=$PKI/sa.pub --service-account-signing-key-file=$PKI/sa.key \
-    --service-account-issuer=https://kubernetes.default.svc.cluster.local --service-cluster-ip-range=10.96.0.0/12
+  start_api_server
   await curl -sSf --cacert $PKI/ca.crt https://127.0.0.1:6443/readyz
   kubectl --kubeconfig=super-admin.conf create clusterrolebinding kubeadm:cluster-admins \
     --clusterrole=cluster-admin --group=kubeadm:cluster-admins

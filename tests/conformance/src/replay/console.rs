@@ -21,6 +21,8 @@ const SERVERS: [&str; 6] =
     ["etcd", "kubarium", "kubeadm", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 /// The time limit for a function of a script, in microseconds.
 const SCRIPT_LIMIT: u64 = 3 * LINE_LIMIT;
+/// The line that restarts a throwaway API server.
+pub const RESTART: &str = "! restart kube-apiserver";
 
 /// What happens in one sandbox.
 #[derive(Clone, Serialize, Deserialize)]
@@ -38,9 +40,13 @@ impl Plan {
         let console = Console::new(&CLIENTS)?;
         let play = |lines: &Vec<String>| {
             let session = Session::new(HOME).into_handle();
-            lines.iter().map(|line| output(&console.run(line, &session, LINE_LIMIT))).collect()
+            let run = |line: &String| match line.as_str() {
+                RESTART => stage.call("restart_api_server"),
+                line => Ok(output(&console.run(line, &session, LINE_LIMIT))),
+            };
+            lines.iter().map(run).collect()
         };
-        let outputs: Vec<Vec<String>> = self.sections.iter().map(play).collect();
+        let outputs: Vec<Vec<String>> = self.sections.iter().map(play).collect::<Result<_>>()?;
         drop(console);
 
         let last_words = stage.call("after")?;

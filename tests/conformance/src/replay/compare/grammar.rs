@@ -166,7 +166,7 @@ mod tests {
 
     #[test]
     fn the_grammars_of_the_project_give_the_same_lines_for_a_seed() {
-        for name in ["etcdctl", "kubectl"] {
+        for name in ["etcdctl", "kubectl", "registry"] {
             let text = crate::replay::read(&format!("comparisons/{name}.txt")).unwrap();
             let [first, again, other] = [1, 1, 2].map(|seed| generate(&text, seed).unwrap());
 

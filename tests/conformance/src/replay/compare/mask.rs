@@ -52,7 +52,7 @@ pub fn masked(tool: Tool, line: &str, output: &str) -> String {
 
     let (masks, text) = match tool {
         Tool::Etcdctl => (&COMPILED[0], output.to_owned()),
-        Tool::Kubectl => (&COMPILED[1], crate::replay::mask::masked(output)),
+        Tool::Kubectl | Tool::Registry => (&COMPILED[1], crate::replay::mask::masked(output)),
     };
     let text = masks.iter().fold(text, |text, (pattern, mask)| pattern.replace_all(&text, *mask).into());
 

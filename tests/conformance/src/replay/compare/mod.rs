@@ -52,10 +52,11 @@ impl FromStr for Comparison {
         match name {
             "etcdctl" => Ok(Self::Generated(Tool::Etcdctl)),
             "kubectl" => Ok(Self::Generated(Tool::Kubectl)),
+            "registry" => Ok(Self::Generated(Tool::Registry)),
             "drills" => Ok(Self::Drills),
             "describe" => Ok(Self::Describe),
             "flags" => Ok(Self::Flags),
-            _ => Err("--compare takes etcdctl, kubectl, drills, describe or flags"),
+            _ => Err("--compare takes etcdctl, kubectl, registry, drills, describe or flags"),
         }
     }
 }
