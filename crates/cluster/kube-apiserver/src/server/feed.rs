@@ -239,16 +239,6 @@ impl Server {
         self.relist(out);
     }
 
-    /// Lists all objects again, because the cache has missed changes or has other encryption keys. So must all watchers.
-    pub(super) fn relist(&mut self, out: &mut Out) {
-        self.ready = false;
-        for watcher in self.watchers.take_all() {
-            let why = format!("too old resource version: {} ({})", watcher.since, self.cache.revision());
-            out.with_cause(watcher.cause, |out| fail_watch(watcher.caller, &Status::new(Reason::Expired, why), out));
-        }
-        self.backend.list(out);
-    }
-
     /// Updates the list of resources after a change of definitions or APIServices.
     fn update_resources(&mut self) {
         let mut resources = served(&self.config.version);

@@ -1,4 +1,4 @@
-//! Opens the watches of clients, and sends their bookmarks.
+//! Opens and expires the watches of clients, and sends their bookmarks.
 
 use json::Value;
 use sim::Micros;
@@ -13,7 +13,7 @@ use crate::task::Caller;
 use crate::view::View;
 use crate::watchers::Watcher;
 use crate::{conversion, read};
-use kube_api::{EventKind, Request, Resource};
+use kube_api::{EventKind, Reason, Request, Resource, Status};
 use kube_runtime::Msg;
 
 impl Server {
@@ -79,6 +79,16 @@ impl Server {
                 self.watchers.insert(watcher);
             }
         }
+    }
+
+    /// Lists all objects again, because the cache has missed changes or has other encryption keys. So must all watchers.
+    pub(super) fn relist(&mut self, out: &mut Out) {
+        self.ready = false;
+        for watcher in self.watchers.take_all() {
+            let why = format!("too old resource version: {} ({})", watcher.since, self.cache.revision());
+            out.with_cause(watcher.cause, |out| fail_watch(watcher.caller, &Status::new(Reason::Expired, why), out));
+        }
+        self.backend.list(out);
     }
 
     /// Sends the bookmarks that are due.
