@@ -273,6 +273,10 @@ impl Machine for Local {
         Turn { next_timer, sendings, requests, container_events, podman_containers, ..Turn::default() }
     }
 
+    fn unreported_cpu(&self, container: &str, now: u64) -> u64 {
+        self.containers.as_ref().map_or(0, |containers| containers.unreported_cpu(container, now))
+    }
+
     fn deliver(&mut self, arrival: Arrival) {
         self.net.deliver(arrival);
     }

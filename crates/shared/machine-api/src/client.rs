@@ -235,6 +235,13 @@ impl Machine for MachineClient {
         }
     }
 
+    fn unreported_cpu(&self, container: &str, now: u64) -> u64 {
+        match self.0.ask(Ask::UnreportedCpu { container: container.to_owned(), now }) {
+            Some(Answer::Cpu(time)) => time,
+            _ => 0,
+        }
+    }
+
     fn prompts(&self) -> Vec<PromptView> {
         match self.0.ask(Ask::Prompts) {
             Some(Answer::Prompts(prompts)) => prompts,

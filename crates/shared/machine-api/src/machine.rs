@@ -96,6 +96,10 @@ pub trait Machine {
     /// Performs a task from a node's container runtime: an encoded `container_api::Task`, with the id of its container.
     fn perform_task(&mut self, node: NodeId, task: &[u8]);
 
+    /// The microseconds of CPU time that a container has used since its last report to its node. Programs cannot notice
+    /// this.
+    fn unreported_cpu(&self, container: &str, now: u64) -> u64;
+
     /// Handles terminal inputs and files; other inputs have no effect.
     fn input(&mut self, input: &Input);
 

@@ -54,6 +54,7 @@ pub(crate) enum Tell {
 pub(crate) enum Ask {
     Run { now: u64, polls: u32 },
     Output { limit: u32 },
+    UnreportedCpu { container: String, now: u64 },
     Prompts,
     Commands,
     Complete { terminal: TerminalId, line: String, cursor: u32 },
@@ -84,6 +85,7 @@ pub(crate) enum Answer {
     Nothing,
     Turn(Turn),
     Output(Vec<ConsoleChunk>),
+    Cpu(u64),
     Prompts(Vec<PromptView>),
     Commands(Vec<CommandView>),
     Completion(Option<(u32, Vec<Candidate>)>),

@@ -89,6 +89,7 @@ impl Hosted {
         Some(match what {
             Ask::Run { now, polls } => Answer::Turn(machine.run(now, polls)),
             Ask::Output { limit } => Answer::Output(machine.output(limit as usize)),
+            Ask::UnreportedCpu { container, now } => Answer::Cpu(machine.unreported_cpu(&container, now)),
             Ask::Prompts => Answer::Prompts(machine.prompts()),
             Ask::Commands => Answer::Commands(machine.commands()),
             Ask::Complete { terminal, line, cursor } => Answer::Completion(machine.complete(terminal, &line, cursor)),

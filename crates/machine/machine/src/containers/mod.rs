@@ -78,6 +78,9 @@ pub trait Runtime {
     /// The events since the last call, with their nodes.
     fn take_events(&mut self) -> Vec<(NodeId, Vec<u8>)>;
 
+    /// See [`machine_api::Machine::unreported_cpu`].
+    fn unreported_cpu(&self, id: &str, now: u64) -> u64;
+
     /// The files of a container or a volume, by its name in the paths of the world.
     fn files(&self, name: &str) -> Option<Files>;
 
@@ -276,6 +279,11 @@ impl Runtime for Containers {
 
     fn take_events(&mut self) -> Vec<(NodeId, Vec<u8>)> {
         std::mem::take(&mut self.events)
+    }
+
+    fn unreported_cpu(&self, id: &str, now: u64) -> u64 {
+        let Some((_, container)) = self.all.iter().find(|(key, _)| key.1 == id) else { return 0 };
+        container.os.cpu_time_at(now).saturating_sub(container.reported.0.cpu)
     }
 
     fn files(&self, name: &str) -> Option<Files> {

@@ -235,6 +235,11 @@ impl Os {
         self.0.kernel.usage.used(self.now())
     }
 
+    /// The CPU time in microseconds, at a time that the clock of an idle machine may not have reached.
+    pub fn cpu_time_at(&self, now: u64) -> u64 {
+        self.0.kernel.usage.peek(now).cpu
+    }
+
     /// Whether its programs were killed because they exceeded the memory limit.
     pub fn is_out_of_memory(&self) -> bool {
         self.0.kernel.usage.is_out_of_memory()

@@ -80,7 +80,14 @@ impl Usage {
     }
 
     pub fn used(&self, now: u64) -> Used {
-        let (processors, since) = self.busy.replace((self.busy.get().0, now));
+        self.used.set(self.peek(now));
+        self.busy.set((self.busy.get().0, now));
+        self.used.get()
+    }
+
+    /// Stores nothing, so that an observer does not change how the counts are rounded.
+    pub fn peek(&self, now: u64) -> Used {
+        let (processors, since) = self.busy.get();
         let mut used = self.used.get();
         let wanted = processors * 1_000;
         let share = self.limits.get().and_then(|limits| limits.cpu).map_or(wanted, |cpu| cpu.min(wanted));
@@ -89,7 +96,6 @@ impl Usage {
         if share < wanted {
             used.throttled += passed / PERIOD;
         }
-        self.used.set(used);
         used
     }
 
