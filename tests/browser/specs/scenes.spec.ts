@@ -114,7 +114,7 @@ test('you can go back to the failure of a scene, which is legible at three sizes
   await moment.press('Home');
   await expect(drawing).toHaveAccessibleName(/not created yet/);
   await moment.press('End');
-  await expect(drawing).toHaveAccessibleName(/no errors now.*failed request/);
+  await expect(drawing).toHaveAccessibleName(/requests failed until.*got requests before it listened.*failed request/);
 
   await button(page, 'Show the failure').click();
   await expect(drawing).toHaveAccessibleName(/counts as ready, but does not listen/);
@@ -139,7 +139,7 @@ test('the panel of a pod and a tip put a drawing in the place of the diagram', a
   for (const [name, words] of [
     ['Containers', /Container nginx.*running/],
     ['Probes and requests', /web-\w+ ready/],
-    ['Resources', /Memory of web runs/],
+    ['Resources', /Memory of web runs.*CPU of web runs, and uses/],
     ['Connections', /Who can reach web\?.*port 80/],
     ['Permissions', /ServiceAccount default No binding/],
   ] as const) {

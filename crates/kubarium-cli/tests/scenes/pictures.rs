@@ -8,11 +8,14 @@ use page::scene::{Event, Stage, rehearsal::Rehearsal, wording};
 use picture::labels::{LARGE, SMALL, width};
 use picture::layout::Rect;
 use picture::scene::{Easel, Node};
+use protocol::mechanisms::Facts;
 use std::path::Path;
 use std::sync::LazyLock;
 
 /// The room for a picture on a phone, a tablet and a laptop.
 const WIDTHS: [f32; 3] = [358.0, 480.0, 790.0];
+/// The height of the pane in a window of 1366 × 700.
+const LAPTOP_HEIGHT: f32 = 327.0;
 /// A scene for each drawing. That of amounts has two forms.
 const REFERENCES: [&str; 6] =
     ["no-wall", "where-it-applies", "out-of-memory", "reserved", "what-survives", "running-is-not-ready"];
@@ -57,6 +60,12 @@ fn draw(stage: &Stage, width: f32) -> Node {
     picture::element::el("div", "scene-sides").kids(Easel::default().draw(stage, &[], width))
 }
 
+fn save(name: &str, picture: &Node) {
+    if let Ok(folder) = std::env::var("SCENES") {
+        std::fs::write(format!("{folder}/{name}.html"), picture.markup()).unwrap();
+    }
+}
+
 fn attribute<'a>(node: &'a Node, name: &str) -> &'a str {
     node.attributes.iter().find(|(key, _)| *key == name).map_or("", |(_, value)| value)
 }
@@ -71,6 +80,9 @@ fn flaws(node: &Node) -> Vec<String> {
     let whole = Rect::new(-2.0, -2.0, number(node, "width"), number(node, "height"));
     let mut placed: Vec<(Rect, &str)> = Vec::new();
     let mut found = Vec::new();
+    if whole.w > WIDTHS[1] && whole.h > LAPTOP_HEIGHT {
+        found.push(format!("it scrolls, with a height of {}", whole.h));
+    }
 
     for text in node.kids.iter().flat_map(|layer| &layer.kids).filter(|kid| kid.tag == "text") {
         let size = if attribute(text, "class") == "m-title" { LARGE } else { SMALL };
@@ -84,6 +96,12 @@ fn flaws(node: &Node) -> Vec<String> {
         placed.push((area, &text.text));
     }
     found
+}
+
+fn axis_length(stage: &Stage) -> Option<u64> {
+    let run = stage.main_run();
+    let has_axis = matches!(run.film.as_ref()?.first()?, Facts::Lives(_) | Facts::Usage(_));
+    has_axis.then(|| run.axis().end() - run.axis().start())
 }
 
 fn matches_reference(id: &str, moments: &[(&str, Stage)]) -> bool {
@@ -113,9 +131,7 @@ fn pictures_are_legible_show_the_cure_and_match_their_references() {
             for width in WIDTHS {
                 let picture = draw(stage, width);
                 problems.extend(flaws(&picture).iter().map(|flaw| format!("{id}, {name}, at {width}: {flaw}")));
-                if let Some(folder) = &folder {
-                    std::fs::write(format!("{folder}/{id}.{name}.{width}.html"), picture.markup()).unwrap();
-                }
+                save(&format!("{id}.{name}.{width}"), &picture);
             }
         }
 
@@ -123,6 +139,10 @@ fn pictures_are_legible_show_the_cure_and_match_their_references() {
             && draw(wrong, WIDTHS[0]).words() == draw(solved, WIDTHS[0]).words()
         {
             problems.push(format!("{id} says the same after a wrong try as when it is solved"));
+        }
+        let lengths: Vec<u64> = moments.iter().filter_map(|(_, stage)| axis_length(stage)).collect();
+        if lengths.iter().any(|length| *length != lengths[0]) {
+            problems.push(format!("{id} changes its scale of time: {lengths:?}"));
         }
         if has_reference(scene) && !matches_reference(id, &moments) {
             problems.push(format!("{id} differs from its reference: run with KUBARIUM_REWRITE=1, and read the diff"));
@@ -153,4 +173,65 @@ fn a_scene_slows_down_at_its_failure_and_keeps_that_moment_through_a_replay() {
 
     rehearsal.send(Event::LookAt(run.failed_at()));
     assert!(shows_cause(&rehearsal.stage));
+}
+
+#[test]
+fn the_cause_and_the_cure_are_in_the_picture() {
+    for (id, cause, cure) in [
+        ("in-order", "db-1, db-2 not created until db-0 is ready", "podManagementPolicy: Parallel"),
+        ("one-stage-at-a-time", "3. Program exits with code 1", "env: POSTGRES_PASSWORD"),
+        ("stale-rules", "kube-proxy does not update the rules", "kube-proxy updates the rules again"),
+        ("last-requests", "got requests after it had stopped", "preStop waits 5 s"),
+        ("leaked-token", "allowed, but should not be", "because this pod was deleted"),
+    ] {
+        let moments = moments(SCENES.iter().find(|scene| scene.id == id).unwrap());
+        let [wrong, solved] = [1, moments.len() - 1].map(|index| {
+            let (name, stage) = &moments[index];
+            let picture = draw(stage, WIDTHS[2]);
+            save(&format!("{id}.{name}.{}", WIDTHS[2]), &picture);
+            picture.words()
+        });
+
+        assert!(wrong.contains(cause) && !wrong.contains(cure), "{wrong}");
+        assert!(solved.contains(cure) && !solved.contains(cause), "{solved}");
+    }
+}
+
+#[test]
+fn cpu_is_drawn_against_its_request_and_limit() {
+    let mut rehearsal = super::open(
+        "\
+--- world kubernetes 1
+--- view amounts
+--- show Deployment/busy
+--- setup
+kubectl create deployment busy --image=polinux/stress -- stress --cpu 1
+--- slider Limit: 0 300m 2 = 0
+kubectl set resources deploy busy --requests=cpu=100m --limits=cpu={{value}}
+",
+    );
+
+    for (position, state) in
+        [(1, "uses 300m, and is slowed down at its limit request 100m limit 300m"), (2, "runs, and uses 1000m")]
+    {
+        play(&mut rehearsal, &[Choice { control: 0, position }]);
+        let picture = draw(&rehearsal.stage, WIDTHS[0]);
+        save(&format!("cpu.{position}.{}", WIDTHS[0]), &picture);
+
+        assert!(picture.words().contains(&format!("CPU of busy {state}")), "{}", picture.words());
+        assert_eq!(flaws(&picture), [""; 0]);
+    }
+}
+
+#[test]
+fn an_emphasis_has_to_suit_the_view() {
+    for (sections, error) in [
+        ("--- refuse web", "follows the `--- view`"),
+        ("--- view lives\n--- scale 1Gi", "has no use for"),
+        ("--- view amounts\n--- scale much", "write a scale"),
+        ("--- view access get pods\n--- refuse list pods", "has no request `list pods`"),
+    ] {
+        let found = super::parse(&format!("{sections}\n--- button Go\ntrue\n")).unwrap_err().what;
+        assert!(found.contains(error), "{found}");
+    }
 }

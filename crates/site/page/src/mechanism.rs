@@ -72,6 +72,8 @@ pub struct Film {
     pub now: u64,
     /// The earlier time that the timeline shows.
     pub past: Option<u64>,
+    /// The first facts, against which a drawing shows what has changed.
+    first: Option<Arc<Facts>>,
     samples: Vec<(u64, Arc<Facts>)>,
     /// In the order in which they were sent.
     pub requests: Vec<ServedRequest>,
@@ -95,6 +97,9 @@ impl Film {
             self.samples.truncate(self.samples.partition_point(|(known, _)| *known < at));
             self.samples.push((at, Arc::new(facts)));
         }
+        if self.first.is_none() {
+            self.first = self.samples.first().map(|(_, facts)| Arc::clone(facts));
+        }
         self.samples.drain(..self.index_at(self.now.saturating_sub(KEPT)).unwrap_or(0));
 
         self.requests.extend(report.requests);
@@ -104,6 +109,10 @@ impl Film {
 
     fn index_at(&self, time: u64) -> Option<usize> {
         self.samples.partition_point(|(at, _)| *at <= time).checked_sub(1)
+    }
+
+    pub fn first(&self) -> Option<&Facts> {
+        self.first.as_deref()
     }
 
     pub fn began_at(&self) -> Option<u64> {

@@ -1,5 +1,6 @@
 //! Scenes: figures that you control, each on a cluster of its own. `content/README.md` describes their Markdown.
 
+mod emphasis;
 pub(crate) mod html;
 pub(crate) mod parse;
 
@@ -9,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::block::{Block, Inline};
 use crate::spotlight::Spotlight;
 
+pub use emphasis::{Emphasis, Refusal};
 pub use html::{STILL, still_marker};
 
 /// The file with the errors of a setup. It only remains if the setup has not come to its end.
@@ -41,14 +43,14 @@ pub struct Scene {
     /// One cluster, or two that stand side by side.
     pub sides: Vec<Side>,
     pub spotlight: Spotlight,
+    pub emphasis: Emphasis,
     /// Whether pods show their address and their label.
     pub shows_labels: bool,
     /// The requests that visitors send from the start.
     pub traffic: Option<Traffic>,
     pub controls: Vec<Control>,
     pub charts: Vec<Chart>,
-    /// A command whose current output is shown.
-    pub watch: Option<String>,
+    pub watch: Option<Watch>,
     pub goal: Option<Goal>,
     /// The speed of the clock, in thousandths of real time.
     pub speed: u32,
@@ -128,6 +130,14 @@ pub enum Chart {
     Pods,
     /// The number that a script prints, with a line at a limit.
     Number { label: String, script: String, limit: Option<u32> },
+}
+
+/// A script whose current output is shown.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Watch {
+    /// If it is empty, the script stands in its place.
+    pub label: String,
+    pub script: String,
 }
 
 /// What you are to bring about.

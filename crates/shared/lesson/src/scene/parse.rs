@@ -5,7 +5,7 @@ use protocol::objects::TRAFFIC_RATE;
 use protocol::{EtcdRelease, LabSetup, Nodes, Preparation};
 
 use super::SETUP_ERRORS;
-use super::{Act, Chart, Choice, Control, ControlKind, Goal, Position, Scene, SceneBlock, Side, Traffic, VALUE};
+use super::{Act, Chart, Choice, Control, ControlKind, Goal, Position, Scene, SceneBlock, Side, Traffic, VALUE, Watch};
 use crate::block::Block;
 use crate::error::ParseError;
 use crate::lab::{self, Move};
@@ -21,8 +21,8 @@ const EXPERIMENTS: [(&str, &str); 3] = [
     ("autoscaler", include_str!("experiments/autoscaler.txt")),
 ];
 
-const SECTIONS: &str = "world, view, show, setup, compare, traffic, button, switch, off, slider, chart, watch, goal, \
-                        solution, also right, wrong, result, speed or within";
+const SECTIONS: &str = "world, view, show, refuse, settings, scale, setup, compare, traffic, button, switch, off, \
+                        slider, chart, watch, goal, solution, also right, wrong, result, speed or within";
 const MAY_FAIL: &str = " (may fail)";
 const WITHIN: u64 = 20 * SECOND;
 /// The time that kube-proxy gets after a setup.
@@ -119,8 +119,10 @@ impl Draft {
     fn add_setting(&mut self, name: &str, rest: &str, text: &str, first_line: u32) -> Result<(), String> {
         let scene = &mut self.block.scene;
         let is_builtin_chart = name == "chart" && matches!(rest, "requests" | "pods");
-        let is_one_line =
-            matches!(name, "world" | "view" | "show" | "traffic" | "speed" | "within") || is_builtin_chart;
+        let is_one_line = matches!(
+            name,
+            "world" | "view" | "show" | "refuse" | "settings" | "scale" | "traffic" | "speed" | "within"
+        ) || is_builtin_chart;
         let needs_rest = is_one_line || matches!(name, "compare" | "button" | "switch" | "slider" | "chart" | "goal");
 
         if needs_rest && rest.is_empty() {
@@ -135,6 +137,7 @@ impl Draft {
             "world" => self.world = world(rest)?,
             "view" => scene.spotlight.view = Some(focus::view(rest, first_line).map_err(|error| error.what)?),
             "show" => self.show(rest),
+            "refuse" | "settings" | "scale" => scene.emphasis.add(name, rest, scene.spotlight.view.as_ref())?,
             "traffic" => scene.traffic = Some(traffic(rest)?),
             "speed" => scene.speed = speed(rest)?,
             "within" => scene.within = number(rest, 1, WITHIN_MAX, "seconds")? * SECOND,
@@ -159,7 +162,7 @@ impl Draft {
                 switch.ok_or("`--- off` follows a `--- switch`")?.positions[0].acts = acts(text)?;
             }
             "chart" => scene.charts.push(chart(rest, text)?),
-            "watch" => scene.watch = Some(text.to_owned()),
+            "watch" => scene.watch = Some(Watch { label: rest.to_owned(), script: text.to_owned() }),
             "goal" => scene.goal = Some(Goal { check: functions::before(text), ..Goal::default() }),
             "solution" => self.solution = Some((first_line, text.to_owned())),
             "also" if rest == "right" => self.also_right.push((first_line, text.to_owned())),

@@ -40,7 +40,7 @@ pub(crate) fn view(text: &str, line: u32) -> Result<View, ParseError> {
     })
 }
 
-fn permission(words: &str) -> Option<Permission> {
+pub(crate) fn permission(words: &str) -> Option<Permission> {
     let (verb, resource, namespace) = match words.split_whitespace().collect::<Vec<_>>()[..] {
         [verb, resource] => (verb, resource, None),
         [verb, resource, "in", namespace] => (verb, resource, Some(namespace.to_owned())),

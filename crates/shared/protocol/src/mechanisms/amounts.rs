@@ -3,12 +3,15 @@
 use crate::PodCause;
 use serde::{Deserialize, Serialize};
 
-/// The memory of a container in the newest pod of a workload, in bytes.
+/// What a container in the newest pod of a workload uses of a resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MemoryUse {
+pub struct Usage {
+    pub resource: Resource,
     pub workload: String,
     pub container: String,
-    pub used: u64,
+    pub is_running: bool,
+    /// `None` until it has been measured.
+    pub used: Option<u64>,
     pub request: Option<u64>,
     pub limit: Option<u64>,
     /// The id of its latest attempt that the kernel has killed at the limit.

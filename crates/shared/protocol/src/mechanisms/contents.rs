@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Contents {
     pub pod: String,
-    /// Empty until it has one.
+    /// Both are empty until it has one.
+    pub node: String,
     pub address: String,
     pub cause: Option<PodCause>,
     pub shares_processes: bool,
@@ -20,6 +21,8 @@ pub struct Container {
     pub role: ContainerRole,
     pub image: String,
     pub command: Vec<String>,
+    /// The names of the variables whose values are in its specification.
+    pub variables: Vec<String>,
     pub state: RunState,
     /// Its `runAsUser` and `runAsNonRoot`, or those of the pod.
     pub user: Option<i64>,

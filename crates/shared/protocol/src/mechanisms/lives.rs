@@ -11,7 +11,21 @@ pub struct Lives {
     pub pods: Vec<Life>,
     /// The number of further pods.
     pub more: usize,
+    pub missing: Vec<Missing>,
     pub settings: Vec<Setting>,
+}
+
+/// Why a workload lacks pods.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Missing {
+    ScaledToZero {
+        workload: String,
+    },
+    /// A StatefulSet that starts its pods in order has not got to these.
+    InLine {
+        pods: Vec<String>,
+        behind: String,
+    },
 }
 
 /// The Service in front of the pods.

@@ -23,7 +23,7 @@ pub enum Mechanism {
     Reach,
     /// Who may do what, with the requests to decide.
     Access(Vec<Permission>),
-    /// Memory against its request and limit, or requests against what the nodes have.
+    /// Memory and CPU against their requests and limits, or requests against what the nodes have.
     Amounts,
     /// The containers and volumes of a pod.
     #[default]
@@ -59,7 +59,7 @@ pub enum Facts {
     Nothing,
     Reach(Reach),
     Access(Vec<Access>),
-    Memory(Vec<MemoryUse>),
+    Usage(Vec<Usage>),
     Room(Vec<Room>),
     Contents(Contents),
     Lives(Lives),

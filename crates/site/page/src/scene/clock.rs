@@ -2,13 +2,13 @@
 
 use calendar::micros::SECOND;
 use lesson::scene::Scene;
+use lesson::spotlight::View;
+use protocol::mechanisms::Mechanism;
 
 /// How long a cluster runs on after its start or a change, at normal speed.
 const AFTERMATH: u64 = 3 * SECOND;
 /// For how long nothing has to happen before the clock hurries, at normal speed.
 const DULL: u64 = 3 * SECOND / 2;
-/// A cluster that never settles, as in a crash loop, rests after this many times the scene's `within`.
-const OVERTIME: u64 = 2;
 /// The number of skips that the scene's `within` takes if nothing happens.
 const SKIPS: u64 = 8;
 /// For how long the clock runs at half its speed when something goes wrong, in your time.
@@ -31,6 +31,8 @@ pub enum Pace {
 pub(super) struct Clock {
     speed: u64,
     within: u64,
+    /// A cluster that never settles, as in a crash loop, rests this long after a control.
+    pub longest: u64,
     /// When the latest control took effect, and when the picture last changed.
     pub acted_at: u64,
     changed_at: u64,
@@ -46,9 +48,13 @@ pub(super) struct Clock {
 impl Clock {
     pub fn new(scene: &Scene) -> Self {
         let (speed, within) = (scene.speed.into(), scene.within);
+        // An axis needs room for all of that time.
+        let has_axis = matches!(scene.spotlight.view, Some(View::Mechanism(Mechanism::Lives | Mechanism::Amounts)));
+
         Self {
             speed,
             within,
+            longest: if has_axis { within + within / 5 } else { 2 * within },
             acted_at: 0,
             changed_at: 0,
             awake_until: 0,
@@ -96,7 +102,7 @@ impl Clock {
 
     pub fn is_at_rest(&self, now: u64) -> bool {
         let settled_at = self.changed_at + self.scaled(AFTERMATH);
-        now >= self.awake_until.max(settled_at.min(self.acted_at + OVERTIME * self.within))
+        now >= self.awake_until.max(settled_at.min(self.acted_at + self.longest))
     }
 
     /// By how much to hurry now, if at all. `is_busy` says that a command is running.

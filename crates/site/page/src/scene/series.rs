@@ -17,6 +17,8 @@ pub struct Series {
     pub seconds: u64,
     /// Whether its values are counts of events, which add up. Otherwise, a value holds until the next one.
     is_sum: bool,
+    /// The highest value so far, so that the scale stays when it has scrolled away.
+    pub peak: u32,
     /// By the second of the world.
     values: BTreeMap<u64, Column>,
 }
@@ -25,11 +27,12 @@ impl Series {
     /// A chart has room for twice the time in which a control takes effect.
     pub(super) fn new(scene: &Scene, chart: &Chart) -> Self {
         let seconds = (2 * scene.within / SECOND).div_ceil(COLUMNS);
-        Self { seconds, is_sum: *chart == Chart::Requests, values: BTreeMap::new() }
+        Self { seconds, is_sum: *chart == Chart::Requests, peak: 0, values: BTreeMap::new() }
     }
 
     pub(super) fn record(&mut self, second: u64, value: Column) {
         self.values.insert(second, value);
+        self.peak = self.peak.max(value.0.saturating_add(value.1));
 
         // The first column needs the value from before it.
         let oldest = second.saturating_sub((COLUMNS + 1) * self.seconds);

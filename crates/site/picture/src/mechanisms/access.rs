@@ -1,9 +1,11 @@
 //! Who may do what: a chain from the credential through the identity and its bindings to their roles.
 
+use super::Shot;
 use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone, left_of, right_of};
 use crate::layout::Rect;
+use lesson::scene::Refusal;
 use page::words::count;
-use protocol::mechanisms::{Access, Binding, Credential, Permission};
+use protocol::mechanisms::{Access, Binding, Credential, Facts, Permission};
 use std::collections::BTreeSet;
 
 const BINDINGS_MAX: usize = 5;
@@ -12,7 +14,43 @@ const RULES_MAX: usize = 3;
 /// On a phone, the bindings hang below the identity, indented by this much.
 const INDENT: f32 = 24.0;
 
-pub(super) fn draw(canvas: &mut Canvas, all: &[Access]) {
+/// What gives the parts of a chain their meaning.
+struct Context<'a> {
+    /// The requests that the identity should be refused, and whether those are all of them.
+    unwanted: Vec<&'a Permission>,
+    is_intruder: bool,
+    /// Its bindings when the drawing opened.
+    earlier: &'a [Binding],
+}
+
+impl<'a> Context<'a> {
+    fn of(access: &Access, shot: Shot<'a>) -> Self {
+        let name = match &access.credential {
+            Some(Credential::Workload(name)) => Some(name),
+            _ => access.identity.as_ref().map(|identity| &identity.name),
+        };
+        let mut unwanted = Vec::new();
+        for refusal in &shot.emphasis.refusals {
+            if let Refusal::Request { request, by } = refusal
+                && (by.is_none() || by.as_ref() == name)
+            {
+                unwanted.push(request);
+            }
+        }
+
+        let is_intruder =
+            !unwanted.is_empty() && access.verdicts.iter().all(|(request, _)| unwanted.contains(&request));
+        let first = match shot.film.first() {
+            Some(Facts::Access(all)) => {
+                all.iter().find(|it| it.identity == access.identity && it.groups == access.groups)
+            }
+            _ => None,
+        };
+        Self { unwanted, is_intruder, earlier: first.map_or(&[], |first| &first.bindings) }
+    }
+}
+
+pub(super) fn draw(canvas: &mut Canvas, all: &[Access], shot: Shot) {
     for (index, access) in all.iter().enumerate() {
         if index > 0 {
             canvas.bottom += 2.0 * GAP;
@@ -26,14 +64,15 @@ pub(super) fn draw(canvas: &mut Canvas, all: &[Access]) {
         };
 
         canvas.paragraph(Style::Title, &format!("What may {who} do?"));
-        chain(canvas, access);
-        verdicts(canvas, access);
+        let context = Context::of(access, shot);
+        chain(canvas, access, &context);
+        verdicts(canvas, access, &context);
     }
 }
 
-fn chain(canvas: &mut Canvas, access: &Access) {
+fn chain(canvas: &mut Canvas, access: &Access, context: &Context) {
     let (is_wide, top) = (canvas.is_wide(), canvas.bottom + PADDING);
-    let credential = access.credential.as_ref().map(|it| credential_card(it, access.is_authenticated));
+    let credential = access.credential.as_ref().map(|it| credential_card(it, access, context));
     let (columns, space) = match (is_wide, &credential) {
         (true, Some(_)) => (4.0, 36.0),
         (true, None) => (3.0, 56.0),
@@ -42,7 +81,7 @@ fn chain(canvas: &mut Canvas, access: &Access) {
     let width = (canvas.width + space) / columns - space;
     let link_width = if is_wide { width } else { width - INDENT / 2.0 };
 
-    let (identity, links) = (identity_card(access), links(access));
+    let (identity, links) = (identity_card(access), links(access, context));
     let link_height =
         |(binding, role): &Link| role.iter().chain([binding]).map(|it| it.height(link_width)).fold(0.0, f32::max);
     let least = if is_wide { link_height(&links[0]) } else { 0.0 };
@@ -55,7 +94,7 @@ fn chain(canvas: &mut Canvas, access: &Access) {
         canvas.card(card, first);
         canvas.arrow(card.tone, right_of(first), left_of(own));
         if !access.is_authenticated {
-            canvas.barrier((first.right() + space / 2.0, first.center().1));
+            canvas.barrier(card.tone, (first.right() + space / 2.0, first.center().1));
         }
     }
     canvas.card(&identity, own);
@@ -83,16 +122,22 @@ fn chain(canvas: &mut Canvas, access: &Access) {
     }
 }
 
-fn credential_card(credential: &Credential, is_valid: bool) -> Card {
-    let card = Card::new(Tone::of(is_valid));
-    let validity = if is_valid { "valid" } else { "not valid" };
+fn credential_card(credential: &Credential, access: &Access, context: &Context) -> Card {
+    let is_valid = access.is_authenticated;
+    let is_harmless = context.is_intruder && is_valid && access.verdicts.iter().all(|(_, is_allowed)| !is_allowed);
+    let card = Card::new(if is_harmless { Tone::Plain } else { Tone::of(is_valid != context.is_intruder) });
+    let validity = match (credential, is_valid) {
+        (Credential::Certificate(_), true) if context.is_intruder => "valid until it expires: it cannot be revoked",
+        (Credential::BoundToken { exists: true, .. }, true) => "valid until it expires, or this pod is deleted",
+        (Credential::BoundToken { exists: false, .. }, false) => "not valid, because this pod was deleted",
+        (_, true) => "valid",
+        (_, false) => "not valid",
+    };
+
     match credential {
         Credential::Certificate(subject) => card.soft("Certificate").name(subject).says(validity),
         Credential::Token => card.name("Token").says(validity),
-        Credential::BoundToken { pod, exists } => {
-            let state = if *exists { "the pod exists" } else { "the pod is gone" };
-            card.soft("Token of the pod").name(pod).says(format!("{validity}: {state}"))
-        }
+        Credential::BoundToken { pod, .. } => card.soft("Token of the pod").name(pod).says(validity),
         Credential::Workload(name) => Card::new(Tone::Plain).soft("The pods of").name(name).soft("run as"),
     }
 }
@@ -113,25 +158,31 @@ fn identity_card(access: &Access) -> Card {
 type Link = (Card, Option<Card>);
 
 /// There is at least one.
-fn links(access: &Access) -> Vec<Link> {
+fn links(access: &Access, context: &Context) -> Vec<Link> {
     let mut links = Vec::new();
     if !access.bindings.iter().any(|binding| binding.applies) {
-        let tone = if access.is_authenticated { Tone::Bad } else { Tone::Idle };
-        links.push((Card::new(tone).name("No binding").says("names this identity"), None));
+        let tone = if access.is_authenticated { Tone::of(context.is_intruder) } else { Tone::Idle };
+        let mut card = Card::new(tone).name("No binding").says("names this identity");
+        if let Some(Binding { binding, .. }) = context.earlier.iter().find(|binding| binding.applies) {
+            card = card.soft(format!("before: {} {}", binding.kind, binding.name));
+        }
+        links.push((card, None));
     }
 
-    links.extend(access.bindings.iter().take(BINDINGS_MAX).map(|binding| link(binding, access.is_authenticated)));
+    links.extend(
+        access.bindings.iter().take(BINDINGS_MAX).map(|binding| link(binding, access.is_authenticated, context)),
+    );
     if let more @ 1.. = access.bindings.len().saturating_sub(BINDINGS_MAX) {
         links.push((Card::new(Tone::Plain).soft(format!("and {more} more")), None));
     }
     links
 }
 
-fn link(binding: &Binding, is_authenticated: bool) -> Link {
+fn link(binding: &Binding, is_authenticated: bool, context: &Context) -> Link {
     let tone = match (binding.applies && is_authenticated, binding.grants.is_empty()) {
         (false, _) => Tone::Idle,
         (true, true) => Tone::Plain,
-        (true, false) => Tone::Good,
+        (true, false) => Tone::of(!binding.grants.iter().any(|request| context.unwanted.contains(&request))),
     };
     let scope = match binding.binding.namespace.as_str() {
         "" => "in all namespaces".to_owned(),
@@ -165,7 +216,7 @@ fn words(Permission { verb, resource, namespace }: &Permission) -> String {
     format!("{verb} {resource}{place}")
 }
 
-fn verdicts(canvas: &mut Canvas, access: &Access) {
+fn verdicts(canvas: &mut Canvas, access: &Access, context: &Context) {
     let (mut x, mut y) = (0.0, canvas.bottom + GAP);
     for (request, is_allowed) in &access.verdicts {
         let answer = match (is_allowed, access.is_authenticated) {
@@ -173,13 +224,20 @@ fn verdicts(canvas: &mut Canvas, access: &Access) {
             (false, true) => "403 Forbidden",
             (false, false) => "401 Unauthorized",
         };
-        let text = format!("{}: {answer}", words(request));
+        let is_unwanted = context.unwanted.contains(&request);
+        let remark = match (is_unwanted, is_allowed) {
+            (true, true) => ", but should not be",
+            (true, false) => ", as intended",
+            (false, _) => "",
+        };
+
+        let text = format!("{}: {answer}{remark}", words(request));
         let width = (Style::Name.width(&text) + 2.0 * PADDING).min(canvas.width);
         if x + width > canvas.width {
             (x, y) = (0.0, canvas.bottom + GAP / 2.0);
         }
 
-        let card = Card::new(Tone::of(*is_allowed)).says(text);
+        let card = Card::new(Tone::of(*is_allowed != is_unwanted)).says(text);
         let area = card.at((x, y), width);
         canvas.rect("band", card.tone, area, 14.0);
         canvas.write(&card, area);

@@ -50,6 +50,8 @@ pub enum Style {
     Title,
     Name,
     Soft,
+    /// On a solid shape.
+    Inverse,
     Toned(Tone),
 }
 
@@ -57,7 +59,7 @@ impl Style {
     pub fn width(self, words: &str) -> f32 {
         let size = match self {
             Self::Title => LARGE,
-            Self::Name => STRONG,
+            Self::Name | Self::Inverse => STRONG,
             Self::Soft | Self::Toned(_) => SMALL,
         };
         width(words, size)
@@ -90,11 +92,20 @@ impl Style {
 pub struct Card {
     pub tone: Tone,
     texts: Vec<(Style, String)>,
+    is_dense: bool,
 }
+
+/// Texts beside each other, each with its distance from the left.
+type Line = Vec<(f32, Style, String)>;
 
 impl Card {
     pub fn new(tone: Tone) -> Self {
-        Self { tone, texts: Vec::new() }
+        Self { tone, texts: Vec::new(), is_dense: false }
+    }
+
+    /// Lets texts share a line where they fit.
+    pub fn dense(self, is_dense: bool) -> Self {
+        Self { is_dense, ..self }
     }
 
     pub fn with(mut self, style: Style, words: impl Into<String>) -> Self {
@@ -116,10 +127,23 @@ impl Card {
         self.with(style, words)
     }
 
-    fn lines(&self, width: f32) -> Vec<(Style, String)> {
-        let mut lines = Vec::new();
-        for (style, words) in &self.texts {
-            lines.extend(style.wrap(words, width - 2.0 * PADDING).into_iter().map(|line| (*style, line)));
+    fn lines(&self, width: f32) -> Vec<Line> {
+        let room = width - 2.0 * PADDING;
+        let mut lines: Vec<Line> = Vec::new();
+        let mut x = 0.0;
+
+        for (style, text) in &self.texts {
+            for words in style.wrap(text, room) {
+                let length = style.width(&words);
+                match lines.last_mut() {
+                    Some(line) if self.is_dense && x + length <= room => line.push((x, *style, words)),
+                    _ => {
+                        x = 0.0;
+                        lines.push(vec![(x, *style, words)]);
+                    }
+                }
+                x += length + PADDING;
+            }
         }
         lines
     }
@@ -156,6 +180,7 @@ impl Canvas {
         let class = match style {
             Style::Title => "m-title".to_owned(),
             Style::Name => "m-name".to_owned(),
+            Style::Inverse => "m-inverse".to_owned(),
             Style::Soft => "m-soft".to_owned(),
             Style::Toned(tone) => tone.on("says"),
         };
@@ -194,8 +219,10 @@ impl Canvas {
     pub fn write(&mut self, card: &Card, area: Rect) {
         let lines = card.lines(area.w);
         let top = area.center().1 - lines.len() as f32 * LINE / 2.0;
-        for (index, (style, words)) in lines.iter().enumerate() {
-            self.text(*style, (area.x + PADDING, top + index as f32 * LINE), words);
+        for (index, line) in lines.iter().enumerate() {
+            for (x, style, words) in line {
+                self.text(*style, (area.x + PADDING + x, top + index as f32 * LINE), words);
+            }
         }
     }
 
@@ -234,9 +261,9 @@ impl Canvas {
     }
 
     /// The sign at which something is stopped.
-    pub fn barrier(&mut self, at: Point) {
-        self.rect("solid", Tone::Bad, Rect::centered(at, 18.0, 18.0), 9.0);
-        self.path("sign", Tone::Bad, &format!("M{}{CROSS}", pair(at)));
+    pub fn barrier(&mut self, tone: Tone, at: Point) {
+        self.rect("solid", tone, Rect::centered(at, 18.0, 18.0), 9.0);
+        self.path("sign", tone, &format!("M{}{CROSS}", pair(at)));
     }
 
     pub fn finish<A>(self) -> Node<A> {

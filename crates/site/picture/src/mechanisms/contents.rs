@@ -1,14 +1,16 @@
 //! What a pod contains: its containers, its own volumes inside its outline, and what outlives it outside.
 
 use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone, left_of, right_of};
+use super::stages::{self, Stage};
 use crate::labels::cut;
 use crate::layout::Rect;
-use protocol::mechanisms::{Container, ContainerRole, Contents, RunState, Source, Supply};
+use page::mechanism::Film;
+use protocol::mechanisms::{Container, ContainerRole, Contents, Facts, RunState, Source, Supply};
 
-/// The most letters of a command.
+/// The most letters of a command, and of the names of variables.
 const COMMAND_MAX: usize = 40;
 
-pub(super) fn draw(canvas: &mut Canvas, pod: &Contents) {
+pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, film: &Film) {
     canvas.width = canvas.width.min(if pod.supplies.is_empty() { 480.0 } else { 720.0 });
     let width = match (pod.supplies.is_empty(), canvas.is_wide()) {
         (true, _) => canvas.width,
@@ -16,22 +18,29 @@ pub(super) fn draw(canvas: &mut Canvas, pod: &Contents) {
         (false, false) => canvas.width / 2.0 - 2.0,
     };
 
+    // The stages stay after a repair, and do not flash up whenever a healthy pod is replaced.
+    let has_stages = matches!(film.first(), Some(Facts::Contents(first)) if Stage::of(first) != Stage::Through);
+    if has_stages {
+        stages::draw(canvas, pod);
+    }
+
+    let top = canvas.bottom;
     let address =
         if pod.address.is_empty() { "no address yet".into() } else { format!("one address: {}", pod.address) };
-    let cause = pod.cause.as_ref().map_or("", |cause| &cause.words);
+    let cause = pod.cause.as_ref().filter(|_| !has_stages).map_or("", |cause| &cause.words);
     let title = Card::new(Tone::Busy).name(format!("Pod {}", pod.pod)).soft(address).says(cause);
-    let head = title.at((0.0, 0.0), width);
+    let head = title.at((0.0, top), width);
     canvas.write(&title, head);
 
     let places = containers(canvas, pod, Rect::new(PADDING, head.bottom(), width - 2.0 * PADDING, 0.0));
-    let mut outline = vec![Rect { h: canvas.bottom + PADDING, ..head }];
+    let mut outline = vec![Rect { h: canvas.bottom + PADDING - top, ..head }];
 
     let (own, outside): (Vec<&Supply>, _) = pod.supplies.iter().partition(|it| matches!(it.source, Source::Own { .. }));
     let mut column = Rect::new(canvas.width - width + PADDING, head.bottom(), width - 2.0 * PADDING, 0.0);
     if !own.is_empty() {
         let bottom = supplies(canvas, &own, &places, column);
-        let bottom = if outside.is_empty() { bottom.max(outline[0].h) } else { bottom };
-        outline.push(Rect::new(0.0, 0.0, canvas.width, bottom));
+        let bottom = if outside.is_empty() { bottom.max(outline[0].bottom()) } else { bottom };
+        outline.push(Rect::new(0.0, top, canvas.width, bottom - top));
         column.y = bottom + GAP;
     }
     supplies(canvas, &outside, &places, column);
@@ -103,6 +112,9 @@ fn container_card(container: &Container) -> Card {
         program += &format!(", runs {}", cut(&container.command.join(" "), COMMAND_MAX));
     }
     let mut settings = Vec::new();
+    if !container.variables.is_empty() {
+        settings.push(format!("env: {}", cut(&container.variables.join(", "), COMMAND_MAX)));
+    }
     if container.forbids_root {
         settings.push("runAsNonRoot".to_owned());
     }

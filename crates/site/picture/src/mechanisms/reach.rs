@@ -2,6 +2,7 @@
 
 use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone};
 use crate::layout::Rect;
+use lesson::scene::Refusal;
 use protocol::mechanisms::{Connection, Party, Passage, Reach};
 
 /// The distance between the ends of two lines.
@@ -14,14 +15,14 @@ struct Place {
     fence: Rect,
 }
 
-pub(super) fn draw(canvas: &mut Canvas, reach: &Reach) {
+pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, refusals: &[Refusal]) {
     let server = &reach.servers[0];
     canvas.paragraph(Style::Title, &format!("Who can reach {}?", server.workload));
 
     let top = canvas.bottom + PADDING;
     let width = if canvas.is_wide() { canvas.width * 0.41 } else { canvas.width / 2.0 - GAP };
     let is_shared = reach.callers.first().is_some_and(|caller| caller.namespace == server.namespace);
-    let callers = reach.callers.iter().enumerate().map(|(index, party)| (party, caller_card(reach, index)));
+    let callers = reach.callers.iter().enumerate().map(|(index, party)| (party, caller_card(reach, index, refusals)));
     let servers = reach.servers.iter().map(|party| (party, server_card(party)));
 
     let left =
@@ -40,7 +41,8 @@ pub(super) fn draw(canvas: &mut Canvas, reach: &Reach) {
     canvas.zone(&[zones, server_zones].concat());
 
     for connection in &reach.connections {
-        connect(canvas, connection, &callers, &servers);
+        let (tone, _) = verdict(reach, connection, refusals);
+        connect(canvas, connection, tone, &callers, &servers);
     }
     if callers.is_empty() {
         canvas.bottom += GAP;
@@ -48,22 +50,32 @@ pub(super) fn draw(canvas: &mut Canvas, reach: &Reach) {
     }
 }
 
-fn caller_card(reach: &Reach, index: usize) -> Card {
+fn caller_card(reach: &Reach, index: usize, refusals: &[Refusal]) -> Card {
     let party = &reach.callers[index];
     let mut card = Card::new(Tone::Plain).name(&party.workload).soft(&party.labels);
 
     for connection in reach.connections.iter().filter(|connection| connection.caller == index) {
-        let name = &reach.servers[connection.server].workload;
-        let words = match (connection.server, connection.passage) {
-            (0, Passage::Open) => format!("reaches {name}"),
-            (0, Passage::Closed) => format!("is refused by {name}"),
-            (0, _) => format!("cannot reach {name}"),
-            (_, Passage::Open) => "can look up names".to_owned(),
-            _ => "cannot look up names".to_owned(),
-        };
-        card = card.with(Style::Toned(Tone::of(connection.passage == Passage::Open)), words);
+        let (tone, words) = verdict(reach, connection, refusals);
+        card = card.with(Style::Toned(tone), words);
     }
     card
+}
+
+/// The tone says whether a connection fares as it should, and not whether it is open.
+fn verdict(reach: &Reach, connection: &Connection, refusals: &[Refusal]) -> (Tone, String) {
+    let Party { namespace, workload, .. } = &reach.callers[connection.caller];
+    let is_unwanted = refusals.contains(&Refusal::Caller { namespace: namespace.clone(), workload: workload.clone() });
+    let name = &reach.servers[connection.server].workload;
+
+    match (connection.server, connection.passage) {
+        (0, Passage::Open) if is_unwanted => (Tone::Bad, format!("reaches {name}, but should not")),
+        (0, Passage::Open) => (Tone::Good, format!("reaches {name}")),
+        (0, Passage::Closed) => (Tone::Bad, format!("is refused by {name}")),
+        (0, _) if is_unwanted => (Tone::Good, "is kept out, as intended".to_owned()),
+        (0, _) => (Tone::Bad, format!("cannot reach {name}")),
+        (_, Passage::Open) => (Tone::Good, "can look up names".to_owned()),
+        _ => (Tone::Bad, "cannot look up names".to_owned()),
+    }
 }
 
 fn server_card(party: &Party) -> Card {
@@ -143,18 +155,19 @@ impl Column {
     }
 }
 
-fn connect(canvas: &mut Canvas, connection: &Connection, callers: &[Place], servers: &[Place]) {
+fn connect(canvas: &mut Canvas, connection: &Connection, tone: Tone, callers: &[Place], servers: &[Place]) {
     let (caller, server) = (callers[connection.caller], servers[connection.server]);
     let level = |card: Rect, index: usize, count: usize| card.y + card.h * (index as f32 + 0.5) / count as f32;
     let exit = (caller.fence.right(), level(caller.card, connection.server, servers.len()));
     let entry = (server.fence.x - PADDING, level(server.card, connection.caller, callers.len()));
-    let tone = Tone::of(connection.passage == Passage::Open);
+    // A green line would look open.
+    let line = if tone == Tone::Good && connection.passage != Passage::Open { Tone::Idle } else { tone };
 
-    canvas.curve(tone, (caller.card.right(), exit.1), exit);
-    canvas.curve(if connection.passage == Passage::EgressBlocked { Tone::Idle } else { tone }, exit, entry);
+    canvas.curve(line, (caller.card.right(), exit.1), exit);
+    canvas.curve(if connection.passage == Passage::EgressBlocked { Tone::Idle } else { line }, exit, entry);
     match connection.passage {
-        Passage::EgressBlocked => canvas.barrier(exit),
-        Passage::IngressBlocked => canvas.barrier((server.fence.x, entry.1)),
+        Passage::EgressBlocked => canvas.barrier(tone, exit),
+        Passage::IngressBlocked => canvas.barrier(tone, (server.fence.x, entry.1)),
         Passage::Open | Passage::Closed => canvas.arrow(tone, entry, (server.card.x, entry.1)),
     }
 }

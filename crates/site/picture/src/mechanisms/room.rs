@@ -14,13 +14,23 @@ pub(super) fn amount(resource: Resource, value: u64) -> String {
     }
 }
 
-pub(super) fn draw(canvas: &mut Canvas, rooms: &[Room]) {
+pub(super) fn resource_name(resource: Resource) -> &'static str {
+    if resource == Resource::Cpu { "CPU" } else { "Memory" }
+}
+
+/// The amount for which a scene wants room. It is never zero.
+pub(super) fn least_scale(wanted: Option<(Resource, u64)>, resource: Resource) -> u64 {
+    wanted.filter(|(scaled, _)| *scaled == resource).map_or(1, |(_, amount)| amount.max(1))
+}
+
+pub(super) fn draw(canvas: &mut Canvas, rooms: &[Room], wanted: Option<(Resource, u64)>) {
     for room in rooms {
-        let name = if room.resource == Resource::Cpu { "CPU" } else { "Memory" };
+        let name = resource_name(room.resource);
         canvas.paragraph(Style::Title, &format!("{name} that pods have requested"));
 
         let nodes = room.nodes.iter().map(|node| node.allocatable.max(taken(node)));
-        let most = nodes.chain(room.waiting.iter().map(|pod| pod.amount)).fold(1, u64::max);
+        let most =
+            nodes.chain(room.waiting.iter().map(|pod| pod.amount)).fold(least_scale(wanted, room.resource), u64::max);
         let scale = Scale { resource: room.resource, pixels: canvas.width / most as f32 };
 
         for node in &room.nodes {
@@ -73,8 +83,10 @@ impl Scale {
         canvas.bottom += GAP;
         canvas.paragraph(Style::Toned(Tone::Bad), &format!("Pending{cause}"));
 
+        // Four still have to fit a laptop.
+        let h = if alike.len() > 2 { LINE + 6.0 } else { BAR };
         for pod in alike {
-            let area = self.bar(0.0, canvas.bottom + 4.0, pod.amount);
+            let area = Rect { h, ..self.bar(0.0, canvas.bottom + 4.0, pod.amount) };
             canvas.rect("card", Tone::Bad, area, 6.0);
             self.name(canvas, pod, area);
         }
@@ -84,6 +96,11 @@ impl Scale {
         let first = Rect { y: area.center().1 - LINE, h: LINE, ..area };
         let second = Rect { y: first.bottom(), ..first };
         let (amount, priority) = (amount(self.resource, pod.amount), format!("priority {}", pod.priority));
+
+        if area.h < BAR {
+            canvas.label(Style::Soft, area, &[&format!("{} requests {amount}", pod.workload), &amount]);
+            return;
+        }
 
         canvas.label(Style::Name, first, &[&pod.workload]);
         match pod.priority {

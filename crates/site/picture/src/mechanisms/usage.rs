@@ -1,29 +1,29 @@
-//! The memory of containers over time, against their requests and limits.
+//! The memory and CPU of containers over time, against their requests and limits.
 
-use super::axis::{Axis, Period};
+use super::Shot;
+use super::axis::Axis;
 use super::canvas::{Canvas, GAP, LINE, Style, Tone, pair};
-use super::room::amount;
+use super::room::{amount, least_scale, resource_name};
 use crate::layout::Rect;
-use page::mechanism::Film;
-use protocol::mechanisms::{Facts, MemoryUse, Resource};
+use protocol::mechanisms::{Facts, Resource, Usage};
 
 /// The room for the labels of the request and the limit.
 const LABELS: f32 = 104.0;
+/// In thousandths of a CPU, so that an idle program looks idle.
+const CPU_SCALE_MIN: u64 = 100;
 
 /// A container between two times.
-type Sample<'a> = (u64, u64, &'a MemoryUse);
+type Sample<'a> = (u64, u64, &'a Usage);
 
-fn bytes(value: u64) -> String {
-    amount(Resource::Memory, value)
-}
-
-pub(super) fn draw(canvas: &mut Canvas, shown: &[MemoryUse], film: &Film, period: &Period) {
-    let is_same =
-        |one: &MemoryUse, other: &MemoryUse| one.workload == other.workload && one.container == other.container;
+pub(super) fn draw(canvas: &mut Canvas, shown: &[Usage], Shot { film, period, emphasis, .. }: Shot) {
+    let is_wanted = |usage: &&Usage| emphasis.scale.is_none_or(|(resource, _)| resource == usage.resource);
+    let is_same = |one: &Usage, other: &Usage| {
+        one.resource == other.resource && one.workload == other.workload && one.container == other.container
+    };
     let mut histories: Vec<Vec<Sample>> = Vec::new();
     for (from, until, facts) in film.since(period.from) {
-        let Facts::Memory(containers) = facts else { continue };
-        for container in containers {
+        let Facts::Usage(containers) = facts else { continue };
+        for container in containers.iter().filter(is_wanted) {
             match histories.iter_mut().find(|history| is_same(history[0].2, container)) {
                 Some(history) => history.push((from, until, container)),
                 None => histories.push(vec![(from, until, container)]),
@@ -34,22 +34,24 @@ pub(super) fn draw(canvas: &mut Canvas, shown: &[MemoryUse], film: &Film, period
         return canvas.paragraph(Style::Soft, super::absence(&film.query.mechanism));
     }
 
-    let values = histories.iter().flatten().flat_map(|(.., it)| [Some(it.used), it.request, it.limit]);
-    let most = values.flatten().fold(1, u64::max);
     let axis = Axis { period, left: 0.0, right: canvas.width - LABELS };
-    let height = if histories.len() == 1 { 160.0 } else { 64.0 };
+    let height = if histories.len() == 1 { 200.0 } else { 64.0 };
 
     for (index, history) in histories.iter().enumerate() {
         let first = history[0].2;
         let current = shown.iter().find(|container| is_same(container, first));
-        let is_alone = histories.iter().filter(|other| other[0].2.workload == first.workload).count() == 1;
+        let is_alone = histories
+            .iter()
+            .map(|other| other[0].2)
+            .all(|other| other.workload != first.workload || other.container == first.container);
         let name = if is_alone { first.workload.clone() } else { format!("{} in {}", first.container, first.workload) };
 
         canvas.bottom += if index > 0 { GAP } else { 0.0 };
-        canvas.paragraph(Style::Title, &format!("Memory of {name}"));
+        canvas.paragraph(Style::Title, &format!("{} of {name}", resource_name(first.resource)));
         let (style, state) = state(current);
         canvas.paragraph(style, &state);
 
+        let most = highest(&histories, first.resource).max(least_scale(emphasis.scale, first.resource));
         let chart = Chart { axis: &axis, area: Rect::new(0.0, canvas.bottom + LINE + GAP, axis.right, height), most };
         chart.usage(canvas, history);
         chart.bounds(canvas, history);
@@ -59,19 +61,37 @@ pub(super) fn draw(canvas: &mut Canvas, shown: &[MemoryUse], film: &Film, period
     axis.draw(canvas);
 }
 
-fn state(container: Option<&MemoryUse>) -> (Style, String) {
+fn highest(histories: &[Vec<Sample>], resource: Resource) -> u64 {
+    let samples = histories.iter().flatten().filter(|(.., usage)| usage.resource == resource);
+    let values = samples.flat_map(|(.., usage)| [usage.used, usage.request, usage.limit]).flatten();
+    values.fold(if resource == Resource::Cpu { CPU_SCALE_MIN } else { 1 }, u64::max)
+}
+
+fn state(container: Option<&Usage>) -> (Style, String) {
     match container {
         None => (Style::Soft, "no pod".to_owned()),
-        Some(MemoryUse { used: 0, cause: Some(cause), .. }) => (Style::Toned(Tone::Bad), cause.words.clone()),
-        Some(MemoryUse { used: 0, .. }) => (Style::Soft, "not running".to_owned()),
-        Some(MemoryUse { used, .. }) => (Style::Toned(Tone::Good), format!("runs, and uses {}", bytes(*used))),
+        Some(Usage { is_running: false, cause: Some(cause), .. }) => (Style::Toned(Tone::Bad), cause.words.clone()),
+        Some(Usage { is_running: false, .. }) => (Style::Soft, "not running".to_owned()),
+        Some(Usage { used: None, .. }) => (Style::Soft, "runs, and is being measured".to_owned()),
+        // Work comes in lumps, so an average can stay a little below the limit.
+        Some(Usage { resource: Resource::Cpu, used: Some(used), limit: Some(limit), .. })
+            if *used >= limit - limit / 20 =>
+        {
+            (
+                Style::Toned(Tone::Busy),
+                format!("uses {}, and is slowed down at its limit", amount(Resource::Cpu, *used)),
+            )
+        }
+        Some(Usage { resource, used: Some(used), .. }) => {
+            (Style::Toned(Tone::Good), format!("runs, and uses {}", amount(*resource, *used)))
+        }
     }
 }
 
 struct Chart<'a> {
     axis: &'a Axis<'a>,
     area: Rect,
-    /// The bytes at its top.
+    /// The amount at its top.
     most: u64,
 }
 
@@ -85,11 +105,18 @@ impl Chart<'_> {
     }
 
     fn usage(&self, canvas: &mut Canvas, history: &[Sample]) {
+        let mut measured = history.to_vec();
+        measured.retain(|(.., it)| it.used.is_some() || !it.is_running);
+
         let mut way = String::new();
-        for unbroken in history.chunk_by(|one, next| one.1 == next.0) {
+        for unbroken in measured.chunk_by(|one, next| one.1 == next.0) {
             way += &format!("M{}", self.point(unbroken[0].0, 0));
             for (from, until, container) in unbroken {
-                way += &format!("L{}L{}", self.point(*from, container.used), self.point(*until, container.used));
+                way += &format!(
+                    "L{}L{}",
+                    self.point(*from, container.used.unwrap_or(0)),
+                    self.point(*until, container.used.unwrap_or(0))
+                );
             }
             way += &format!("L{}", self.point(unbroken[unbroken.len() - 1].1, 0));
         }
@@ -99,7 +126,7 @@ impl Chart<'_> {
 
     /// The lines of the request and the limit, which end at the labels of their latest values.
     fn bounds(&self, canvas: &mut Canvas, history: &[Sample]) {
-        let line = |value: fn(&MemoryUse) -> Option<u64>| {
+        let line = |value: fn(&Usage) -> Option<u64>| {
             let mut way = String::new();
             let mut changes = history.chunk_by(|one, next| value(one.2) == value(next.2)).map(|it| it[0]).peekable();
             while let Some((from, _, container)) = changes.next() {
@@ -119,11 +146,11 @@ impl Chart<'_> {
         canvas.text(
             Style::Soft,
             (x, y),
-            &latest.request.map_or("no request".into(), |it| format!("request {}", bytes(it))),
+            &latest.request.map_or("no request".into(), |it| format!("request {}", amount(latest.resource, it))),
         );
         if let Some(limit) = latest.limit {
             let y = (self.y(limit) - LINE / 2.0).min(y - LINE);
-            canvas.text(Style::Toned(Tone::Bad), (x, y), &format!("limit {}", bytes(limit)));
+            canvas.text(Style::Toned(Tone::Bad), (x, y), &format!("limit {}", amount(latest.resource, limit)));
         }
     }
 
@@ -132,9 +159,9 @@ impl Chart<'_> {
         let mut free_from = 0.0;
         for ((_, _, before), (at, _, after)) in history.iter().zip(&history[1..]) {
             let (words, value) = if after.is_evicted && !before.is_evicted {
-                ("Evicted", history.iter().map(|(.., it)| it.used).max().unwrap_or(0))
+                ("Evicted", history.iter().filter_map(|(.., it)| it.used).max().unwrap_or(0))
             } else if after.killed.is_some() && after.killed != before.killed {
-                let limit = after.limit.unwrap_or(before.used);
+                let limit = after.limit.or(before.used).unwrap_or(0);
                 let spike = format!("M{}h-8L{}z", self.point(*at, 0), self.point(*at, limit));
                 canvas.path("usage", Tone::Plain, &spike);
                 ("OOMKilled", limit)
@@ -144,7 +171,7 @@ impl Chart<'_> {
 
             let (style, x, y) = (Style::Toned(Tone::Bad), self.axis.x(*at), self.y(value));
             let left = (x - style.width(words) / 2.0).clamp(0.0, self.area.right() - style.width(words));
-            canvas.barrier((x, y));
+            canvas.barrier(Tone::Bad, (x, y));
             if left >= free_from {
                 canvas.text(style, (left, y - LINE - GAP), words);
                 free_from = left + style.width(words) + GAP;

@@ -21,8 +21,8 @@ pub(super) fn draw(chart: &Chart, series: &Series, run: &Run) -> Node {
         |(value, bad): Column| limit.map_or((value, bad), |limit| (value.min(limit), value.saturating_sub(limit)));
     let columns: Vec<(u64, Column)> = series.columns(run.now).into_iter().map(|(at, it)| (at, split(it))).collect();
 
-    let highest = columns.iter().map(|(_, (fine, bad))| fine.saturating_add(*bad)).max().unwrap_or(0);
-    let top = highest.max(limit.map_or(1, |limit| limit.saturating_add(limit / 4)).max(1));
+    let highest = columns.iter().map(|(_, (fine, bad))| fine.saturating_add(*bad)).fold(series.peak, u32::max);
+    let top = highest.max(limit.map_or(1, |limit| limit.saturating_mul(2)).max(1));
     let height = |value: u32| if value == 0 { 0.0 } else { (HEIGHT * value as f32 / top as f32).max(LEAST) };
 
     let (mut lower, mut upper, mut marks) = (String::new(), String::new(), String::new());

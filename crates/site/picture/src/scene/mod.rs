@@ -4,10 +4,10 @@ mod chart;
 mod objects;
 
 use crate::element::el;
-use crate::mechanisms::{self, Period};
+use crate::mechanisms::{self, Period, Shot};
 use crate::raft::{self, Overlay, Packet, members::Clusters};
 use crate::store;
-use lesson::scene::{Act, Scene};
+use lesson::scene::{Act, Scene, Watch};
 use lesson::spotlight::View;
 use page::mechanism::Film;
 use page::scene::{Pace, Run, Stage};
@@ -45,10 +45,12 @@ impl Easel {
 
             let label = (!side.label.is_empty()).then(|| el("p", "scene-label").text(&side.label));
             let charts = scene.charts.iter().zip(&run.series).map(|(chart, series)| chart::draw(chart, series, run));
-            let watched = scene.watch.as_ref().map(|command| watch(command, &run.watched));
+            let watched = scene.watch.as_ref().map(|it| watch(it, &run.watched));
             let picture = match (&run.film, &scene.spotlight.view) {
                 (Some(film), _) => {
-                    Some(mechanisms::draw(film, &period(scene, present, film, past), width / stage.runs.len() as f32))
+                    let period = &period(present, film, past);
+                    let shot = Shot { film, period, emphasis: &scene.emphasis, meets_goal: present.meets_goal };
+                    Some(mechanisms::draw_shot(shot, width / stage.runs.len() as f32))
                 }
                 (_, Some(View::Raft)) => Some(members(scene, run, packets)),
                 (_, Some(View::Keys)) => keys(run),
@@ -72,13 +74,11 @@ impl Easel {
     }
 }
 
-/// It has room for the whole effect of a control from the start, so that its scale stays the same.
-fn period(scene: &Scene, run: &Run, film: &Film, past: Option<u64>) -> Period {
-    let from = film.began_at().unwrap_or(0).max(*run.span().start());
-    let acted_at = run.acted.last().copied();
-    let until = film.now.max(acted_at.unwrap_or(from) + scene.within);
+fn period(run: &Run, film: &Film, past: Option<u64>) -> Period {
+    let (from, until) = run.axis().into_inner();
+    let shown = past.unwrap_or(film.now).max(from).max(film.began_at().unwrap_or(0));
 
-    Period { from, until, shown: past.unwrap_or(film.now).max(from), acted_at }
+    Period { from, until, shown, acted_at: run.acted.last().copied() }
 }
 
 /// Whether you can kill members and cut links in the picture. A goal is about the controls.
@@ -117,11 +117,11 @@ fn keys(run: &Run) -> Option<Node> {
     Some(el("div", "scene-keys").kids(nodes.map(crate::element::Node::inert).collect()))
 }
 
-fn watch(command: &str, output: &str) -> Node {
+fn watch(Watch { label, script }: &Watch, output: &str) -> Node {
     // The columns of a table stay together, and scroll.
     let is_table = output.lines().next().is_some_and(|head| head.trim().contains("   "));
 
     el("div", if is_table { "scene-watch is-table" } else { "scene-watch" })
-        .kid(el("p", "").kid(el("code", "").text(command)))
+        .kid(el("p", "").kid(if label.is_empty() { el("code", "").text(script) } else { el("span", "").text(label) }))
         .kid(el("pre", "").with("tabindex", "0").text(output))
 }

@@ -109,7 +109,7 @@ pub struct Run {
     /// Whether the goal has been reached, after how many acts, and whether it holds after the latest one.
     pub is_solved: bool,
     solved_after: Option<usize>,
-    pub(super) meets_goal: bool,
+    pub meets_goal: bool,
     /// What the goal's check has said last; `None` before its first answer.
     pub verdict: Option<String>,
 }

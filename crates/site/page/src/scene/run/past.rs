@@ -36,11 +36,25 @@ struct Moment {
 impl Run {
     /// The world times that you can look at.
     pub fn span(&self) -> RangeInclusive<u64> {
-        let within = self.scene.within;
-        let before_act = self.acted.last().map_or(0, |at| at.saturating_sub(within / 5));
+        let before_act = self.acted.last().map_or(0, |at| at.saturating_sub(self.lead_in()));
         let first = self.past.moments.first().map_or(self.now, |moment| moment.now);
 
-        first.max(before_act).max(self.now.saturating_sub(3 * within))..=self.now
+        first.max(before_act).max(self.now.saturating_sub(3 * self.scene.within))..=self.now
+    }
+
+    /// How much you see of the time before a control.
+    fn lead_in(&self) -> u64 {
+        self.scene.within / 5
+    }
+
+    /// The world times on the axis of a drawing. Every try gets the same scale, unless its control would leave the axis.
+    pub fn axis(&self) -> RangeInclusive<u64> {
+        let length = self.lead_in() + self.clock.longest;
+        let first = *self.span().start();
+        let Some(&acted_at) = self.acted.last() else { return first..=self.now.max(first + length) };
+
+        let until = self.now.max(acted_at + self.clock.longest).max(length);
+        (until - length).min(acted_at.max(first))..=until
     }
 
     /// When something first went wrong after the latest control.

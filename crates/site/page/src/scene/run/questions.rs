@@ -51,7 +51,9 @@ impl Run {
                 Chart::Number { script, .. } => Some(script.clone()),
                 Chart::Requests | Chart::Pods => None,
             },
-            Question::Watch => scene.watch.as_ref().map(|script| format!("echo {FIRST_LINE}; {{\n{script}\n}} 2>&1")),
+            Question::Watch => {
+                scene.watch.as_ref().map(|watch| format!("echo {FIRST_LINE}; {{\n{}\n}} 2>&1", watch.script))
+            }
             Question::Goal => {
                 // After further acts, the check describes the present again.
                 let is_settled = self.solved_after == Some(self.acted.len());

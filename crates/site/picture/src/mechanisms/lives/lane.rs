@@ -75,7 +75,12 @@ impl<'a> Lane<'a> {
         }
     }
 
-    fn ended_at(&self) -> u64 {
+    /// `None` before it was created, and once it is gone.
+    pub fn phase_at(&self, time: u64) -> Option<Phase> {
+        self.phases.iter().find(|(from, until, _)| (*from..=*until).contains(&time)).map(|(.., phase)| *phase)
+    }
+
+    pub fn ended_at(&self) -> u64 {
         self.phases[self.phases.len() - 1].1
     }
 

@@ -1,15 +1,16 @@
 //! Pods over time. Each has a card for the moment that is shown, and a lane with its probes above and its requests below.
 
 mod lane;
+mod settings;
 mod words;
 
-use super::axis::{Axis, Period};
+use super::Shot;
+use super::axis::Axis;
 use super::canvas::{CROSS, Canvas, Card, GAP, LINE, PADDING, Style, Tone, left_of, pair, right_of};
-use crate::layout::Rect;
+use crate::layout::{Point, Rect};
 use lane::{Lane, Phase};
-use page::mechanism::Film;
 use page::words::count;
-use protocol::mechanisms::{Lives, Outcome, ServedRequest};
+use protocol::mechanisms::{Facts, Lives, Outcome, ServedRequest};
 
 /// The widths of the Service, of the arrows from it, and of a pod.
 const SERVICE: f32 = 136.0;
@@ -18,8 +19,11 @@ const POD: f32 = 240.0;
 /// On a phone, the pods hang below the Service, indented by this much.
 const INDENT: f32 = 26.0;
 /// The heights of a lane's band, and of a row of marks.
-const BAND: f32 = 18.0;
-const MARKS: f32 = 11.0;
+const BAND: f32 = 17.0;
+const MARKS: f32 = 10.0;
+/// Rows have less padding than other cards, and little space between them, so that six fit a laptop.
+const TRIM: f32 = 6.0;
+const BETWEEN: f32 = 3.0;
 /// The least distance between two marks.
 const PITCH: f32 = 8.0;
 
@@ -59,19 +63,27 @@ struct Chart<'a> {
     marks: Vec<Mark>,
 }
 
-pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, film: &Film, period: &Period) {
-    let lanes = lane::all(film, period);
-    let settings = words::settings(lives);
-    for line in if canvas.is_wide() { vec![settings.join(" · ")] } else { settings } {
-        canvas.paragraph(Style::Toned(Tone::Rule), &line);
-    }
+pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, shot: Shot) {
+    let Shot { film, period, emphasis, .. } = shot;
+    let first = if let Some(Facts::Lives(first)) = film.first() { first } else { lives };
+    settings::draw(canvas, lives, first, emphasis.settings.as_deref());
 
     let (is_wide, top) = (canvas.is_wide(), canvas.bottom + PADDING);
-    let service = lives.service.as_ref().map(|service| words::service(service, &film.requests, period.shown));
+    let mut lanes = lane::all(film, period);
+    if !is_wide {
+        // Only the first rows are in view below the controls, and a control shows in the newest pods.
+        lanes.reverse();
+    }
+
+    let is_receiver = |lane: &Lane| lives.service.as_ref().is_some_and(|it| it.receivers.contains(&lane.pod.id));
+    let has_trouble = lanes.iter().any(|lane| is_receiver(lane) && words::state(lane, lives, shot).0 == Tone::Bad);
+    let service = lives.service.as_ref().map(|service| {
+        words::service(service, first.service.as_ref().unwrap_or(service), has_trouble, shot).dense(!is_wide)
+    });
     let front = service.as_ref().map(|card| card.at((0.0, top), if is_wide { SERVICE } else { canvas.width }));
     let (x, mut y) = match front {
         Some(_) if is_wide => (SERVICE + ARROWS, top),
-        Some(front) => (INDENT, front.bottom() + GAP),
+        Some(front) => (INDENT, front.bottom() + BETWEEN),
         None => (0.0, top),
     };
     if let Some((card, front)) = service.zip(front) {
@@ -81,24 +93,27 @@ pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, film: &Film, period: &Per
     let (width, left) = if is_wide { (POD, x + POD + 2.0 * PADDING) } else { (canvas.width - x, x + PADDING) };
     let mut chart = Chart { axis: Axis { period, left, right: canvas.width - PADDING }, marks: Vec::new() };
     for lane in &lanes {
-        let (tone, state) = words::state(lane, lives, period.shown);
+        let (tone, state) = words::state(lane, lives, shot);
         let card = Card::new(tone).name(words::name(lane.pod, &lanes, !film.query.nodes.is_empty())).says(state);
-        let (area, middle) = row(canvas, &card, card.at((x, y), width));
+        let (area, middle) = row(canvas, card, (x, y), width);
         chart.lane(canvas, lane, middle);
-        y = area.bottom() + 4.0;
+        y = area.bottom() + BETWEEN;
 
-        let is_receiver = lives.service.as_ref().is_some_and(|service| service.receivers.contains(&lane.pod.id));
-        if let Some(front) = front.filter(|_| is_receiver) {
+        if let Some(front) = front.filter(|_| is_receiver(lane)) {
             send(canvas, Tone::of(tone != Tone::Bad), front, area);
         }
     }
 
     let lost = lane::requests_to(|id| lanes.iter().all(|lane| Some(lane.pod.id) != id), film, period);
     if !lost.is_empty() {
-        let are_lost = lives.more == 0 && lost.iter().all(|request| request.outcome != Outcome::Answered);
-        let card = Card::new(Tone::Idle).says(if are_lost { "Requests that found no pod" } else { "Other requests" });
-        let (_, middle) = row(canvas, &card, card.at((x, y), width));
+        let (area, middle) = row(canvas, Card::new(Tone::Idle).says(words::strays(&lost, lives)), (x, y), width);
         chart.mark(canvas, lost.iter().map(Mark::of).collect(), middle);
+        y = area.bottom() + BETWEEN;
+    }
+    for card in lives.missing.iter().filter_map(|missing| words::missing(missing, &lanes)) {
+        let area = trimmed(&card, (x, y), width);
+        canvas.card(&card, area);
+        y = area.bottom() + BETWEEN;
     }
     if lanes.is_empty() && lost.is_empty() {
         canvas.bottom += GAP;
@@ -115,8 +130,14 @@ pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, film: &Film, period: &Per
     }
 }
 
+fn trimmed(card: &Card, (x, y): Point, width: f32) -> Rect {
+    Rect::new(x, y, width, card.height(width) - TRIM)
+}
+
 /// Draws the card of a lane, which holds the lane on a phone. Returns its box, and the height of the lane's middle.
-fn row(canvas: &mut Canvas, card: &Card, text: Rect) -> (Rect, f32) {
+fn row(canvas: &mut Canvas, card: Card, corner: Point, width: f32) -> (Rect, f32) {
+    let card = &card.dense(!canvas.is_wide());
+    let text = trimmed(card, corner, width);
     if canvas.is_wide() {
         canvas.card(card, text);
         return (text, text.center().1);
@@ -125,7 +146,7 @@ fn row(canvas: &mut Canvas, card: &Card, text: Rect) -> (Rect, f32) {
     let area = Rect { h: text.h + BAND + 2.0 * MARKS - 2.0, ..text };
     canvas.rect("card", card.tone, area, 10.0);
     canvas.write(card, text);
-    (area, area.bottom() - MARKS - BAND / 2.0 - 3.0)
+    (area, area.bottom() - MARKS - BAND / 2.0 - 2.0)
 }
 
 fn send(canvas: &mut Canvas, tone: Tone, service: Rect, pod: Rect) {
@@ -143,7 +164,11 @@ impl Chart<'_> {
             let x = self.axis.x(*from);
             let band = Rect::new(x, middle - BAND / 2.0, self.axis.x(*until) - x, BAND);
             canvas.rect("band", tone, band, 3.0);
-            let has_label = canvas.label(Style::Toned(Tone::Plain), band, wordings);
+
+            let complaint =
+                words::complaint(lane.pod).filter(|_| *phase == Phase::NotReady && *until == lane.ended_at());
+            let wordings: Vec<&str> = complaint.as_deref().into_iter().chain(wordings.iter().copied()).collect();
+            let has_label = canvas.label(Style::Toned(Tone::Plain), band, &wordings);
             if !has_label && band.w >= PITCH && matches!(tone, Tone::Busy | Tone::Rule) {
                 self.marks.push(Mark::Band(*phase));
             }
@@ -155,7 +180,7 @@ impl Chart<'_> {
         self.mark(canvas, lane.restarts.iter().map(|at| (*at, Mark::Restart)).collect(), middle);
         self.mark(canvas, lane.requests.iter().map(Mark::of).collect(), middle + beside);
 
-        let reach = if canvas.is_wide() { 24.0 } else { beside };
+        let reach = if canvas.is_wide() { BAND / 2.0 + MARKS + 2.0 } else { beside };
         self.axis.cursor(canvas, middle - reach, middle + reach);
     }
 

@@ -2,16 +2,24 @@
 
 use super::lane::{Lane, Phase};
 use crate::mechanisms::canvas::{Card, Style, Tone};
+use crate::mechanisms::{Period, Shot};
 use calendar::micros::SECOND;
-use page::words::count;
 use protocol::PodState;
-use protocol::mechanisms::{Front, Life, Lives, Outcome, ProbeAction, ServedRequest, Setting};
+use protocol::mechanisms::{Front, Life, Lives, Missing, Outcome, ServedRequest};
 
 /// The requests of this time describe a moment. It is longer than a visitor waits.
 const RECENT: u64 = 3 * SECOND;
+/// The phases of a pod whose program is over for good. One that is gone has none.
+const ENDED: [Option<Phase>; 4] = [Some(Phase::Stopped), Some(Phase::Completed), Some(Phase::Failed), None];
 
 fn recent(requests: &[ServedRequest], time: u64) -> impl DoubleEndedIterator<Item = &ServedRequest> {
     requests.iter().filter(move |request| request.sent_at <= time && time < request.sent_at + RECENT)
+}
+
+/// The times of the failed requests between two times.
+fn failures(requests: &[ServedRequest], from: u64, until: u64) -> Vec<u64> {
+    let failed = requests.iter().filter(|request| request.outcome != Outcome::Answered);
+    failed.map(|request| request.sent_at).filter(|at| (from..=until).contains(at)).collect()
 }
 
 /// The look of a phase, and its wordings from long to short.
@@ -48,13 +56,19 @@ pub fn name(pod: &Life, lanes: &[Lane], with_node: bool) -> String {
     name
 }
 
-/// How the pod of a lane is at a time, whose facts are `lives`.
-pub fn state(lane: &Lane, lives: &Lives, time: u64) -> (Tone, String) {
+/// How the pod of a lane is at the moment that is shown, whose facts are `lives`.
+pub fn state(lane: &Lane, lives: &Lives, shot: Shot) -> (Tone, String) {
+    let Period { from, shown: time, acted_at, .. } = *shot.period;
+    // A pod whose trouble is over still says why your try has failed.
+    let failed = failures(&lane.requests, acted_at.unwrap_or(from), time);
+    let has_failed_in = |phase| !shot.meets_goal && failed.iter().any(|at| lane.phase_at(*at) == phase);
+
     let service = lives.service.as_ref().filter(|service| service.receivers.contains(&lane.pod.id));
     let Some(pod) = lives.pods.iter().find(|pod| pod.id == lane.pod.id) else {
         return match service {
             Some(_) => (Tone::Bad, "gone, but still gets requests".into()),
             None if time < lane.phases[0].0 => (Tone::Idle, "not created yet".into()),
+            None if ENDED.into_iter().any(has_failed_in) => (Tone::Busy, "got requests after it had stopped".into()),
             None => (Tone::Idle, "gone".into()),
         };
     };
@@ -65,7 +79,11 @@ pub fn state(lane: &Lane, lives: &Lives, time: u64) -> (Tone, String) {
     let (tone, wordings) = phase(Phase::of(pod));
     match (Phase::of(pod), &pod.cause, &pod.other_labels) {
         (Phase::Stopping | Phase::Stopped | Phase::Starting, ..) => (tone, wordings[0].into()),
+        (Phase::Ready, Some(cause), _) if !shot.meets_goal => (Tone::Busy, cause.words.clone()),
         (_, Some(cause), _) => (tone, cause.words.clone()),
+        (Phase::Ready, ..) if has_failed_in(Some(Phase::Loading)) => {
+            (Tone::Busy, "got requests before it listened".into())
+        }
         (Phase::Ready, _, Some(labels)) if !labels.is_empty() => (Tone::Plain, format!("ready, with {labels}")),
         _ => (tone, wordings[0].into()),
     }
@@ -85,54 +103,67 @@ fn trouble(pod: &Life, service: &Front, latest: Option<&ServedRequest>) -> Optio
     })
 }
 
-pub fn service(service: &Front, requests: &[ServedRequest], time: u64) -> Card {
-    let port = service.target_port.map(|port| format!(", targetPort\u{a0}{port}")).unwrap_or_default();
-    let card = Card::new(Tone::Plain).name(format!("Service {}", service.name));
-    let card = card.soft(format!("selects {}{port}", service.selector));
+/// `first` is how the drawing found it, and `has_trouble` whether it leads to a pod that fails its requests.
+pub fn service(service: &Front, first: &Front, has_trouble: bool, shot: Shot) -> Card {
+    let style = |is_same| if is_same { Style::Soft } else { Style::Toned(Tone::Rule) };
+    let port = service.target_port.map(|port| format!("targetPort {port}")).unwrap_or_default();
+    let (tone, words) = traffic(service, has_trouble, shot);
 
-    let failed = recent(requests, time).filter(|request| request.outcome != Outcome::Answered).count();
-    let (tone, words) = match recent(requests, time).count() {
-        _ if service.receivers.is_empty() => (Tone::Bad, "leads to no pod".to_owned()),
-        0 => (Tone::Idle, "no requests".to_owned()),
-        _ if failed == 0 => (Tone::Good, "no errors now".to_owned()),
-        all => (Tone::Bad, format!("{failed} of {all} fail")),
-    };
-    let frozen = if service.is_frozen { "no kube-proxy updates its rules" } else { "" };
-    card.with(Style::Toned(tone), words).with(Style::Toned(Tone::Busy), frozen)
+    Card::new(Tone::Plain)
+        .name(format!("Service {}", service.name))
+        .with(style(service.selector == first.selector), format!("selects {}", service.selector))
+        .with(style(service.target_port == first.target_port), port)
+        .with(Style::Toned(tone), words)
 }
 
-/// A line for each probe and hook, and one for the fields of each object.
-pub fn settings(lives: &Lives) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    let has_probe = lives.settings.iter().any(|setting| matches!(setting, Setting::Probe { .. }));
-    if lives.service.is_some() && !lives.pods.is_empty() && !has_probe {
-        lines.push("No probes".to_owned());
+fn traffic(service: &Front, has_trouble: bool, Shot { film, period, meets_goal, .. }: Shot) -> (Tone, String) {
+    if service.receivers.is_empty() {
+        return (Tone::Bad, "leads to no pod".into());
     }
 
-    for setting in &lives.settings {
-        match setting {
-            Setting::Probe { kind, action, period, failures } => lines.push(probe(kind, action, *period, *failures)),
-            Setting::PreStop(Some(seconds)) => lines.push(format!("preStop hook: waits {seconds} s")),
-            Setting::PreStop(None) => lines.push("preStop hook".to_owned()),
-            Setting::Field { object, name, value } => {
-                let owner = format!("{} {}: ", object.kind, object.name);
-                match lines.last_mut().filter(|line| line.starts_with(&owner)) {
-                    Some(line) => *line += &format!(", {name} {value}"),
-                    None => lines.push(format!("{owner}{name} {value}")),
-                }
-            }
+    let answers: Vec<bool> = recent(&film.requests, period.shown).map(|it| it.outcome == Outcome::Answered).collect();
+    let failed = answers.iter().filter(|is_answered| !**is_answered).count();
+    if failed > 0 && failed == answers.len() {
+        return (Tone::Bad, "all requests fail".into());
+    }
+    if failed > 0 && (has_trouble || answers.last() == Some(&false)) {
+        return (Tone::Bad, format!("{failed} of {} fail", answers.len()));
+    }
+
+    match failures(&film.requests, period.from, period.shown).last() {
+        None if answers.is_empty() => (Tone::Idle, "no requests".into()),
+        None => (Tone::Good, "no errors".into()),
+        Some(_) if meets_goal => (Tone::Good, "answers again".into()),
+        Some(at) => (Tone::Bad, format!("requests failed until {}\u{a0}s ago", (period.shown - at).div_ceil(SECOND))),
+    }
+}
+
+/// What some requests that have no lane have in common.
+pub fn strays(requests: &[ServedRequest], lives: &Lives) -> &'static str {
+    if lives.more > 0 || requests.iter().any(|request| request.outcome == Outcome::Answered) {
+        "Other requests"
+    } else if requests.iter().all(|request| request.pod.is_some()) {
+        "Requests to pods that were gone"
+    } else {
+        "Requests that found no pod"
+    }
+}
+
+/// `None` if a lane already shows it.
+pub fn missing(missing: &Missing, lanes: &[Lane]) -> Option<Card> {
+    match missing {
+        Missing::ScaledToZero { workload } if lanes.iter().any(|lane| lane.pod.workload == *workload) => None,
+        Missing::ScaledToZero { workload } => {
+            Some(Card::new(Tone::Idle).name(workload).says("scaled to 0").dense(true))
+        }
+        Missing::InLine { pods, behind } => {
+            Some(Card::new(Tone::Busy).name(pods.join(", ")).says(format!("not created until {behind} is ready")))
         }
     }
-    lines
 }
 
-fn probe(kind: &str, action: &ProbeAction, period: i64, failures: i64) -> String {
-    let action = match action {
-        ProbeAction::Http(path) => &format!("GET {path}"),
-        ProbeAction::Tcp => "opens a connection",
-        ProbeAction::Grpc => "a gRPC call",
-        ProbeAction::Exec => "a command",
-    };
-    let words = format!("{kind} probe: {action} every {period} s");
-    if kind == "Readiness" { words } else { format!("{words}, restart after {}", count(failures as u32, "failure")) }
+/// What the latest probe of a pod has reported, if it has failed.
+pub fn complaint(pod: &Life) -> Option<String> {
+    let line = pod.probes.iter().find_map(|probe| probe.failure.as_deref()?.lines().next())?;
+    Some(format!("not ready: {line}"))
 }

@@ -1,6 +1,6 @@
 //! The containers and the volumes of the subject's newest pod.
 
-use super::Reader;
+use super::{Reader, node_of};
 use json::Value;
 use kube_api::Object;
 use protocol::Subject;
@@ -31,6 +31,7 @@ pub(super) fn of(reader: &Reader) -> Option<Facts> {
     let pod = &stored.object;
     let mut contents = Contents {
         pod: pod.name().into(),
+        node: node_of(stored).into(),
         address: pod.text("/status/podIP").into(),
         cause: stored.diagnosis.cause.clone(),
         shares_processes: pod.flag("/spec/shareProcessNamespace") || pod.flag("/spec/hostPID"),
@@ -59,12 +60,14 @@ pub(super) fn of(reader: &Reader) -> Option<Facts> {
 fn container(pod: &Object, role: ContainerRole, spec: &Value, status: Option<&Value>) -> Container {
     let security = |field: &str| spec["securityContext"].get(field).unwrap_or(&pod["spec"]["securityContext"][field]);
     let is_sidecar = role == ContainerRole::Init && spec["restartPolicy"] == "Always";
+    let variables = spec["env"].items().iter().filter(|variable| variable.get("valueFrom").is_none());
 
     Container {
         name: spec["name"].text().into(),
         role: if is_sidecar { ContainerRole::Sidecar } else { role },
         image: spec["image"].text().into(),
         command: spec["command"].items().iter().map(|word| word.text().to_owned()).collect(),
+        variables: variables.map(|variable| variable["name"].text().to_owned()).collect(),
         state: status.map_or(RunState::Waiting(String::new()), |status| run_state(&status["state"])),
         user: security("runAsUser").as_i64(),
         forbids_root: *security("runAsNonRoot") == true,

@@ -1,7 +1,7 @@
 //! Pods as their kubelets and runtimes know them, and the requests in the journals of the nodes.
 
 use super::settings::{self, PROBES};
-use super::{Reader, Stored, name_of, node_of, selects};
+use super::{Reader, Stored, missing, name_of, node_of, selects};
 use crate::kubernetes::objects::{own_address, pod_state, summary, workload};
 use crate::kubernetes::{routing::Rules, traffic};
 use calendar::micros::SECOND;
@@ -52,6 +52,7 @@ pub(super) fn of(reader: &Reader, traffic: &mut Traffic, requests: &mut Vec<Serv
         service: service.map(|service| traffic.front(reader, service, newest)),
         pods: pods[more..].iter().map(|pod| life(reader, pod, service)).collect(),
         more,
+        missing: missing::of(reader),
         settings: settings::of(reader, newest),
     })
 }

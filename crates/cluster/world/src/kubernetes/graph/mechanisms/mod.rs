@@ -4,6 +4,7 @@ mod access;
 mod amounts;
 mod contents;
 mod lives;
+mod missing;
 mod reach;
 mod settings;
 
@@ -26,6 +27,7 @@ pub(in crate::kubernetes) struct Record {
     stock: Stock,
     latest: Option<Facts>,
     traffic: lives::Traffic,
+    meters: amounts::Meters,
     /// The wall time since the last look.
     waited: u64,
 }
@@ -33,11 +35,18 @@ pub(in crate::kubernetes) struct Record {
 impl Record {
     pub fn new(query: Query) -> Self {
         let news = Report { query, ..Report::default() };
-        Self { news, stock: Stock::default(), latest: None, traffic: lives::Traffic::default(), waited: INTERVAL }
+        Self {
+            news,
+            stock: Stock::default(),
+            latest: None,
+            traffic: lives::Traffic::default(),
+            meters: amounts::Meters::default(),
+            waited: INTERVAL,
+        }
     }
 
     fn is_over_time(&self) -> bool {
-        matches!(self.latest, Some(Facts::Lives(_) | Facts::Memory(_)))
+        matches!(self.latest, Some(Facts::Lives(_) | Facts::Usage(_)))
     }
 
     fn look(&mut self, world: &World, now: u64) {
@@ -49,7 +58,9 @@ impl Record {
         let facts = match &reader.query.mechanism {
             Mechanism::Reach => reach::of(&reader),
             Mechanism::Access(requests) => access::of(&reader, requests),
-            Mechanism::Amounts => Some(amounts::of(&reader, matches!(self.latest, Some(Facts::Room(_))))),
+            Mechanism::Amounts => {
+                Some(amounts::of(&reader, &mut self.meters, matches!(self.latest, Some(Facts::Room(_)))))
+            }
             Mechanism::Contents => contents::of(&reader),
             Mechanism::Lives => Some(lives::of(&reader, &mut self.traffic, &mut self.news.requests)),
         };
