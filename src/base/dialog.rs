@@ -5,7 +5,10 @@ use leptos::{html, prelude::*};
 /// A dialog that any view can open. `pages::dialogs` shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SiteDialog {
-    Search,
+    /// With the text that its field begins with.
+    Search {
+        query: String,
+    },
     NewCluster,
     Share,
     /// "Your clusters", which also exports and imports everything that is stored.

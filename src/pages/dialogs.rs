@@ -30,7 +30,7 @@ pub fn OpenDialog() -> impl IntoView {
 
 async fn load(dialog: SiteDialog) -> LazyView {
     match dialog {
-        SiteDialog::Search => lazy_search().await,
+        SiteDialog::Search { query } => lazy_search(query).await,
         SiteDialog::NewCluster => lazy_new_cluster().await,
         SiteDialog::Share => lazy_share().await,
         SiteDialog::Clusters => lazy_clusters().await,

@@ -84,7 +84,7 @@ fn ClusterMenu() -> impl IntoView {
             match dialog {
                 SiteDialog::Share => world.go_to_cluster(),
                 SiteDialog::NewCluster | SiteDialog::Clusters => router.go(&Route::Playground),
-                SiteDialog::Search | SiteDialog::Report { .. } => {}
+                SiteDialog::Search { .. } | SiteDialog::Report { .. } => {}
             }
         }
         // The dialog gives the focus back to where it was, and the chosen item is hidden by then.

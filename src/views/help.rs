@@ -1,5 +1,6 @@
 //! How a tip and a line word by word look, in the console, in a note and in a drill.
 
+use crate::base::dialog::{SiteDialog, use_dialogs};
 use crate::base::router::Router;
 use crate::link::store;
 use crate::views::prose::Prose;
@@ -60,6 +61,11 @@ pub fn TipCard(
         let href = expect_context::<Router>().href(&Route::Note(slug));
         view! { <a class="tip-more" href=href target="_blank">"Read the note"</a> }
     });
+    let search = tip.search.map(|query| {
+        let dialogs = use_dialogs();
+        let open = move |_| dialogs.open(SiteDialog::Search { query: query.clone() });
+        view! { <button type="button" class="tip-more" on:click=open>"Search the notes"</button> }
+    });
 
     view! {
         <div class="tip-card" role="note" aria-label="Tip">
@@ -68,6 +74,7 @@ pub fn TipCard(
             {tip.explanation.map(|why| view! { <Chain why /> })}
             {correction}
             {note}
+            {search}
             {children.map(|children| children())}
         </div>
     }

@@ -47,6 +47,9 @@ struct Tip {
     /// The slug of the note that teaches this.
     #[serde(skip_serializing_if = "Option::is_none")]
     note: Option<String>,
+    /// A question for the search of the site.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    search: Option<String>,
 }
 
 impl From<protocol::help::Tip> for Tip {
@@ -58,6 +61,7 @@ impl From<protocol::help::Tip> for Tip {
             alias: tip.alias,
             causes: steps.map(|step| step.text).collect(),
             note: tip.note,
+            search: tip.search,
         }
     }
 }

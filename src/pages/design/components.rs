@@ -92,7 +92,7 @@ fn DialogButtons() -> impl IntoView {
         view! { <button type="button" class="button" on:click=move |_| dialogs.open(dialog.clone())>{label}</button> }
     };
     let all = [
-        (SiteDialog::Search, "Search, which begins empty"),
+        (SiteDialog::Search { query: String::new() }, "Search, which begins empty"),
         (SiteDialog::NewCluster, "New cluster"),
         (SiteDialog::Clusters, "Your clusters"),
         (SiteDialog::Share, "Share"),

@@ -21,7 +21,7 @@ pub fn SearchButton() -> impl IntoView {
     let dialogs = use_dialogs();
     let open = move || {
         if untrack(|| dialogs.current().is_none()) {
-            dialogs.open(SiteDialog::Search);
+            dialogs.open(SiteDialog::Search { query: String::new() });
         }
     };
 
@@ -47,15 +47,15 @@ pub fn SearchButton() -> impl IntoView {
 }
 
 #[wasm_split(views, fallible)]
-pub(crate) fn lazy_search() -> LazyView {
-    Ok(ViewFn::from(SearchDialog))
+pub(crate) fn lazy_search(query: String) -> LazyView {
+    Ok(ViewFn::from(move || view! { <SearchDialog query=query.clone() /> }))
 }
 
 #[component]
-fn SearchDialog() -> impl IntoView {
+fn SearchDialog(query: String) -> impl IntoView {
     let router: Router = expect_context();
     let dialogs = use_dialogs();
-    let query = RwSignal::new(String::new());
+    let query = RwSignal::new(query);
     let library = LocalResource::new(move || read_library(router.asset("content/search.txt")));
 
     let hits = Memo::new(move |_| match library.get() {

@@ -24,3 +24,12 @@ test('a word of the text leads to its passage, other names and slips do as well'
   await expect(dialog).toBeHidden();
   await expect(page).toHaveURL(new RegExp(`${address}$`));
 });
+
+test('a question in the console without a ready answer leads to its search results', async ({ site, page }) => {
+  await site.ready();
+  await site.run('can I use a canary release');
+  await page.getByRole('note', { name: 'Tip' }).getByRole('button', { name: 'Search the notes' }).click();
+  const dialog = page.getByRole('dialog', { name: 'Search the site' });
+  await expect(dialog.getByRole('searchbox', { name: 'Search for' })).toHaveValue('can I use a canary release');
+  await expect(dialog.getByRole('listitem').first()).toContainText('canary');
+});

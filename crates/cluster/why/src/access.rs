@@ -23,7 +23,7 @@ pub struct Denial {
 
 /// About a [`Denial`].
 pub enum Cause {
-    Denied,
+    Denied { pod: String },
     NoBinding,
     NoRole { binding: Object },
     Insufficient { role: Object, verbs: Vec<String> },
@@ -91,7 +91,7 @@ pub fn denial(case: &mut Case, pod: &Object, line: &str) -> Fault {
     if roles.iter().any(|(_, role)| role.as_ref().is_some_and(allows)) {
         return None;
     }
-    case.about(&denial, Cause::Denied);
+    case.about(&denial, Cause::Denied { pod: pod.name().into() });
     let is_own = |binding: &Object| !binding.name().starts_with("system:") || binding.name().contains(&denial.account);
     let own = roles.iter().filter(|(binding, _)| is_own(binding));
     match own.max_by_key(|(_, role)| role.as_ref().map_or(1, |role| 2 * denial.verbs(role).len())) {

@@ -5,7 +5,7 @@ use crate::case::Case;
 use crate::journal::{By, Deed, What};
 use calendar::micros::SECOND;
 use etcd::Bytes;
-use etcd::rpc::{Permission, Request, Response};
+use etcd::rpc::{Permission, Request, RequestOp, Response, ResponseOp};
 use etcd::store::KeyRange;
 use machine_api::by_hand::{OwnUnit, Phase};
 
@@ -19,6 +19,7 @@ const SETTLING: u64 = 6 * SECOND;
 pub(crate) enum Topic {
     Written(Bytes),
     Deleted(KeyRange),
+    RevokedLease(i64),
     History,
     Members,
     Authentication,
@@ -41,6 +42,7 @@ pub(crate) enum Change {
     Put(Bytes),
     Delete { key: Bytes, end: Bytes },
     Compact { revision: i64 },
+    RevokeLease(i64),
     AddMember { peer_urls: Vec<String>, is_learner: bool },
     RemoveMember(u64),
     Authentication { is_on: bool },
@@ -60,7 +62,7 @@ pub(crate) enum Change {
 pub struct Changes {
     pub(crate) deeds: Vec<Deed>,
     /// The calls that wait for their response, each with its id and its command.
-    calls: Vec<(u64, u64, Change)>,
+    calls: Vec<(u64, u64, Request)>,
     units: Vec<Runs>,
 }
 
@@ -75,6 +77,16 @@ struct Runs {
     restarted: Option<(u64, OwnUnit)>,
 }
 
+impl Topic {
+    fn covers(&self, key: &[u8]) -> bool {
+        match self {
+            Self::Written(written) => **written == *key,
+            Self::Deleted(range) => range.contains(key),
+            _ => false,
+        }
+    }
+}
+
 impl Deed {
     pub(crate) fn change(&self) -> Option<(&Topic, &Change)> {
         if let What::Change { topic, change } = &self.what { Some((topic, change)) } else { None }
@@ -86,22 +98,31 @@ impl Deed {
 }
 
 impl Changes {
-    /// Notes a call of a command. Keys only matter to the rules for units, so without any, they cost nothing.
+    /// Notes a call of a command.
     pub fn request(&mut self, call: u64, command: u64, request: &Request) {
-        if self.units.is_empty() && matches!(request, Request::Put(_) | Request::DeleteRange(_)) {
-            return;
+        if matches!(request, Request::Txn(_)) || Change::of(request).is_some() {
+            self.calls.push((call, command, request.clone()));
+            self.calls.drain(..self.calls.len().saturating_sub(KEPT_MAX));
         }
-        self.calls.extend(Change::of(request).map(|change| (call, command, change)));
-        self.calls.drain(..self.calls.len().saturating_sub(KEPT_MAX));
     }
 
-    /// Notes that such a call has succeeded.
-    pub fn response(&mut self, at: u64, call: u64, response: &Response) {
-        let Some(index) = self.calls.iter().position(|(id, ..)| *id == call) else { return };
-        let (_, command, change) = self.calls.remove(index);
-        if !matches!(response, Response::DeleteRange(deletion) if deletion.deleted == 0) {
-            self.add(at, By::Command(command), change);
+    /// Notes that such a call has succeeded. Returns who has changed what.
+    pub(crate) fn response(&mut self, at: u64, call: u64, response: &Response) -> Option<(By, Vec<Change>)> {
+        let index = self.calls.iter().position(|(id, ..)| *id == call)?;
+        let (_, command, request) = self.calls.remove(index);
+
+        let changes: Vec<Change> = match (&request, response) {
+            (Request::Txn(txn), Response::Txn(result)) => {
+                let branch = if result.succeeded { &txn.success } else { &txn.failure };
+                branch.iter().zip(&result.responses).filter_map(Change::of_operation).collect()
+            }
+            (_, Response::DeleteRange(deletion)) if deletion.deleted == 0 => return None,
+            _ => vec![Change::of(&request)?],
+        };
+        for change in &changes {
+            self.add(at, By::Command(command), change.clone());
         }
+        Some((By::Command(command), changes))
     }
 
     fn add(&mut self, at: u64, by: By, change: Change) {
@@ -149,6 +170,11 @@ impl Changes {
         runs.restarted.as_ref().filter(|(at, _)| now < at + SETTLING).map(|(_, unit)| unit)
     }
 
+    /// The latest write or deletion of a key.
+    pub(crate) fn of_key(&self, key: &[u8]) -> Option<&Change> {
+        self.deeds.iter().filter_map(Deed::change).rfind(|(topic, _)| topic.covers(key)).map(|(_, change)| change)
+    }
+
     /// Whether there is a change with this topic.
     pub(crate) fn has(&self, topic: &Topic) -> bool {
         self.deeds.iter().any(|deed| deed.is_about(&|other| other == topic))
@@ -166,12 +192,7 @@ impl Case<'_> {
 
     /// Names the latest write or deletion of a key.
     pub(crate) fn blame_key(&mut self, key: &[u8]) {
-        let covers = |topic: &Topic| match topic {
-            Topic::Written(written) => **written == *key,
-            Topic::Deleted(range) => range.contains(key),
-            _ => false,
-        };
-        self.blame_change(&covers);
+        self.blame_change(&|topic| topic.covers(key));
     }
 }
 
@@ -185,6 +206,7 @@ impl Change {
             Request::Put(it) => Self::Put(it.key.clone()),
             Request::DeleteRange(it) => Self::Delete { key: it.key.clone(), end: it.range_end.clone() },
             Request::Compact(it) => Self::Compact { revision: it.revision },
+            Request::LeaseRevoke(it) => Self::RevokeLease(it.id),
             Request::MemberAdd(it) => Self::AddMember { peer_urls: it.peer_urls.clone(), is_learner: it.is_learner },
             Request::MemberRemove(it) => Self::RemoveMember(it.id),
             Request::AuthEnable(_) => Self::Authentication { is_on: true },
@@ -203,11 +225,22 @@ impl Change {
         })
     }
 
+    fn of_operation(operation: (&RequestOp, &ResponseOp)) -> Option<Self> {
+        match operation {
+            (RequestOp::Put(it), _) => Some(Self::Put(it.key.clone())),
+            (RequestOp::DeleteRange(it), ResponseOp::DeleteRange(deletion)) if deletion.deleted > 0 => {
+                Some(Self::Delete { key: it.key.clone(), end: it.range_end.clone() })
+            }
+            _ => None,
+        }
+    }
+
     fn topic(&self) -> Topic {
         match self {
             Self::Put(key) => Topic::Written(key.clone()),
             Self::Delete { key, end } => Topic::Deleted(KeyRange::new(key, end)),
             Self::Compact { .. } => Topic::History,
+            Self::RevokeLease(id) => Topic::RevokedLease(*id),
             Self::AddMember { .. } | Self::RemoveMember(_) => Topic::Members,
             Self::Authentication { .. } => Topic::Authentication,
             Self::AddUser(user) | Self::DeleteUser(user) | Self::Password { user } => Topic::Login(user.clone()),

@@ -1,24 +1,70 @@
-//! Units that run `etcdctl`: why etcd refuses them, according to their variables and the end of their log.
+//! Why `etcdctl` does not get what it asks for. A command line has a record of that, and a unit has its variables and the
+//! end of its log.
 
 use crate::case::Case;
-use crate::changes::Topic;
+use crate::changes::{Change, Topic};
 use crate::members;
+use crate::verdict::{Fault, Verdict};
 use etcd::Bytes;
 use etcd::rpc::{Permission, Status, errors};
 use machine_api::by_hand::OwnUnit;
+use machine_api::tips::{Setback, TypedLine};
 
 /// What stands in the way of a client.
 pub enum Cause {
     Compacted,
-    WrongPassword { user: String },
-    NoUser { user: String },
-    NoRole { user: String },
-    Role { user: String, role: String, permissions: Vec<Permission> },
-    Value { key: String, value: Option<Bytes> },
-    PreviousValue { key: String, value: Bytes, revision: i64 },
-    Lock { name: String, key: String },
-    Lease { id: i64, seconds: i64 },
-    NoLease { key: String },
+    WrongPassword {
+        user: String,
+    },
+    NoUser {
+        user: String,
+    },
+    NoRole {
+        user: String,
+    },
+    Role {
+        user: String,
+        role: String,
+        permissions: Vec<Permission>,
+    },
+    Value {
+        key: String,
+        value: Option<Bytes>,
+    },
+    PreviousValue {
+        key: String,
+        value: Bytes,
+        revision: i64,
+    },
+    Lock {
+        name: String,
+        key: String,
+    },
+    Lease {
+        id: i64,
+        seconds: i64,
+    },
+    NoLease {
+        key: String,
+    },
+    Denied {
+        user: String,
+        key: Option<String>,
+    },
+    /// A permission is for this single key, with which the wanted one begins.
+    NoPrefix(String),
+    /// The number in a key is within the range of a permission, but its text is not.
+    SortsAfter {
+        key: String,
+        end: String,
+    },
+    Queued {
+        name: String,
+    },
+    LeaseEnded {
+        id: i64,
+        is_revoked: bool,
+    },
 }
 
 /// Whether a unit has variables for `etcdctl`.
@@ -43,14 +89,91 @@ pub fn refusal(case: &mut Case, unit: &OwnUnit) -> bool {
     } else if is(errors::permission_denied()) {
         user().and_then(|user| permissions(case, user)).is_some()
     } else if is(errors::compacted()) {
-        case.add(Cause::Compacted);
-        case.blame_change(&|topic| *topic == Topic::History);
+        compacted(case);
         true
     } else {
         let key = last.split_whitespace().find(|word| word.starts_with('/'));
         error.is_none_or(|it| it.contains("canceled"))
             && key.and_then(|key| value(case, key).or_else(|| lock(case, key))).is_some()
     }
+}
+
+/// Explains what `etcdctl` has run into in a command line, if etcd still shows it.
+pub fn setback(case: &mut Case, line: &TypedLine) -> Fault {
+    match line.etcd_setback.as_ref()? {
+        Setback::NoLogin { user } => login(case, user)?,
+        Setback::Compacted => compacted(case),
+        Setback::Denied { user, key } => {
+            case.add(Cause::Denied { user: user.clone(), key: key.clone() });
+            key.as_ref().and_then(|key| near_miss(case, user, key)).or_else(|| permissions(case, user))?;
+        }
+        Setback::NoKey(key) => {
+            lost_key(case, key)?;
+            return Some(Verdict::NoKey(key.clone()));
+        }
+        Setback::Queued { name, behind } => {
+            case.value(behind)?;
+            case.add(Cause::Queued { name: name.clone() });
+            lock(case, name)?;
+            return Some(Verdict::CommandWaits(line.text.clone()));
+        }
+    }
+    Some(Verdict::CommandFailed(line.text.clone()))
+}
+
+/// A key that has existed.
+fn lost_key(case: &mut Case, key: &str) -> Option<()> {
+    let changes = &case.scene.journal().changes;
+    let (versions, _) = case.scene.store()?.history(key.as_bytes(), 2);
+    let [latest, earlier] = &versions[..] else { return None };
+    if !latest.tombstone {
+        return None;
+    }
+
+    case.add(Cause::Value { key: key.into(), value: None });
+    let id = earlier.kv.lease;
+    let has_lease_ended = id != 0 && case.scene.etcd()?.lessor.time_to_live(case.scene.now(), id, false).is_none();
+    match changes.of_key(key.as_bytes()) {
+        Some(Change::Delete { .. }) => case.blame_key(key.as_bytes()),
+        Some(_) if has_lease_ended => {
+            let revocation = Topic::RevokedLease(id);
+            case.add(Cause::LeaseEnded { id, is_revoked: changes.has(&revocation) });
+            case.blame_change(&|topic| *topic == revocation);
+        }
+        _ => case.give_up(),
+    }
+    Some(())
+}
+
+/// A permission that was probably meant to include a key.
+fn near_miss(case: &mut Case, user: &str, key: &str) -> Option<()> {
+    let auth = case.scene.etcd()?.auth;
+    for role in auth.user_roles(user).ok()? {
+        let permissions = auth.role_permissions(&role).ok()?;
+        let Some(flaw) = permissions.iter().find_map(|permission| flaw(permission, key)) else { continue };
+
+        case.add(Cause::Role { user: user.into(), role: role.clone(), permissions });
+        case.add(flaw);
+        case.blame_change(&|topic| *topic == Topic::Permissions(role.clone()));
+        return Some(());
+    }
+    None
+}
+
+fn flaw(permission: &Permission, key: &str) -> Option<Cause> {
+    let (start, end) = (permission.key.to_lossy(), permission.range_end.to_lossy());
+    if end.is_empty() {
+        return (key != start && key.starts_with(start.trim_end_matches('*'))).then_some(Cause::NoPrefix(start));
+    }
+
+    let stem = key.trim_end_matches(|c: char| c.is_ascii_digit());
+    let number = |text: &str| text.strip_prefix(stem)?.parse::<u64>().ok();
+    (number(key)? < number(&end)? && *key > *end).then(|| Cause::SortsAfter { key: key.into(), end })
+}
+
+fn compacted(case: &mut Case) {
+    case.add(Cause::Compacted);
+    case.blame_change(&|topic| *topic == Topic::History);
 }
 
 fn login(case: &mut Case, user: &str) -> Option<()> {
@@ -94,7 +217,7 @@ fn value(case: &mut Case, key: &str) -> Option<()> {
     Some(())
 }
 
-/// The holder of a lock that the log names (etcd: client/v3/concurrency/mutex.go).
+/// The holder of a lock (etcd: client/v3/concurrency/mutex.go).
 fn lock(case: &mut Case, name: &str) -> Option<()> {
     let holder = case.stored(&format!("{name}/")).into_iter().min_by_key(|kv| kv.create_revision)?;
     case.add(Cause::Lock { name: name.into(), key: holder.key.to_lossy() });

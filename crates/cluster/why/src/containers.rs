@@ -2,6 +2,7 @@
 
 use crate::actions::at;
 use crate::case::Case;
+use crate::defaults::{self, Amount};
 use crate::fields::field;
 use crate::logs::{Log, Source};
 use crate::verdict::{Fault, State};
@@ -117,6 +118,12 @@ impl Container {
         case.blame_pod(&self.pod, &format!("{}{field}", self.pointer));
     }
 
+    fn blame_memory_limit(&self, case: &mut Case) {
+        if !defaults::blame(case, &self.pod, self.spec(), "memory", Amount::Limit) {
+            self.blame(case, field!(Container.resources));
+        }
+    }
+
     /// Like [`Container::blame`], for a fault of its program. If a stand-in is involved, only an edit is to blame.
     fn blame_unless_stand_in(&self, case: &mut Case, field: &str) {
         if stand_ins::of_container(case, &self.pod, self.spec()) {
@@ -217,7 +224,7 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
         if let Some(limit) = container.spec().resources().limits().get("memory") {
             case.about(container, Cause::MemoryLimit(limit.clone()));
         }
-        container.blame(case, field!(Container.resources));
+        container.blame_memory_limit(case);
         blame_program(case, container);
     } else if end.reason() == "StartError" {
         case.about(container, Cause::Ended(End::StartError));
@@ -268,7 +275,7 @@ pub fn too_little_memory(case: &mut Case, pod: &Object, message: &str) -> bool {
     let Some((container, limit)) = lowest.filter(|_| message.contains("memory limit too low")) else { return false };
 
     case.about(container, Cause::MemoryLimit(limit.clone()));
-    container.blame(case, field!(Container.resources));
+    container.blame_memory_limit(case);
     true
 }
 

@@ -41,6 +41,7 @@ pub enum Cause {
     },
     BackOff,
     NoLease,
+    KubeconfigIgnored,
     StaleLease(Object),
     ProbeFails {
         pod: Object,
@@ -284,6 +285,10 @@ fn failure(case: &mut Case, component: &Component) -> bool {
         case.about(&Source::unit(node, KUBELET.name()), logs::Cause::KubeletError(error.clone()));
         Some(error)
     });
+    let lacks_kubeconfig = error.as_ref().is_some_and(|error| error.contains("no configuration has been provided"));
+    if role == SCHEDULER && lacks_kubeconfig && settings(case, role, node).contains("--config") {
+        case.about(component, Cause::KubeconfigIgnored);
+    }
     if blame_settings(case, role, node, error.as_deref()) {
         return true;
     }

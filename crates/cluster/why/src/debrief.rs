@@ -145,11 +145,14 @@ impl<'a> Effect<'a> {
         let read = |version: &Option<Bytes>| parse(version.as_ref()?).filter(|object| !object.is_terminating());
         let mut versions = [None, None];
         let actions = match &deed.what {
-            What::Object { before, after, .. } => {
+            What::Object { key, before, after } => {
                 versions = [read(before), read(after)];
                 match &versions {
                     [None, None] => Vec::new(),
                     [None, Some(new)] => vec![Action::Created(new.into())],
+                    [Some(_), None] if after.as_ref().is_some_and(|value| crate::registry::is_junk(value)) => {
+                        vec![Action::Changed(crate::changes::Change::Put(key.as_str().into()))]
+                    }
                     [Some(old), None] => vec![Action::Deleted(old.into())],
                     [Some(old), Some(new)] => {
                         differences(old, new).iter().map(|field| Action::edit(field, old, new)).collect()

@@ -43,7 +43,9 @@ impl Journal {
 pub fn postmortem(scene: &dyn Scene) -> Option<Postmortem> {
     let (staging, commands) = (scene.journal().incident.as_ref()?, scene.commands());
     let effect = |deed: &Deed| {
-        let (_, change) = deed.change().filter(|(topic, _)| !matches!(topic, Topic::Written(_) | Topic::Unit(..)))?;
+        let (_, change) = deed
+            .change()
+            .filter(|(topic, _)| !matches!(topic, Topic::Written(_) | Topic::RevokedLease(_) | Topic::Unit(..)))?;
         // The calls of a unit belong to the command that once started it.
         let command =
             deed.command(&commands).filter(|command| deed.is_during(command) && command.text.contains("etcdctl"))?;

@@ -4,7 +4,8 @@
 use crate::changes::{Change, Changes, Topic};
 use crate::incident::Staging;
 use etcd::Bytes;
-use etcd::store::Store;
+use etcd::rpc::Response;
+use etcd::store::{KeyRange, RangeOptions, Store};
 use machine_api::{MANIFESTS, firewall};
 use protocol::{CommandState, CommandView, Fault, Nodes};
 use sorted::{SortedMap, SortedSet};
@@ -19,6 +20,8 @@ const WRITES_MAX: usize = 64;
 const SESSIONS_MAX: usize = 32;
 /// The most versions that an object gets while a request for it is on its way.
 const VERSIONS_MAX: usize = 16;
+/// The most objects that are noted for one deletion of a range.
+const DELETED_MAX: i64 = 64;
 /// The beginnings of the paths that matter to a node's components, besides the manifests.
 const SETTINGS: [&str; 14] = [
     "/etc/cni/net.d/",
@@ -305,6 +308,40 @@ impl Journal {
         let value = |index: usize| versions.get(index).filter(|it| !it.tombstone);
         let [after, before] = [own, own + 1].map(|index| value(index).map(|version| version.kv.value.clone()));
         self.add(at, By::Command(write.command), What::Object { key, before, after });
+    }
+
+    /// Notes what a call to etcd has changed. `registry` gives the store of a Kubernetes cluster: a change of an object
+    /// in there counts like one through the API server.
+    pub fn etcd_response<'a>(
+        &mut self,
+        at: u64,
+        call: u64,
+        response: &Response,
+        registry: &dyn Fn() -> Option<&'a Store>,
+    ) {
+        let Some((by, changes)) = self.changes.response(at, call, response) else { return };
+        let Some(store) = registry() else { return };
+        let revision = response.header().revision;
+        let read = |range: &KeyRange, revision| {
+            let options = RangeOptions { revision, limit: DELETED_MAX, ..RangeOptions::default() };
+            store.range(range, options).unwrap_or_default().kvs
+        };
+
+        for change in changes {
+            let touched = match &change {
+                Change::Put(key) => read(&KeyRange::single(key), revision),
+                Change::Delete { key, end } => read(&KeyRange::new(key, end), revision - 1),
+                _ => continue,
+            };
+            for kv in touched.iter().filter(|kv| kv.key.starts_with(b"/registry/")) {
+                let value = |revision| Some(read(&KeyRange::single(&kv.key), revision).pop()?.value);
+                let (before, after) = (value(revision - 1), value(revision));
+                // The call may have gone to another etcd.
+                if before != after {
+                    self.add(at, by, What::Object { key: kv.key.to_lossy(), before, after });
+                }
+            }
+        }
     }
 
     /// Notes the changes in a node's manifests, by their names. Without a time, they are the effect of a button that is

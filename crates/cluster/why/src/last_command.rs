@@ -1,17 +1,43 @@
 //! Your last failed command, from the same typed causes as its tip. The state of a cluster does not show what a client
 //! has got wrong.
 
-use crate::case::Case;
+use crate::case::{Answer, Case};
+use crate::clients;
 use crate::exits::message;
+use crate::overview::Scope;
 use crate::verdict::{Fault, Verdict};
 use calendar::micros::SECOND;
 use machine_api::tips::{ConnectionCause, FailedConnection, FailedLine, LineState, Refusal, TypedLine};
+use protocol::Subject;
 
 /// How long a failure is news, in microseconds.
 pub const RECENT: u64 = 600 * SECOND;
 
 /// The programs that only fail if their request does. The exit codes of others, such as `grep`, are often an answer.
 const CLIENTS: [&str; 10] = ["curl", "dig", "mysql", "nc", "ncat", "nslookup", "ping", "psql", "redis-cli", "wget"];
+
+/// The programs whose failure may come from the state of the cluster.
+const TOOLS: [&str; 7] = ["crictl", "etcdctl", "etcdutl", "helm", "kubeadm", "kubectl", "systemctl"];
+/// With one of these words, the exit code of such a program is an answer.
+const TESTS: [&str; 5] = ["can-i", "diff", "is-active", "is-enabled", "is-failed"];
+/// With one of these, it runs until you end it.
+const ENDLESS: [&str; 13] = [
+    "--follow",
+    "--watch",
+    "-it",
+    "-w",
+    "attach",
+    "elect",
+    "keep-alive",
+    "lock",
+    "logs",
+    "make-mirror",
+    "port-forward",
+    "proxy",
+    "watch",
+];
+/// The exit codes after `timeout` and after Ctrl-C.
+const INTERRUPTED: [i32; 2] = [124, 130];
 
 /// Times are those at which the command began.
 pub enum Cause {
@@ -39,12 +65,72 @@ pub enum Cause {
     },
     /// A program on a node has looked up this name of a Service.
     ServiceOnNode(String),
+    /// A tool has failed, and no rule finds a cause. Without a code, it was interrupted.
+    Unexplained {
+        at: u64,
+        tool: &'static str,
+        code: Option<i32>,
+    },
     /// The rules find nothing else.
-    NothingElse,
+    NothingElse(Scope),
 }
 
-pub fn explain(case: &mut Case) -> Fault {
-    let FailedLine { line, connection, refusal, mistake } =
+/// Puts the answer about your last command before the others, and in the place of one that finds no fault. Returns
+/// whether there is such an answer.
+pub fn put_first(case: &mut Case, answers: &mut Vec<Answer>, scope: Scope) -> bool {
+    let is_alone = answers.last().is_some_and(|last| last.verdict.is_fine());
+    let mut fault = quiet_setback(case).or_else(|| explain(case));
+    // Otherwise, one of the other answers is the likely cause.
+    if fault.is_none() && is_alone {
+        fault = unexplained(case);
+    }
+    let Some(verdict) = fault else { return false };
+
+    if is_alone {
+        answers.pop();
+        // An error of the server may be a fault, even if no rule finds it.
+        if !may_be_fault_of_cluster(case) {
+            case.add(Cause::NothingElse(scope));
+        } else if api_status(case) >= Some(500) {
+            case.give_up();
+        }
+    }
+    answers.insert(0, case.close(Subject::default(), verdict));
+    true
+}
+
+/// Your latest `etcdctl` has not failed, but has found nothing or is still waiting.
+fn quiet_setback(case: &mut Case) -> Fault {
+    let failed = case.scene.last_failure().map_or(0, |failed| failed.line.id);
+    let line = case.scene.lines_after(failed).into_iter().rfind(|line| line.etcd_reports.is_some())?;
+    if is_news(case, &line) { case.suspect(&mut |case| clients::setback(case, &line)) } else { None }
+}
+
+fn unexplained(case: &mut Case) -> Fault {
+    let FailedLine { line, words, .. } = case.scene.last_failure().filter(|it| is_news(case, &it.line))?;
+    let LineState::Ended(code) = line.state else { return None };
+    let has = |wanted: &&str| words.iter().any(|word| word == wanted);
+    let is_wrapped = ["env", "ssh", "sudo", "timeout"].contains(&words.first()?.as_str());
+    let tool = TOOLS.into_iter().find(|tool| words[0] == *tool || is_wrapped && has(tool))?;
+
+    let code = Some(code).filter(|code| !INTERRUPTED.contains(code));
+    let is_test = TESTS.iter().any(has) || tool == "systemctl" && has(&"status");
+    if is_test || code.is_none() && ENDLESS.iter().any(has) {
+        return None;
+    }
+    case.add(Cause::Unexplained { at: line.started_at, tool, code });
+    Some(Verdict::CommandFailed(line.text))
+}
+
+/// Whether your last failed line has waited for the object with this name.
+pub fn has_waited_for(case: &Case, name: &str) -> bool {
+    let Some(FailedLine { words, .. }) = case.scene.last_failure() else { return false };
+    let has = |wanted: &str| words.iter().any(|word| word.rsplit('/').next() == Some(wanted));
+    has("wait") && has(name)
+}
+
+fn explain(case: &mut Case) -> Fault {
+    let FailedLine { line, connection, refusal, mistake, .. } =
         case.scene.last_failure().filter(|it| is_news(case, &it.line))?;
     let at = line.started_at;
 
@@ -54,11 +140,15 @@ pub fn explain(case: &mut Case) -> Fault {
     } else if let Some(connection) = connection {
         case.add(Cause::NoConnection { at, connection: connection.clone() });
         server_side(case, &line, &connection);
-    } else if mistake.is_none() {
-        let client = client_of(&line).filter(|_| !matches!(line.state, LineState::Ended(124 | 130)))?;
-        case.add(Cause::Unrecorded { at, client });
     }
 
+    if let Some(verdict) = case.suspect(&mut |case| clients::setback(case, &line)) {
+        return Some(verdict);
+    }
+    if case.length() == 0 && mistake.is_none() {
+        let client = client_of(&line).filter(|_| !INTERRUPTED.map(LineState::Ended).contains(&line.state))?;
+        case.add(Cause::Unrecorded { at, client });
+    }
     if let Some(text) = mistake {
         case.add(Cause::Mistake(text));
     }
@@ -77,13 +167,13 @@ pub fn host_label(case: &Case) -> Option<String> {
     host.split('.').next().map(str::to_owned)
 }
 
-/// Adds that a node cannot resolve the names of Services, if your last failed line has tried that.
-pub fn service_on_node(case: &mut Case) {
-    let connection = case.scene.last_failure().and_then(|failed| failed.connection);
-    let name = host_label(case).filter(|_| connection.is_some_and(|it| it.cause == ConnectionCause::NoSuchHost));
-
-    if let Some(name) = name.filter(|name| !case.select("Service", "", &|it| it.name() == name).is_empty()) {
-        case.add(Cause::ServiceOnNode(name));
+/// Adds that a node cannot resolve the names of Services, if this host is one. It only reads keys, so that the module
+/// for etcd needs no code for objects.
+fn service_on_node(case: &mut Case, host: &str) {
+    let name = host.split('.').next().unwrap_or(host);
+    let end = format!("/{name}");
+    if case.stored("/registry/services/specs/").iter().any(|kv| kv.key.ends_with(end.as_bytes())) {
+        case.add(Cause::ServiceOnNode(name.to_owned()));
     }
 }
 
@@ -118,6 +208,7 @@ fn server_side(case: &mut Case, line: &TypedLine, connection: &FailedConnection)
 
     match connection.cause {
         _ if is_etcdctl && connection.port == API_PORT => case.add(Cause::EtcdctlAtApiServer),
+        ConnectionCause::NoSuchHost => service_on_node(case, &connection.host),
         ConnectionCause::RejectedClientCertificate => {
             let port = format!(":{}", connection.port);
             for member in case.scene.members().into_iter().filter(|member| member.client_url.ends_with(&port)) {

@@ -19,6 +19,7 @@ mod clients;
 mod containers;
 mod control_plane;
 mod debrief;
+mod defaults;
 mod exits;
 mod fields;
 mod finding;
@@ -42,6 +43,7 @@ mod policies;
 mod processes;
 mod questions;
 pub mod reach;
+mod registry;
 mod repairs;
 mod requests;
 mod responses;
@@ -52,6 +54,7 @@ mod scheduling;
 mod sent;
 mod services;
 mod side_effects;
+mod signing;
 mod stand_ins;
 mod storage;
 mod units;
@@ -77,6 +80,7 @@ pub use wording::notes::NOTES;
 use case::{Answer, Case};
 use machine_api::tips::TypedLine;
 use machine_api::why::Question;
+use overview::Scope;
 use protocol::{Subject, Why};
 use verdict::BadQuestion;
 
@@ -86,19 +90,34 @@ pub fn of_object(scene: &dyn Scene, subject: &Subject) -> Option<Finding> {
     if *subject == Subject::default() {
         return overview::cluster(case).iter().find_map(Finding::of);
     }
+    if subject.kind == "unit" {
+        return of_members(scene, subject);
+    }
     Finding::of(&others::subject(case, subject).ok()?)
 }
 
-/// The fault of a request that a command line has sent over the network of the nodes.
+/// The fault of a request that a command line has sent over the network of the nodes, or to the API server.
 pub fn of_line(scene: &dyn Scene, line: &TypedLine) -> Option<Finding> {
     let case = &mut Case::new(scene);
+    if let Some(verdict) = registry::refusal(case, line) {
+        return Finding::of(&case.close(Subject::default(), verdict));
+    }
+
     let failure = ways::of_line(case, line)?;
     Finding::of(&sent::answer(case, failure))
 }
 
-/// The first fault in a world with only etcd.
-pub fn of_members(scene: &dyn Scene) -> Option<Finding> {
-    Finding::of_record(&members::overview(&mut Case::new(scene)))
+/// What `etcdctl` has run into in a command line.
+pub fn of_etcdctl(scene: &dyn Scene, line: &TypedLine) -> Option<Finding> {
+    let case = &mut Case::new(scene);
+    let verdict = clients::setback(case, line)?;
+    Finding::of_record(&case.close(Subject::default(), verdict))
+}
+
+/// The fault of a unit, or the first one in a world with only etcd for the default subject.
+pub fn of_members(scene: &dyn Scene, subject: &Subject) -> Option<Finding> {
+    let question = if *subject == Subject::default() { Question::Cluster } else { Question::Object(subject.clone()) };
+    Finding::of_record(&about_etcd(scene, &question).ok()?)
 }
 
 /// Answers a question about a world with only etcd. It does not refer to the rules for Kubernetes, so the wasm module of
@@ -118,16 +137,12 @@ pub fn of_etcd(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, Strin
 pub fn of_etcd_in_console(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, String> {
     let answer = about_etcd(scene, question)?;
     let case = &mut Case::new(scene);
-    let Some(verdict) = (*question == Question::Cluster).then(|| last_command::explain(case)).flatten() else {
-        return Ok(vec![wording::answer(&answer)]);
-    };
+    let mut all = vec![answer];
 
-    let fault = Some(answer).filter(|answer| !answer.verdict.is_fine());
-    if fault.is_none() {
-        case.add(last_command::Cause::NothingElse);
+    if *question == Question::Cluster {
+        last_command::put_first(case, &mut all, Scope::Etcd);
     }
-    let own = case.close(Subject::default(), verdict);
-    Ok(std::iter::once(own).chain(fault).map(|answer| wording::answer(&answer)).collect())
+    Ok(all.iter().map(wording::answer).collect())
 }
 
 fn about_etcd(scene: &dyn Scene, question: &Question) -> Result<Answer, String> {

@@ -4,7 +4,7 @@ use crate::case::{Case, Visit};
 use crate::fields::{condition, conditions, field, node_of};
 use crate::logs::Source;
 use crate::processes::{API_SERVER, KUBELET, RUNTIME, Role, imposed};
-use crate::verdict::{Fault, State};
+use crate::verdict::{Fault, State, Verdict};
 use crate::{control_plane, logs, others, pods, processes, units};
 use json::Value;
 use kube_api::Object;
@@ -250,6 +250,19 @@ fn network(case: &mut Case, node: &Object) -> bool {
         case.about(node, Cause::NetworkPluginRuns { pods: plugins.len() });
     }
     true
+}
+
+/// Explains that the Node of a machine was deleted while its kubelet keeps running, if that is so.
+pub fn deleted(case: &mut Case, machine: &str) -> Fault {
+    let is_registered = case.list("Node", "").iter().any(|node| case.machine(node.name()) == machine);
+    if is_registered || !has_kubelet(case, machine) {
+        return None;
+    }
+    case.deletion("Node", "", machine)?;
+
+    case.about(&case.component(KUBELET, machine), processes::Cause::LostNode);
+    case.blame_deletion("Node", "", machine);
+    Some(Verdict::Unregistered { node: machine.into() })
 }
 
 /// Whether the world has a machine with this name, even if it has not joined the cluster.

@@ -110,7 +110,7 @@ impl Case<'_> {
         self.list(kind, namespace).iter().filter(|object| test(object)).cloned().collect()
     }
 
-    fn value(&self, key: &str) -> Option<Bytes> {
+    pub fn value(&self, key: &str) -> Option<Bytes> {
         let range = KeyRange::single(&key.into());
         Some(self.scene.store()?.range(&range, RangeOptions::default()).ok()?.kvs.pop()?.value)
     }
@@ -152,8 +152,11 @@ impl Case<'_> {
         let namespace = if object.namespace().is_empty() { "default" } else { object.namespace() };
         let mut events = self.stored(&format!("/registry/events/{namespace}/{}.", object.name()));
         events.sort_by_key(|event| -event.mod_revision);
-        let is_it =
-            |event: Event| event.r#type() == "Warning" && event.involved_object().uid() == object.uid() && test(event);
+        // The kubelet knows a static pod by another uid than that of its mirror.
+        let uids = [Some(object.uid()), object.annotation("kubernetes.io/config.mirror")];
+        let is_it = |event: Event| {
+            event.r#type() == "Warning" && uids.contains(&Some(event.involved_object().uid())) && test(event)
+        };
         events.iter().filter_map(|event| parse(&event.value)).find(|event| is_it(event.as_event()))
     }
 

@@ -6,7 +6,9 @@ use crate::objects::{Named, parse};
 use crate::processes::CONTROLLER_MANAGER;
 use crate::restores;
 use crate::verdict::{BadQuestion, Fault, State, Verdict};
-use crate::{autoscalers, control_plane, ingresses, nodes, overview, pods, services, storage, workloads};
+use crate::{
+    autoscalers, control_plane, ingresses, nodes, overview, pods, registry, services, signing, storage, workloads,
+};
 use kube_api::Object;
 use kube_runtime::client::selects;
 use kube_types::{Condition, List, Typed};
@@ -29,16 +31,24 @@ const GOOD: [&str; 10] = [
 /// About an object of any kind.
 pub enum Cause {
     Fine,
-    ReportsNoFault,
+    /// Its kind has no rules.
+    OnlyConditions,
     LastWarning(String),
     Owners(Vec<Object>),
-    Terminating { since: u64 },
+    Terminating {
+        since: u64,
+    },
     NotEmpty(Vec<Object>),
     Finalizer(String),
-    ClaimInUse { pod: Object },
+    ClaimInUse {
+        pod: Object,
+    },
     VolumeInUse,
     UnknownFinalizer,
-    Unmet { condition: String, message: String },
+    Unmet {
+        condition: String,
+        message: String,
+    },
     NoEviction,
 }
 
@@ -74,10 +84,11 @@ pub fn subject<'a>(case: &mut Case, subject: &'a Subject) -> Result<Answer, BadQ
             });
             fault.unwrap_or(Verdict::Object(Named::from(&found), State::Fine))
         }
-        None if case.exists(&kind, namespace, name) => {
-            case.add(ReadCause::Encrypted);
-            verdict(State::Fine)
-        }
+        None if case.exists(&kind, namespace, name) => registry::undecodable(case, &case.key(&kind, namespace, name))
+            .unwrap_or_else(|| {
+                case.add(ReadCause::Encrypted);
+                verdict(State::Fine)
+            }),
         None => {
             absent(case, &kind, namespace, name);
             verdict(State::Absent)
@@ -108,6 +119,7 @@ pub fn unreadable(case: &mut Case) {
 /// Applies the rule for the kind of an object.
 pub fn object(case: &mut Case, object: &Object) -> Fault {
     let is_built_in = case.resource(object.kind()).is_some_and(|resource| !resource.custom);
+    let mut all_clear = Cause::Fine;
     let fault = match object.kind() {
         "Pod" => pods::pod(case, object),
         _ if object.is_terminating() => terminating(case, object),
@@ -118,12 +130,16 @@ pub fn object(case: &mut Case, object: &Object) -> Fault {
         "PersistentVolume" => storage::volume(case, object),
         "PodDisruptionBudget" => budget(case, object),
         "HorizontalPodAutoscaler" => autoscalers::autoscaler(case, object),
+        "CertificateSigningRequest" => signing::request(case, object),
         "Namespace" => overview::namespace(case, object),
         kind if is_built_in && workloads::KINDS.contains(&kind) => workloads::workload(case, object),
-        _ => unmet(case, object, conditions(object)),
+        _ => {
+            all_clear = Cause::OnlyConditions;
+            unmet(case, object, conditions(object))
+        }
     };
     if fault.is_none() && case.length() == 0 {
-        case.about(object, if is_built_in { Cause::Fine } else { Cause::ReportsNoFault });
+        case.about(object, all_clear);
         last_warning(case, object);
     }
     fault
@@ -161,6 +177,10 @@ fn absent(case: &mut Case, kind: &str, namespace: &str, name: &str) {
     // After a restore, the question is why the object has not come back.
     let chains = case.scene.restore_chains();
     if restores::started_empty(case, &chains).or_else(|| restores::unused(case, &chains)).is_some() {
+        return;
+    }
+
+    if kind == "Node" && nodes::deleted(case, name).is_some() {
         return;
     }
 

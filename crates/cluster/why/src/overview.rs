@@ -1,20 +1,26 @@
 //! Whatever is wrong in a cluster or a namespace, from the foundation upwards, so that a cause comes before its symptoms.
 
 use crate::case::{Answer, Case};
-use crate::fields::controller;
+use crate::fields::{controller, phase};
 use crate::processes::{API_SERVER, CONTROLLER_MANAGER, KUBE_PROXY, KUBELET, SCHEDULER};
 use crate::verdict::{Fault, State, Verdict};
-use crate::{agreement, calls, control_plane, exits, members, names, objects, others, restores, units, workloads};
+use crate::{
+    agreement, calls, control_plane, exits, members, names, nodes, objects, others, registry, restores, units,
+    workloads,
+};
 use kube_api::Object;
 use kube_runtime::client::pods::is;
+use kube_types::Typed;
 use protocol::Subject;
 
 /// The most answers to one question.
 const ANSWERS_MAX: usize = 6;
 /// The most objects of a kind that are examined.
 const EXAMINED_MAX: usize = 200;
+/// By how many seconds a pod may outlast its grace period.
+const DELETION_DELAY: u64 = 10;
 /// The kinds that are examined after the workloads.
-const KINDS: [&str; 8] = [
+const KINDS: [&str; 9] = [
     "Pod",
     "PersistentVolumeClaim",
     "Service",
@@ -23,7 +29,23 @@ const KINDS: [&str; 8] = [
     "HTTPRoute",
     "HorizontalPodAutoscaler",
     "APIService",
+    "CertificateSigningRequest",
 ];
+
+/// What the rules have looked at for a question.
+#[derive(Clone, Copy)]
+pub enum Scope {
+    Etcd,
+    Kubernetes,
+    /// One object or request.
+    Subject,
+}
+
+impl Scope {
+    pub fn of_cluster(case: &Case) -> Self {
+        if control_plane::has_only_etcd(case) { Self::Etcd } else { Self::Kubernetes }
+    }
+}
 
 /// What an overview says besides its faults.
 pub enum Cause {
@@ -33,13 +55,37 @@ pub enum Cause {
     NamespaceFine { name: String, examined: usize },
 }
 
-/// The objects of a namespace, or of all, that no other object controls.
+/// The objects of a namespace, or of all, that no workload controls.
 fn roots(case: &Case, namespace: &str) -> Vec<Object> {
     let is_root = |one: &Object| {
-        controller(one).is_none_or(|owner| owner.kind() == "Node" && one.label("tier") != Some("control-plane"))
+        controller(one).is_none_or(|owner| match owner.kind() {
+            "Node" => one.label("tier") != Some("control-plane"),
+            // No rule leads from a custom resource to what it runs.
+            kind => {
+                !workloads::KINDS.contains(&kind) && (one.kind() == "Pod" || workloads::KINDS.contains(&one.kind()))
+            }
+        })
     };
     let kinds = workloads::KINDS.iter().chain(&KINDS);
     kinds.flat_map(|kind| case.select(kind, namespace, &is_root).into_iter().take(EXAMINED_MAX)).collect()
+}
+
+/// The first fault among what is not ready, although no other rule has led to it.
+fn leftover(case: &mut Case) -> Option<Answer> {
+    let is_suspect = |pod: &Object| match pod.object_meta().deletion_timestamp() {
+        Some(deadline) => !case.is_recent(deadline, DELETION_DELAY),
+        None => !is(pod, "Ready") && !matches!(phase(pod), "Succeeded" | "Failed"),
+    };
+    let mut all = case.select("Pod", "", &is_suspect);
+    for resource in case.resources().iter().filter(|resource| resource.custom) {
+        all.extend(case.list(&resource.kind, "").iter().take(EXAMINED_MAX).cloned());
+    }
+
+    case.forget_visits();
+    all.iter().find_map(|object| {
+        let verdict = case.suspect(&mut |case| others::object(case, object))?;
+        Some(case.close(objects::subject(object), verdict))
+    })
 }
 
 pub fn cluster(case: &mut Case) -> Vec<Answer> {
@@ -64,6 +110,7 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
     for (node, unit) in case.scene.units() {
         ask(case, None, &mut |case| units::failed(case, &node, &unit));
     }
+    ask(case, None, &mut |case| registry::damage(case, &|_| true));
     ask(case, None, &mut exits::latest);
     ask(case, None, &mut |case| restores::unused(case, &chains));
     ask(case, None, &mut |case| agreement::examine(case, &control_plane::etcdctl(case)));
@@ -85,9 +132,12 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
             };
             ask(case, None, &mut |case| rule(case, role).or_else(|| locked_out(case)));
         }
-        if let Some(nodes) = case.scene.nodes().filter(|nodes| nodes.is_plain()) {
-            (0..nodes.count())
-                .for_each(|index| ask(case, None, &mut |case| units::unregistered(case, &nodes.name(index))));
+        let layout = case.layout();
+        for machine in (0..layout.count()).map(|index| layout.name(index)) {
+            ask(case, None, &mut |case| match nodes::deleted(case, &machine) {
+                None if layout.is_plain() => units::unregistered(case, &machine),
+                fault => fault,
+            });
         }
         for node in case.list("Node", "").iter() {
             ask(case, Some(node), &mut |case| others::object(case, node));
@@ -116,6 +166,10 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
             }
         }
     }
+    if answers.is_empty() && !has_only_etcd {
+        answers.extend(leftover(case));
+    }
+
     if answers.len() > ANSWERS_MAX {
         answers.truncate(ANSWERS_MAX);
         case.add(Cause::MoreFaults);

@@ -123,6 +123,7 @@ pub enum Cause {
     NotRunning,
     Ended { error: String },
     NoRecordOfEnd,
+    LostNode,
     ExplainedAbove,
     // Under systemd.
     Killed,

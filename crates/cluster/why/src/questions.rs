@@ -2,12 +2,13 @@
 
 use crate::case::{Answer, Case};
 use crate::inquest::Asker;
+use crate::overview::Scope;
 use crate::verdict::Verdict;
 use crate::ways::Failure;
 use crate::{last_command, others, overview, requests, sent, units, ways, wording};
 use machine_api::why::Question;
 use net::Url;
-use protocol::{Subject, Why};
+use protocol::Why;
 
 /// What the rules answer to a question.
 pub struct Answers {
@@ -43,21 +44,11 @@ impl Answers {
             all.insert(0, answer);
         }
 
-        let is_other_line = case.scene.last_failure().is_some_and(|failed| Some(failed.line.id) != line);
-        let is_asked_for = has_own_failures || asker == Asker::Console && is_fine && names_failed_host(case, question);
-        if is_asked_for
-            && is_other_line
-            && let Some(verdict) = last_command::explain(case)
-        {
-            last_command::service_on_node(case);
-
-            // An error of the server may be a fault, even if no rule finds it.
-            let is_alone = all.pop_if(|last| last.verdict.is_fine()).is_some();
-            if is_alone && is_overview && !last_command::may_be_fault_of_cluster(case) {
-                case.add(last_command::Cause::NothingElse);
-            }
+        let is_explained = case.scene.last_failure().is_some_and(|failed| Some(failed.line.id) == line);
+        let is_asked_for = has_own_failures || asker == Asker::Console && is_fine && is_about_failure(case, question);
+        let scope = if is_overview { Scope::of_cluster(case) } else { Scope::Subject };
+        if is_asked_for && !is_explained && last_command::put_first(case, &mut all, scope) {
             all_clear = None;
-            all.insert(0, case.close(Subject::default(), verdict));
         }
 
         all.truncate(if asker == Asker::Page { 1 } else { usize::MAX });
@@ -78,12 +69,24 @@ impl Answers {
             _ if self.is_overview => wording::answer_with_namespace(answer),
             _ => wording::answer(answer),
         };
-        current.map(word).collect()
+        let mut all: Vec<Why> = current.map(word).collect();
+
+        // The overview finds the fault behind your request a second time.
+        if self.all.iter().any(|answer| matches!(answer.verdict, Verdict::RequestFailed(_))) {
+            wording::drop_repetitions(&mut all);
+        }
+        all
     }
 }
 
-/// Whether a question is about the Service or the host to which your last failed line got no connection.
-fn names_failed_host(case: &Case, question: &Question) -> bool {
+/// Whether a question is about what your last failed line has waited for, or got no connection to.
+fn is_about_failure(case: &Case, question: &Question) -> bool {
+    if let Question::Object(subject) = question
+        && last_command::has_waited_for(case, &subject.name)
+    {
+        return true;
+    }
+
     let Some(label) = last_command::host_label(case) else { return false };
     match question {
         Question::Cluster => false,

@@ -1,6 +1,7 @@
 //! Pods without a node. The scheduler's message says which filters failed, and the rules find the nodes and the fields.
 
 use crate::case::Case;
+use crate::defaults::{self, Amount};
 use crate::fields::{condition, field, labels, node_of};
 use crate::logs::between;
 use crate::objects::parse;
@@ -171,9 +172,12 @@ fn insufficient(case: &mut Case, pod: &Object, open: &[&Object], resource: &str)
     }
 
     let containers = pod.as_pod().spec().containers().iter().enumerate();
-    let largest =
-        containers.max_by_key(|(_, one)| amount(one.resources().requests(), resource)).map_or(0, |(at, _)| at);
-    case.blame_pod(pod, &format!("{}/{largest}{}", field!(Pod.spec.containers), field!(Container.resources)));
+    let largest = containers.max_by_key(|(_, one)| amount(one.resources().requests(), resource));
+    if let Some((index, container)) = largest
+        && !defaults::blame(case, pod, container, resource, Amount::Request)
+    {
+        case.blame_pod(pod, &format!("{}/{index}{}", field!(Pod.spec.containers), field!(Container.resources)));
+    }
 }
 
 /// The pod for which the scheduler has evicted another one of the same controller.

@@ -42,6 +42,10 @@ pub enum Verdict {
     UnitEnds(String),
     UnitFine(String),
     CommandFailed(String),
+    CommandWaits(String),
+    NoKey(String),
+    /// By its key in etcd.
+    Undecodable(String),
     EtcdEnded,
     PeersRefused,
     SeparateClusters,
@@ -118,6 +122,8 @@ pub enum State {
     // Claims and volumes.
     Unbound,
     Unusable,
+    // Requests for certificates.
+    NotIssued,
 }
 
 impl State {

@@ -2,11 +2,11 @@
 
 use crate::actions::child;
 use crate::case::{Case, Visit};
-use crate::fields::{SPEC, condition, field, labels, node_of, phase, replicas, template};
+use crate::fields::{SPEC, condition, field, labels, node_of, phase, pod_ip, replicas, template};
 use crate::logs::between;
 use crate::processes::CONTROLLER_MANAGER;
 use crate::verdict::{Fault, State};
-use crate::{calls, containers, control_plane, nodes, others, pods, scheduling};
+use crate::{calls, containers, control_plane, nodes, others, pods, routes, scheduling};
 use json::{Value, json};
 use kube_api::{Object, selector};
 use kube_runtime::client::pods::{is, is_active};
@@ -20,6 +20,8 @@ const RESOURCES: [&str; 6] =
     ["deployments", "statefulsets", "daemonsets", "replicasets", "controllerrevisions", "pods"];
 /// For this many seconds after its start, a failed pod counts although it has been replaced.
 const REPLACED: u64 = 300;
+/// After this many seconds, a program of a Job that listens on a port counts as a server.
+const SERVING: u64 = 20;
 /// The label of a namespace with its Pod Security Standard.
 pub const ENFORCE: &str = "pod-security.kubernetes.io/enforce";
 
@@ -39,6 +41,7 @@ pub enum Cause {
     Suspended,
     Failed { message: String },
     Incomplete,
+    Serves { pod: Object, port: u16 },
     Scheduled,
     Running,
     Completed,
@@ -264,7 +267,11 @@ fn job(case: &mut Case, job: &Object) -> Fault {
         let all = pods_of(case, job);
         let deeper = case.suspect(&mut |case| {
             case.about(job, Cause::Incomplete);
-            if all.is_empty() { missing(case, job, Some(job)) } else { pods::worst(case, &all) }
+            if all.is_empty() {
+                missing(case, job, Some(job))
+            } else {
+                pods::worst(case, &all).or_else(|| all.iter().find_map(|pod| serves(case, job, pod)))
+            }
         });
         (deeper.and(State::Incomplete.of(job)), Cause::Running)
     };
@@ -272,4 +279,19 @@ fn job(case: &mut Case, job: &Object) -> Fault {
         case.about(job, otherwise);
     }
     fault
+}
+
+/// Explains that the pod of a Job runs a server, if it does.
+fn serves(case: &mut Case, job: &Object, pod: &Object) -> Fault {
+    let spec = pod.as_pod().spec();
+    // The ports of a sidecar or of the node say nothing about the program.
+    let shares_ports = spec.host_network() || spec.init_containers().iter().any(|it| it.restart_policy().is_some());
+    if shares_ports || phase(pod) != "Running" || case.is_recent(pod.as_pod().status().start_time()?, SERVING) {
+        return None;
+    }
+
+    let port = *routes::route(case, node_of(pod), pod_ip(pod), (pod_ip(pod), 0), false).ports.first()?;
+    case.about(job, Cause::Serves { pod: pod.clone(), port });
+    case.blame_pod(pod, field!(Pod.spec.containers));
+    State::Incomplete.of(job)
 }

@@ -20,14 +20,13 @@ impl World {
     pub fn explain_object(&self, subject: &Subject) -> Option<Finding> {
         match self.supervision {
             Some(supervision) => (supervision.explain_object)(self, subject),
-            None if *subject == Subject::default() => why::of_members(self),
-            None => None,
+            None => why::of_members(self, subject),
         }
     }
 
     /// Like [`World::explain_object`], for a request of this line that has failed or hangs.
     pub fn explain_request(&self, line: &TypedLine) -> Option<Finding> {
-        (self.supervision?.explain_request)(self, line)
+        why::of_etcdctl(self, line).or_else(|| (self.supervision?.explain_request)(self, line))
     }
 
     /// See [`Scene::connection_error`].
@@ -68,7 +67,9 @@ impl World {
     /// Notes what a request to etcd has changed.
     pub(crate) fn note_etcd_response(&mut self, arrival: &Arrival) {
         if let Arrival::Answer { id, result: Ok(Reply::Etcd(response)) } = arrival {
-            self.journal.changes.response(self.now(), *id, response);
+            let now = self.now();
+            let registry = || self.supervision.and_then(|_| kubernetes::store(&self.cluster));
+            self.journal.etcd_response(now, *id, response, &registry);
         }
     }
 

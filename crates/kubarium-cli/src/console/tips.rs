@@ -22,6 +22,9 @@ pub fn text(line: &str, tip: &Tip, is_repeat: bool) -> String {
         }
         text.extend(further_causes(tip));
         text.extend(tip.note.iter().map(|slug| format!("     More: {} in `kubarium serve`\n", note_path(slug))));
+        if let Some(question) = &tip.search {
+            text.extend(["     In `kubarium serve`, search for: ", question, "\n"]);
+        }
     }
 
     // A name from the cluster must not control the terminal.

@@ -27,6 +27,7 @@ fn check(name: &str, mut world: World) {
                 found.push(format!("  {}", tip.text));
                 found.extend(tip.command.map(|command| format!("  > {}", command.replace('\n', "⏎"))));
                 found.extend(tip.alias.map(|alias| format!("  or > {alias}")));
+                found.extend(tip.search.map(|question| format!("  search: {question}")));
             }
         }
         let notices = fork.take_console(usize::MAX).into_iter().filter(|chunk| chunk.stream == Stream::Notice);

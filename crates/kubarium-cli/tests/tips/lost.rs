@@ -53,26 +53,19 @@ fn man_shows_the_help_of_a_program() {
     assert_eq!(output(&mut world, "man kubectl").0, Some(16));
 }
 
-/// `KUBARIUM_REWRITE=1` writes the index again, so that questions find new notes and words.
 #[test]
 fn questions_and_traps_only_lead_to_notes_that_exist() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
     let content = kubarium_cli::content::of(folder.as_ref()).expect("the content is valid");
     let read = |path: &str| std::fs::read_to_string(format!("{SOURCE}/{path}")).expect("the file exists");
 
-    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
-        std::fs::write(format!("{SOURCE}/questions/index.txt"), crate::index::write(&content)).unwrap();
-    }
-
-    let index = read("questions/index.txt");
     let tasks = read("questions/tasks.txt");
     let traps = std::fs::read_dir(format!("{SOURCE}/traps")).unwrap();
     let traps: String = traps.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
 
-    let of_index = index.lines().filter_map(|line| line.split('\t').next());
     let of_tasks = tasks.lines().filter_map(|line| line.rsplit(" | ").next());
     let of_traps = traps.split(".see(\"").skip(1).filter_map(|rest| rest.split('"').next());
-    for slug in of_index.chain(of_tasks).chain(of_traps) {
+    for slug in of_tasks.chain(of_traps) {
         assert!(content.notes.iter().any(|(_, note)| note.slug == slug), "there is no note {slug}");
     }
 }

@@ -4,7 +4,7 @@ mod alias;
 mod causes;
 mod damaged_answers;
 mod examples;
-mod index;
+mod limits;
 mod lost;
 mod promises;
 mod solutions;

@@ -1,7 +1,8 @@
 //! What `etcdctl` and `etcdutl` record about a run, for tips. They also record each `Status` with which a member
 //! refuses a request.
 
-use etcd::rpc::{Member, Response};
+use etcd::rpc::{Member, Request, Response, Status, errors};
+use machine_api::tips::Setback;
 use protocol::store::ToolReport;
 
 pub use crate::v2::failure::Failure as V2Failure;
@@ -88,6 +89,10 @@ pub enum Reply {
     Deleted(i64),
     Members(Vec<Member>),
     Leases(Vec<i64>),
+    Granted {
+        id: i64,
+        seconds: i64,
+    },
     /// In seconds; -1 for a lease that does not exist.
     TimeToLive(i64),
     /// Of users or roles.
@@ -106,11 +111,43 @@ impl Reply {
             Response::DeleteRange(deletion) => Self::Deleted(deletion.deleted),
             Response::MemberList(list) => Self::Members(list.members.clone()),
             Response::LeaseLeases(list) => Self::Leases(list.leases.iter().map(|lease| lease.id).collect()),
+            Response::LeaseGrant(lease) => Self::Granted { id: lease.id, seconds: lease.ttl },
             Response::LeaseTimeToLive(lease) => Self::TimeToLive(lease.ttl),
             Response::UserList(list) => Self::Names(list.users.clone()),
             Response::RoleList(list) => Self::Names(list.roles.clone()),
             _ => Self::Other,
         }
+    }
+}
+
+/// The key that a request reads or writes; `None` for a range, or for an earlier revision.
+struct RequestedKey(Option<String>);
+
+pub(crate) fn note_request(process: &shell::Process, request: &Request) {
+    let (key, is_single) = match request {
+        Request::Range(range) => (&range.key, range.range_end.is_empty() && range.revision == 0),
+        Request::DeleteRange(deletion) => (&deletion.key, deletion.range_end.is_empty()),
+        Request::Put(put) => (&put.key, true),
+        _ => return,
+    };
+    process.record_fact(|| RequestedKey((is_single && key.len() <= KEY_LENGTH_MAX).then(|| key.to_lossy())));
+}
+
+/// What the last client in a line has run into.
+pub fn setback(line: &shell::record::Line) -> Option<Setback> {
+    let run = line.runs().into_iter().rfind(|run| run.fact::<Connection>().is_some())?;
+    let key = || Some(run.fact::<RequestedKey>()?.0.clone());
+    if run.code() == Some(0) {
+        let Reply::Keys { count: 0, .. } = *run.fact()? else { return None };
+        return key()?.map(Setback::NoKey);
+    }
+
+    let user = run.fact::<Connection>()?.user.clone();
+    match run.fact::<Status>().as_deref() {
+        Some(status) if *status == errors::auth_failed() => Some(Setback::NoLogin { user }),
+        Some(status) if *status == errors::permission_denied() => Some(Setback::Denied { user, key: key()? }),
+        Some(status) if *status == errors::compacted() => Some(Setback::Compacted),
+        _ => run.fact::<Setback>().as_deref().cloned(),
     }
 }
 

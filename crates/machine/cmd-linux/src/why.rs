@@ -69,6 +69,7 @@ fn question(words: &[String], namespace: &str, from: Option<&str>) -> Result<Que
         }
         _ if from.is_some() => Err("--from needs a URL, as in: why http://web --from pod/client"),
         [] => Ok(Question::Cluster),
+        [_, _, _, ..] if is_complaint(words) => Ok(Question::Cluster),
         [word] => match word.split_once('/').filter(|(_, name)| !name.is_empty()) {
             Some((kind, name)) => Ok(Question::Object(subject(kind, name))),
             None => Err("give a kind and a name, as in: why pod/web"),
@@ -76,6 +77,12 @@ fn question(words: &[String], namespace: &str, from: Option<&str>) -> Result<Que
         [kind, name] if !kind.contains('/') => Ok(Question::Object(subject(kind, name))),
         _ => Err("ask about one object at a time, as in: why pod/web"),
     }
+}
+
+/// Whether the words go on as a sentence, as in `why is my pod pending`.
+fn is_complaint(words: &[String]) -> bool {
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    shell::spelling::is_sentence(&words) && shell::spelling::reports_trouble(&words)
 }
 
 /// The namespace that `kubectl` would use.

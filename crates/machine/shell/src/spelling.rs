@@ -71,8 +71,12 @@ const OPENERS: &str = "am are can could define did do does explain hello hey hi 
     tell thanks what whats when where which who why will would";
 
 /// Words that hold a sentence together, and that are hardly ever an argument.
-const FUNCTION_WORDS: &str = "a about am an are can cant did do does doesnt dont has have how i is isnt me my not of \
-    please should that the this to was what with wont you";
+const FUNCTION_WORDS: &str = "a about am an are between can cant did do does doesnt dont has have how i is isnt me my \
+    not of please should that the this to versus vs was what with wont you";
+
+/// Words for something that does not work.
+const TROUBLES: &str = "broken cant crashed crashes crashing doesnt down error failed failing fails isnt not notready \
+    pending restarting stuck wont wrong";
 
 /// A word in lowercase, without apostrophes and the punctuation after it.
 fn bare(word: &str) -> String {
@@ -95,6 +99,11 @@ pub fn is_sentence(words: &[&str]) -> bool {
             && first.starts_with(char::is_alphabetic)
             && words.iter().all(is_plain)
             && (ends_as_question || rest.len() > 1 && rest.iter().any(|word| is_function_word(word)))
+}
+
+/// Whether a sentence seems to say that something does not work.
+pub fn reports_trouble(words: &[&str]) -> bool {
+    words.iter().any(|word| TROUBLES.split(' ').any(|known| known == bare(word)))
 }
 
 /// Whether a name is a real program's, although it resembles another.

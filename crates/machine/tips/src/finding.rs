@@ -21,6 +21,8 @@ pub struct Finding {
     pub explanation: Option<Why>,
     /// The slug of the note that teaches this.
     pub note: Option<String>,
+    /// See [`Tip::search`].
+    pub search: Option<String>,
 }
 
 /// A [`Finding`] with a formatted text.
@@ -41,6 +43,7 @@ impl Finding {
             alias: None,
             explanation: None,
             note: None,
+            search: None,
         }
     }
 
@@ -65,8 +68,8 @@ impl Finding {
 }
 
 impl From<Finding> for Tip {
-    fn from(Finding { text, place, command, alias, explanation, note, .. }: Finding) -> Self {
-        Self { text, place, command, alias, explanation, note }
+    fn from(Finding { text, place, command, alias, explanation, note, search, .. }: Finding) -> Self {
+        Self { text, place, command, alias, explanation, note, search }
     }
 }
 

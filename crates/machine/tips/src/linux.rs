@@ -61,7 +61,13 @@ fn option(case: &Case<'_>) -> Option<Finding> {
     }
 
     let names: Vec<&str> = spec.options().flat_map(|option| option.names()).collect();
-    if let Some(word) = case.args.0.iter().find(|word| word.len() > 2 && names.contains(&format!("-{word}").as_str())) {
+    // Some tools, such as `openssl`, do write long flags with one hyphen.
+    let lacks_hyphen = |word: &&String| {
+        word.len() > 2
+            && names.contains(&format!("-{word}").as_str())
+            && spec.parse(&[word.to_string(), "0".to_owned()]).is_err()
+    };
+    if let Some(word) = case.args.0.iter().find(lacks_hyphen) {
         return case.offer(
             say!("A long flag begins with two hyphens: `-{word}`.").at(word),
             case.args.replace(word, &[&format!("-{word}")]),

@@ -36,6 +36,7 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     crate::traps::consequences::explain,
     declared::explain,
     declared::in_container,
+    etcd::server::ignored_flags,
     linux::explain,
     crate::runtimes::explain,
     crate::services::explain,

@@ -169,6 +169,7 @@ pub fn single_quoted(case: &Case<'_>) -> Option<Finding> {
 
 pub fn not_exported(case: &Case<'_>) -> Option<Finding> {
     let names = match case.program() {
+        "etcdctl" if case.has_succeeded() && has_missed_endpoints(case) => "ETCDCTL_ENDPOINTS",
         _ if case.has_succeeded() => return None,
         "etcdctl" => {
             "ETCDCTL_API ETCDCTL_ENDPOINTS ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY ETCDCTL_USER ETCDCTL_PASSWORD"
@@ -184,4 +185,15 @@ pub fn not_exported(case: &Case<'_>) -> Option<Finding> {
     let finding =
         say!("`{}` is set in your shell, but not exported, so `{}` does not see it.", hidden.last()?, case.program());
     case.search.confirm(finding, format!("export {}; {}", hidden.join(" "), case.line.text))
+}
+
+/// Whether `etcdctl` has used its default endpoint, although the shell's variable names others.
+fn has_missed_endpoints(case: &Case<'_>) -> bool {
+    let Some(used) = case.run.fact::<cmd_etcd::facts::Connection>() else { return false };
+    let Some(wanted) = case.search.evidence.session.get("ETCDCTL_ENDPOINTS") else { return false };
+
+    let has_own =
+        case.line.text.contains("ETCDCTL_ENDPOINTS") || case.args.0.iter().any(|arg| arg.starts_with("--endpoints"));
+    let is_used = |address: &str| used.endpoints.iter().any(|endpoint| address.ends_with(endpoint));
+    !has_own && !wanted.split(',').all(is_used)
 }

@@ -30,6 +30,28 @@ pub struct TypedLine {
     pub may_have_tips: bool,
     /// What etcd's tools have reported; `None` if none of them has run.
     pub etcd_reports: Option<Vec<protocol::store::ToolReport>>,
+    /// What its last `etcdctl` has run into.
+    pub etcd_setback: Option<Setback>,
+}
+
+/// Why `etcdctl` has not got what it asked for, as far as a client can tell.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Setback {
+    NoLogin {
+        user: String,
+    },
+    /// `key` is `None` for a range.
+    Denied {
+        user: String,
+        key: Option<String>,
+    },
+    Compacted,
+    NoKey(String),
+    /// It has waited for the lock or the election with this name, behind the key of another client.
+    Queued {
+        name: String,
+        behind: String,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,6 +67,8 @@ pub enum LineState {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailedLine {
     pub line: TypedLine,
+    /// The words of its last command that has not succeeded.
+    pub words: Vec<String>,
     /// The last connection that it could not open.
     pub connection: Option<FailedConnection>,
     /// The last request that a server has refused.

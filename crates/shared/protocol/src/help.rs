@@ -47,6 +47,8 @@ pub struct Tip {
     pub explanation: Option<Why>,
     /// The slug of the note that teaches this.
     pub note: Option<String>,
+    /// A question in words, for the search of the site.
+    pub search: Option<String>,
 }
 
 /// Where a mistake is.

@@ -52,6 +52,11 @@ pub struct ShownTips(VecDeque<String>);
 impl ShownTips {
     /// Adds a tip, and returns whether it repeats an earlier one. The same cause in another command is a repeat too.
     pub fn repeats(&mut self, tip: &Tip) -> bool {
+        // Different questions can get the same words, each with its own search.
+        if tip.search.is_some() {
+            return false;
+        }
+
         let earlier = self.0.iter().position(|text| *text == tip.text).and_then(|at| self.0.remove(at));
 
         self.0.push_front(tip.text.clone());

@@ -156,7 +156,7 @@ fn Actions() -> impl IntoView {
         _ => last.cloned().unwrap_or(Route::Notes),
     });
 
-    let search = move |_| dialogs.open(SiteDialog::Search);
+    let search = move |_| dialogs.open(SiteDialog::Search { query: String::new() });
     let end = move |_| {
         if link.router.route.get_untracked() != Route::Exam {
             link.router.go(&Route::Exam);

@@ -162,7 +162,9 @@ fn is_failing(pod: &Object) -> bool {
 fn can_replace(case: &Case, pod: &Object) -> bool {
     // A Job counts a lost pod as a failure, and a node has its static pods from files.
     let has_fitting_owner = controller(pod).is_none_or(|owner| !matches!(owner.kind(), "Job" | "Node"));
-    has_fitting_owner && !pod.is_terminating() && nodes::has_kubelet(case, node_of(pod))
+    // A pending pod keeps what admission has put into it.
+    let is_pending = node_of(pod).is_empty() && controller(pod).is_some();
+    has_fitting_owner && !pod.is_terminating() && (is_pending || nodes::has_kubelet(case, node_of(pod)))
 }
 
 /// Deletes a pod. One without a controller is created again on its node.

@@ -21,6 +21,16 @@ const OLDER_MAX: usize = 2;
 const HANDICAP: usize = 3;
 /// The control counts as failing if it has the symptom at one of its last looks. A crash loop has pauses.
 const LAST_LOOKS: usize = 3;
+/// The kinds that change or refuse new pods, and so do no harm until something asks for one.
+const ADMISSION: [&str; 7] = [
+    "LimitRange",
+    "MutatingAdmissionPolicyBinding",
+    "MutatingWebhookConfiguration",
+    "PriorityClass",
+    "ResourceQuota",
+    "ValidatingAdmissionPolicyBinding",
+    "ValidatingWebhookConfiguration",
+];
 
 /// What a fork without any undone change has shown.
 pub enum Cause {
@@ -43,7 +53,7 @@ enum Aim {
 enum Scope {
     /// It has changed that object. This may only have set off a fault that was already there, as scaling does.
     Own,
-    /// It has edited or removed something else.
+    /// It has edited or removed something else, or has added a rule for new pods.
     Edit,
     Other,
 }
@@ -228,6 +238,9 @@ fn scope(case: &Case, symptom: &Symptom, position: usize) -> Scope {
     let journal = case.scene.journal();
     match journal.deed(position).map(|deed| &deed.what) {
         Some(What::Object { key, .. }) if symptom.key(case).as_ref() == Some(key) => Scope::Own,
+        Some(What::Object { key, .. }) if case.at_key(key).is_some_and(|it| ADMISSION.contains(&it.kind())) => {
+            Scope::Edit
+        }
         Some(What::Object { .. }) if journal.version_before(position).is_none() => Scope::Other,
         _ => Scope::Edit,
     }

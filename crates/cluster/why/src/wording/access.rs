@@ -12,7 +12,7 @@ use protocol::Step;
 impl Link for (Denial, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
-            Cause::Denied => Purpose::Fact,
+            Cause::Denied { .. } => Purpose::Fact,
             _ => Purpose::Detail,
         }
     }
@@ -25,10 +25,13 @@ impl Link for (Denial, Cause) {
         let (Denial { user, account, verb, resource, group, namespace, .. }, cause) = self;
         let (scope, option) = (scope(namespace), within(namespace));
         match cause {
-            Cause::Denied => {
+            Cause::Denied { pod } => {
                 let option = if namespace.is_empty() { " -A" } else { &option };
                 let command = format!("kubectl auth can-i {verb} {resource}{option} --as {user}");
-                show(format!("Its ServiceAccount {account} may not {verb} {resource} in {scope}."), command)
+                show(
+                    format!("In the pod {pod}, the ServiceAccount {account} may not {verb} {resource} in {scope}."),
+                    command,
+                )
             }
             Cause::NoBinding => show(
                 format!("No binding gives it a role in {scope}."),

@@ -86,6 +86,7 @@ pub fn changed(change: &Change) -> String {
         Change::Put(key) => format!("wrote {}", keys(key, &[])),
         Change::Delete { key, end } => format!("deleted {}", keys(key, end)),
         Change::Compact { revision } => format!("compacted the history up to revision {revision}"),
+        Change::RevokeLease(id) => format!("revoked the lease {id:x}"),
         Change::AddMember { peer_urls, is_learner } => {
             let kind = if *is_learner { "learner" } else { "member" };
             format!("added a {kind} with the peer URL {}", listed(peer_urls))

@@ -2,30 +2,45 @@
 
 use super::actions::permitted;
 use super::words::{listed, quote};
-use super::{say, show};
-use crate::case::Link;
+use super::{notes, say, show};
+use crate::case::{Link, Purpose};
 use crate::clients::Cause;
 use protocol::Step;
 
 impl Link for Cause {
+    fn purpose(&self) -> Purpose {
+        match self {
+            Self::Denied { .. } | Self::Queued { .. } | Self::Value { .. } => Purpose::Fact,
+            _ => Purpose::Detail,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self {
+            Self::Denied { .. } => Some(notes::ETCD_AUTHENTICATION),
+            Self::Queued { .. } | Self::LeaseEnded { .. } => Some(notes::LEASES),
+            _ => None,
+        }
+    }
+
     fn step(&self) -> Step {
         match self {
             Self::Compacted => {
                 say("It asks for a revision from before the last compaction, and etcd no longer has that.")
             }
             Self::WrongPassword { user } => show(
-                format!("The user {user} exists, so the unit has sent another password than etcd has."),
+                format!("The user {user} exists, so the client has sent another password than etcd has."),
                 "etcdctl user list",
             ),
             Self::NoUser { user } => {
                 show(format!("It logs in as {user}, and etcd has no such user."), "etcdctl user list")
             }
-            Self::NoRole { user } => show(format!("Its user {user} has no role."), format!("etcdctl user get {user}")),
+            Self::NoRole { user } => show(format!("The user {user} has no role."), format!("etcdctl user get {user}")),
             Self::Role { user, role, permissions } => {
                 let all: Vec<String> = permissions.iter().map(permitted).collect();
                 let may =
                     if all.is_empty() { "has no permissions".into() } else { format!("may only {}", listed(&all)) };
-                show(format!("Its user {user} has the role {role}, which {may}."), format!("etcdctl role get {role}"))
+                show(format!("The user {user} has the role {role}, which {may}."), format!("etcdctl role get {role}"))
             }
             Self::Value { key, value: None } => {
                 show(format!("The key {key} does not exist."), format!("etcdctl get {key}"))
@@ -45,6 +60,22 @@ impl Link for Cause {
                 format!("Its lease only expires {seconds} seconds after its last renewal."),
                 format!("etcdctl lease timetolive {id:x}"),
             ),
+            Self::Denied { user, key } => {
+                let keys = key.as_deref().unwrap_or("these keys");
+                say(format!("{user} is logged in, but lacks the permission for this request on {keys}."))
+            }
+            Self::NoPrefix(key) => say(format!("Without --prefix, a permission for {key} covers only that one key.")),
+            Self::SortsAfter { key, end } => {
+                say(format!("Keys sort as text, not as numbers, so {key} comes after {end}, outside of that range."))
+            }
+            Self::Queued { name } => say(format!("Another client holds {name}, so this one has to wait for its turn.")),
+            Self::LeaseEnded { id, is_revoked } => {
+                let end = if *is_revoked { "was revoked" } else { "has expired" };
+                show(
+                    format!("Its lease {end}, and etcd has deleted the key with it."),
+                    format!("etcdctl lease timetolive {id:x}"),
+                )
+            }
             Self::NoLease { key } => {
                 show("It has no lease, so it stays until you delete it.", format!("etcdctl get {key} -w fields"))
             }

@@ -24,6 +24,7 @@ impl Link for (Component, Cause) {
         match self.1 {
             Cause::NeedsKubelet { .. } => Purpose::Aside,
             Cause::BackOff => Purpose::Unknown,
+            Cause::KubeconfigIgnored => Purpose::Detail,
             _ => Purpose::Fact,
         }
     }
@@ -54,6 +55,9 @@ impl Link for (Component, Cause) {
                 say("Even with the manifest, only the kubelet can start it.")
             }
             Cause::BackOff => say("The kubelet starts it again after a back-off. Kubarium does not know why it ended."),
+            Cause::KubeconfigIgnored => {
+                say("With --config, the scheduler ignores --kubeconfig. Set clientConnection.kubeconfig in that file.")
+            }
             Cause::NoLease => {
                 show(format!("{it} runs, but has never held its lease."), "kubectl get leases -n kube-system")
             }

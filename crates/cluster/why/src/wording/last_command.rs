@@ -1,5 +1,6 @@
 //! Your last failed command.
 
+use super::overview::examined;
 use super::words::{clock, quote};
 use super::{say, show};
 use crate::case::Link;
@@ -28,7 +29,18 @@ impl Link for Cause {
                 ),
                 "kubectl get services -A",
             ),
-            Self::NothingElse => say("Apart from this, the cluster looks healthy."),
+            Self::Unexplained { at, tool, code: Some(code) } => say(format!(
+                "You started {tool} at {}, and it ended with exit code {code}. Kubarium does not know the cause, so go \
+                 by its error message.",
+                clock(*at)
+            )),
+            Self::Unexplained { at, tool, code: None } => say(format!(
+                "You started {tool} at {}, and it was interrupted. Kubarium does not know what it was waiting for.",
+                clock(*at)
+            )),
+            Self::NothingElse(scope) => {
+                say(format!("Apart from this, nothing stands out in what Kubarium has examined: {}.", examined(*scope)))
+            }
             Self::EtcdctlAtApiServer => {
                 say("That is the port of the API server. etcd serves its clients on port 2379.")
             }

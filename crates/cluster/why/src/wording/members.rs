@@ -49,7 +49,9 @@ impl Link for (Etcdctl, Cause) {
         let (text, arguments) = match cause {
             Cause::NoServer => ("No etcd server has been started yet.".into(), OVERVIEW),
             Cause::Fine => (
-                "Kubarium finds no fault: all members run, they have a leader, and there is no alarm.".into(),
+                "Kubarium finds no fault: all members run, they have a leader, and there is no alarm. It has not \
+                 examined your keys, leases and permissions."
+                    .into(),
                 OVERVIEW,
             ),
             Cause::Outsiders(names) => {

@@ -11,6 +11,7 @@ mod clients;
 mod containers;
 mod control_plane;
 pub mod debrief;
+mod defaults;
 mod exits;
 mod ingresses;
 mod inquest;
@@ -26,6 +27,7 @@ mod overview;
 mod pods;
 pub mod policies;
 mod processes;
+mod registry;
 mod repairs;
 mod requests;
 mod restores;
@@ -34,6 +36,7 @@ mod scheduling;
 mod sent;
 mod services;
 pub mod side_effects;
+mod signing;
 mod stand_ins;
 mod storage;
 mod units;
@@ -89,6 +92,20 @@ pub fn answer_with_namespace(found: &Answer) -> Why {
         why.question += &format!(" (namespace {})", why.subject.namespace);
     }
     why
+}
+
+/// Removes the answers that an earlier one contains, and shortens those that end like an earlier one.
+pub fn drop_repetitions(answers: &mut Vec<Why>) {
+    let mut said: Vec<Step> = Vec::new();
+    answers.retain_mut(|why| {
+        let Some(last_new) = why.steps.iter().rposition(|step| !said.contains(step)) else { return false };
+        if why.steps.len() > last_new + 2 {
+            why.steps.truncate(last_new + 1);
+            why.steps.push(say("The further causes are the same as above."));
+        }
+        said.extend(why.steps.iter().cloned());
+        true
+    });
 }
 
 /// A sentence that no command shows. It only gets a capital letter if it begins with an article, because names keep

@@ -56,9 +56,9 @@ impl Link for (Object, Cause) {
         let it = title(object);
         let text = match cause {
             Cause::Fine => format!("Kubarium finds no fault in {it}."),
-            Cause::ReportsNoFault => {
-                format!("{it} reports no fault in its status. Kubarium does not know what it should do.")
-            }
+            Cause::OnlyConditions => format!(
+                "{it} exists, and reports no failed condition. Kubarium examines nothing else in this kind of object."
+            ),
             Cause::LastWarning(message) => format!("Its last warning is: {}", quote(message)),
             Cause::Owners(owners) => format!("It belongs to {}.", titles(owners).join(", which belongs to ")),
             Cause::Terminating { since } => {

@@ -77,6 +77,11 @@ impl Link for (Component, Cause) {
             Cause::Ended { error } => format!("{it} has ended with an error: {}", quote(error)),
             Cause::NoRecordOfEnd => return say("Kubarium has no record of what ended it."),
             Cause::ExplainedAbove => return say(format!("{it} is down, for the reasons above.")),
+            Cause::LostNode => format!(
+                "The cluster has no node {}, although its kubelet runs. A kubelet only registers its node when it \
+                 starts, so restart it to bring the node back.",
+                it.node
+            ),
             Cause::Killed => format!("{it} was killed. systemd starts it again in a few seconds."),
             Cause::KeepsExiting { code } => {
                 format!("{it} exits with code {code}, and systemd starts it again and again.")

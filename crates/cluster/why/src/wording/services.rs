@@ -31,7 +31,7 @@ impl Link for (Object, Cause) {
             | Cause::Stray { .. } => Purpose::Fact,
             Cause::ExplainedAbove => Purpose::Reference,
             Cause::ControllerWorks => Purpose::Prediction,
-            Cause::SecondFault => Purpose::Aside,
+            Cause::SecondFault | Cause::MatchesReady { .. } => Purpose::Aside,
             _ => Purpose::Detail,
         }
     }

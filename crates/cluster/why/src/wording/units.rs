@@ -2,13 +2,17 @@
 
 use super::words::on_node;
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::processes::Role;
 use crate::units::{Cause, NeverStarted};
 use machine_api::by_hand::{OwnUnit, Phase};
 use protocol::Step;
 
 impl Link for (OwnUnit, Cause) {
+    fn purpose(&self) -> Purpose {
+        if matches!(self.1, Cause::CommandLine { .. }) { Purpose::Aside } else { Purpose::Fact }
+    }
+
     fn step(&self) -> Step {
         let (OwnUnit { name, path, program, phase, .. }, cause) = self;
         let systemctl = |node, verb| on_node(node, &format!("systemctl {verb} {name}"));

@@ -31,6 +31,9 @@ pub fn question(verdict: &Verdict) -> String {
         Verdict::UnitEnds(unit) => format!("Why does {unit} not keep running?"),
         Verdict::UnitFine(unit) => format!("Is anything wrong with {unit}?"),
         Verdict::CommandFailed(line) => format!("Why did `{}` fail?", short(line, COMMAND_MAX)),
+        Verdict::CommandWaits(line) => format!("Why does `{}` have to wait?", short(line, COMMAND_MAX)),
+        Verdict::NoKey(key) => format!("Why is there no key {}?", short(key, COMMAND_MAX)),
+        Verdict::Undecodable(key) => format!("Why can the API server not read {}?", short(key, COMMAND_MAX)),
         Verdict::EtcdEnded => "Why did etcd end?".into(),
         Verdict::PeersRefused => "Why can the members of etcd not reach each other?".into(),
         Verdict::SeparateClusters => "Do the etcd servers form one cluster?".into(),
@@ -84,6 +87,7 @@ fn of_object(object: &Named, state: State) -> String {
         State::UnreachableOnSomeNodes => format!("Why do requests to {object} fail on some nodes?"),
         State::NoExternalIp => format!("Why is the external IP of {object} pending?"),
         State::NotRouting => format!("Why do requests through {object} fail?"),
+        State::NotIssued => format!("Why does {object} get no certificate?"),
         State::Unbound => format!("Why is {object} not bound?"),
         State::Unusable => format!("Why can no claim use {object}?"),
     }

@@ -84,11 +84,21 @@ impl Link for (Object, Cause) {
             Cause::Suspended => show(format!("{it} is suspended."), details),
             Cause::Failed { message } => show(format!("{it} has failed: {}", quote(message)), details),
             Cause::Incomplete => show(format!("{it} has not completed."), row),
+            Cause::Serves { pod, port } => show(
+                format!(
+                    "{it} only completes when its program exits. But {} listens on port {port}, and a server does not \
+                     exit by itself.",
+                    title(pod)
+                ),
+                get(pod),
+            ),
             Cause::Scheduled => {
                 let schedule = workload.as_cron_job().spec().schedule();
                 show(format!("Kubarium finds no fault: {it} runs on the schedule {schedule}."), row)
             }
-            Cause::Running => show(format!("Kubarium finds no fault: {it} is running."), row),
+            Cause::Running => {
+                show(format!("{it} is still running. Kubarium does not know when its program ends."), row)
+            }
             Cause::Completed => show(format!("Kubarium finds no fault: {it} has completed."), row),
         }
     }

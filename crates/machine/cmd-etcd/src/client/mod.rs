@@ -126,6 +126,7 @@ impl Client {
     /// A unary call, with retries according to its policy.
     pub async fn call(&self, context: &Context, request: impl Into<Request>) -> Result<Response, ClientError> {
         let request = request.into();
+        crate::facts::note_request(&self.0.process, &request);
         let attempt = Attempt::default();
         let result = self.within(context, self.attempts(context, &request, &attempt)).await;
         if matches!(result, Err(ClientError::DeadlineExceeded)) {

@@ -4,6 +4,7 @@ use etcd::rpc::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, EventType, PutRequest, RangeRequest, RequestOp,
     ResponseHeader, ResponseOp, TxnRequest, WatchCreateRequest,
 };
+use machine_api::tips::Setback;
 
 use super::ops::{first_created, last_created};
 use super::watch::Watched;
@@ -103,6 +104,9 @@ pub(super) async fn wait_for_deletions(
     loop {
         let last = client.range(&Context::background(), last_created(prefix, max_create_revision)).await?;
         let Some(kv) = last.kvs.first() else { return Ok(()) };
+        let name = prefix.strip_suffix('/').unwrap_or(prefix);
+        client.0.process.record_fact(|| Setback::Queued { name: name.to_owned(), behind: kv.key.to_lossy() });
+
         let mut stream = WatchStream::new(client);
         stream.add(WatchCreateRequest {
             key: kv.key.clone(),

@@ -69,6 +69,7 @@ impl Local {
             },
             may_have_tips: tips::may_have_tips(line),
             etcd_reports: cmd_etcd::facts::reports(line),
+            etcd_setback: cmd_etcd::facts::setback(line),
         }
     }
 
@@ -76,8 +77,10 @@ impl Local {
         let lines = self.net.notices().recorder().lines();
         let line = lines.iter().rfind(|line| matches!(line.stage(), Stage::Ended(code) if code != 0))?;
         let connection = line.runs().iter().rev().find_map(|run| run.fact::<FailedConnection>());
+        let failed = line.runs().into_iter().rfind(|run| run.code() != Some(0));
         Some(FailedLine {
             line: self.describe(line),
+            words: failed.map(|run| run.args.clone()).unwrap_or_default(),
             connection: connection.as_deref().cloned(),
             refusal: tips::last_refusal(line),
             mistake: if connection.is_none() { self.fresh_mistake() } else { None },

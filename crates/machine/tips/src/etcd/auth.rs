@@ -5,6 +5,7 @@ use crate::declared::Call;
 use crate::finding::{Finding, closest, is_among, say};
 use cmd_etcd::facts::Reply;
 use etcd_api::rpc::errors;
+use machine_api::tips::Topic;
 
 const PERMISSIONS: &str = "read write readwrite";
 
@@ -40,6 +41,12 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         }
         _ if is(errors::auth_failed()) => Some(say!("The password for `{user}` is wrong, or etcd has no such user.")),
         _ if is(errors::permission_denied()) && !user.is_empty() => {
+            // What a setup has granted is for you to find out.
+            if call.search.is_open()
+                && let Some(finding) = call.cause(&Topic::Request)
+            {
+                return Some(finding);
+            }
             Some(match is_among(call.verb(), "get put del watch txn lock elect lease") {
                 true => say!(
                     "`{user}` is logged in, but none of its roles permits this `{}` on these keys. As root, `user get \

@@ -17,6 +17,7 @@ use crate::files;
 use crate::finding::{Finding, is_among, is_number, say};
 use cmd_etcd::facts::{ConflictingVariable, InvalidTransaction, Reply};
 use etcd_api::rpc::{Status, errors};
+use machine_api::tips::Topic;
 use std::rc::Rc;
 
 /// The exit code for invalid arguments.
@@ -34,6 +35,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         "member" | "move-leader" => Some(members::explain(call)?.or_see("quorum-and-raft")),
         "snapshot" => Some(snapshot(call).or_else(|| server::restored(call))?.or_see("backup-and-restore")),
         "txn" => Some(transaction(call)?.or_see("transactions")),
+        "lock" | "elect" if call.is_stuck() => call.cause(&Topic::Request),
         "endpoint" | "defrag" => {
             let address = call.operands().into_iter().find(|word| word.contains(':'))?;
             let finding = say!("`{}` ignores this argument. You choose a member with `--endpoints`.", call.title());

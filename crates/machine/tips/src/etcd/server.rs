@@ -25,6 +25,22 @@ pub fn not_installed(case: &Case<'_>, name: &str) -> Option<Finding> {
     )
 }
 
+/// For a server that has both a configuration file and other flags.
+pub fn ignored_flags(case: &Case<'_>) -> Option<Finding> {
+    let names = case.args.words().into_iter().filter_map(|word| word.split('=').next());
+    let flags: Vec<&str> = names.filter(|name| name.starts_with("--")).collect();
+    if case.program() != "etcd" || case.has_succeeded() || !flags.contains(&"--config-file") {
+        return None;
+    }
+
+    let other = flags.into_iter().find(|flag| *flag != "--config-file")?;
+    let finding = say!(
+        "With `--config-file`, etcd ignores all other flags and its variables, so `{other}` has no effect. Put that \
+         setting into the file."
+    );
+    Some(finding.at(other).see("etcd-deployment"))
+}
+
 /// For a server that has ended before it served.
 pub fn failed_start(case: &Case<'_>) -> Option<Finding> {
     match &*case.run.fact()? {

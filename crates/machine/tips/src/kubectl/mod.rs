@@ -24,6 +24,7 @@ type Rule = fn(&Call<'_>) -> Option<Finding>;
 
 const AFTER_FAILURE: &[Rule] = &[
     configuration,
+    refusals::damaged_store,
     |call| call.missing_file(&["filename", "from-file", "from-env-file", "patch-file", "kustomize", "cert", "key"]),
     refusals::static_pod,
     |call| Some(crate::manifest::explain(call)?.or_see("yaml")),

@@ -4,6 +4,7 @@ use super::status;
 use crate::declared::Call;
 use crate::finding::{Finding, is_among, say};
 use crate::manifest::invalid_field;
+use machine_api::tips::Topic;
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let user = call.flags.text("as");
@@ -60,6 +61,21 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
                 _ => Some(say!("{text}")),
             }
         }
+        _ => None,
+    }
+}
+
+/// A refusal whose cause is the data in etcd, and not the request.
+pub fn damaged_store(call: &Call<'_>) -> Option<Finding> {
+    match status(call)?["code"].as_u64()? {
+        403 => {
+            let finding = call.cause(&Topic::Request)?;
+            Some(Finding {
+                text: format!("Your permissions are gone, with all other objects: {}", finding.text),
+                ..finding
+            })
+        }
+        500 => call.cause(&Topic::Request),
         _ => None,
     }
 }

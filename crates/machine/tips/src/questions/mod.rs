@@ -1,7 +1,7 @@
 //! A way on for somebody who is lost: answers to a question in words, and the tips after `man`, `hint` and `?`.
 
-mod notes;
 mod tasks;
+mod terms;
 
 use crate::finding::{Finding, is_among, say};
 use crate::search::Search;
@@ -75,26 +75,16 @@ fn to_help(search: &Search<'_>) -> Finding {
     search.offer(finding, "help".to_owned())
 }
 
-/// A command for a task, or else the terms in the question, and the note that fits best.
+/// Definitions or a command if they account for the whole question, and otherwise the way to the search of the site.
 fn answer(search: &Search<'_>, typed: &[&str]) -> Finding {
-    let question = typed.join(" ").to_lowercase().replace(['\'', '’'], "");
-    let words: Vec<&str> = question.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
-    let has = |list: &str| words.iter().any(|word| is_among(word, list));
+    let question = typed.join(" ");
+    let plain = question.to_lowercase().replace(['\'', '’'], "");
+    let words: Vec<&str> = plain.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
 
-    let terms = notes::definitions(&words);
-    let wants_definition =
-        has("what whats explain define difference mean means vs") && !terms.is_empty() && !has("running my i");
-    let is_trouble = has("why wrong broken stuck fails failing failed crashing crashes pending error");
-
-    // A question with further words may be about something else than the task that some of them name.
-    let note = notes::best(&question);
-    let is_all_of_it = |task: &tasks::Task| {
-        lesson::search::keywords(&question).count() <= task.words + 1
-            || note.as_ref().is_none_or(|it| it.slug == task.note)
-    };
-
-    let task = tasks::find(&words, !search.evidence.nodes.is_empty()).filter(is_all_of_it);
-    if let Some(task) = task.filter(|_| !wants_definition && !is_trouble) {
+    if let Some(definitions) = terms::definitions(&words) {
+        return Finding { search: Some(question), ..say!("{definitions}") };
+    }
+    if let Some(task) = tasks::find(&words, !search.evidence.nodes.is_empty()) {
         let finding = say!("{}", task.answer).see(&task.note);
         return match task.command {
             Some(command) => search.offer(finding, command),
@@ -102,33 +92,12 @@ fn answer(search: &Search<'_>, typed: &[&str]) -> Finding {
         };
     }
 
-    let mut sentences = if is_trouble || has("how") && note.is_some() { Vec::new() } else { terms };
-    if let Some(note) = &note {
-        let summary = if sentences.is_empty() { format!(": {}", note.summary) } else { ".".to_owned() };
-        let verb = if sentences.is_empty() { "fits your question" } else { "has more" };
-        sentences.push(format!("The note \"{}\" {verb}{summary}", note.title));
-    }
-
+    let finding = say!("Kubarium has no ready answer to this, but you can search the notes for it.");
+    let mut finding = Finding { search: Some(question), ..finding };
     // In an exercise, finding the fault is up to you.
-    let command = match (is_trouble && search.is_open(), sentences.is_empty()) {
-        (true, _) => {
-            sentences.insert(0, "`why` looks for what is wrong in your cluster.".to_owned());
-            Some("why")
-        }
-        (false, true) => {
-            sentences.push(
-                "No note and no term of the glossary matches. Ask about a subject, as in `what is a pod`, \
-                 or see `help` for things to try."
-                    .to_owned(),
-            );
-            Some("help")
-        }
-        (false, false) => None,
-    };
-
-    let finding = Finding { note: note.map(|note| note.slug), ..say!("{}", sentences.join(" ")) };
-    match command {
-        Some(command) => search.offer(finding, command.to_owned()),
-        None => finding,
+    if search.is_open() && shell::spelling::reports_trouble(&words) {
+        finding.text.push_str(" If something in your cluster does not work, `why` looks for the cause.");
+        return search.offer(finding, "why".to_owned());
     }
+    finding
 }

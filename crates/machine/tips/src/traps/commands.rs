@@ -18,6 +18,7 @@ pub fn explain(call: &Call<'_>, changes: &[Change]) -> Option<Finding> {
         ["apply" | "create"] => manifests(call, changes),
         ["create", ..] if !changes.is_empty() => quoted_values(call).or_else(|| file_of_variables(call)),
         ["rollout", "undo"] => repeated_undo(call),
+        ["rollout", "restart"] => unapplied_file(call),
         ["set", "image"] => same_image(call, changes),
         ["exec"] => snapshot_in_container(call),
         ["get" | "describe"] => contradiction(call).or_else(|| unapplied_file(call)).or_else(|| only_rehearsed(call)),
@@ -145,7 +146,7 @@ pub fn saved_in_container<'a>(words: &[&'a str]) -> Option<&'a str> {
     (!is_mounted && !file.starts_with('-')).then_some(file)
 }
 
-/// You look at the cluster right after changing a file that you have applied earlier.
+/// You look at the cluster, or restart its pods, right after changing a file that you have applied earlier.
 fn unapplied_file(call: &Call<'_>) -> Option<Finding> {
     let earlier = history::runs(call);
     let written = earlier.first().filter(|latest| !latest.has(&["kubectl"]))?.written_files();

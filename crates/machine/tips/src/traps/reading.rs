@@ -8,6 +8,8 @@ use cmd_etcd::facts::Reply;
 use protocol::store::ToolReport;
 
 const NOTE: &str = "key-value-store";
+/// The most seconds between the start of a line and the grant of its lease: the deadline of `etcdctl`, rounded up.
+const GRANT_DELAY: i64 = 6;
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let operands = call.operands();
@@ -18,6 +20,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         ("get", [key]) => unused_restore(call).or_else(|| encoded(call)).or_else(|| expired(call, key)),
         ("get" | "del", [first, end]) => excluded_end(call, first, end),
         ("txn", _) => comparison(call),
+        ("lease", [id]) => prolonged(call, id),
         _ => None,
     }
 }
@@ -59,6 +62,29 @@ fn expired(call: &Call<'_>, key: &str) -> Option<Finding> {
          a lease for as long as it runs."
     );
     (!call.flags.changed("rev")).then(|| finding.see("leases-and-locks"))
+}
+
+/// A lease that nobody has renewed has more time left than its age allows.
+fn prolonged(call: &Call<'_>, id: &str) -> Option<Finding> {
+    let Reply::TimeToLive(left @ 1..) = *call.run.fact()? else { return None };
+    let wanted = i64::from_str_radix(id, 16).ok()?;
+    let earlier = call.earlier_lines();
+    let (started, granted) = earlier.iter().find_map(|line| match *line.runs().first()?.fact()? {
+        Reply::Granted { id, seconds } if id == wanted => Some((line.started, seconds)),
+        _ => None,
+    })?;
+
+    let age = i64::try_from(call.line.started.checked_sub(started)? / calendar::micros::SECOND).ok()?;
+    let may_be_renewed = call.search.evidence.lines.iter().any(|line| line.text.contains("keep"));
+    if may_be_renewed || left <= granted - age + GRANT_DELAY {
+        return None;
+    }
+
+    let finding = say!(
+        "This lease is about {age} seconds old, but still has {left} of its {granted}. Only the leader counts that \
+         time, so a new leader starts it again, as a renewal does."
+    );
+    Some(finding.see("leases-and-locks"))
 }
 
 /// The text before the number at the end of a key, and that number.
@@ -107,7 +133,8 @@ fn comparison(call: &Call<'_>) -> Option<Finding> {
     let target = ["version", "ver", "mod", "value", "val"].into_iter().find(|target| before.ends_with(target))?;
     let (key, rest) = rest.split_once("\")")?;
 
-    let typed = rest.trim_start().strip_prefix('=')?.split('"').nth(1)?;
+    let (operator, rest) = rest.split_once('"')?;
+    let typed = rest.split('"').next()?;
     let session = call.search.evidence.session;
     let variable = typed.strip_prefix('$').and_then(|name| session.get(name.trim_matches(['{', '}'])));
     let wanted = variable.map_or_else(|| typed.to_owned(), |value| value.to_string());
@@ -121,7 +148,7 @@ fn comparison(call: &Call<'_>) -> Option<Finding> {
         return (target.starts_with("val") && !text.contains("del ")).then(|| finding.see("transactions"));
     };
 
-    let number: i64 = wanted.parse().ok().filter(|_| is_number(&wanted))?;
+    let number: i64 = wanted.parse().ok().filter(|_| is_number(&wanted) && operator.trim() == "=")?;
     let version = stored["version"].as_i64()?;
     let modified = stored["mod_revision"].as_i64()?;
     let is_mixed_up = match target {

@@ -14,7 +14,7 @@ pub use find::{Hit, Library};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use passages::{of_deck, of_lab, of_note, of_page, of_terms, of_track};
 pub use words::is_slip;
-pub use words::keywords;
+pub use words::is_stop_word;
 
 /// The text under one heading of a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

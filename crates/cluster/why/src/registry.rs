@@ -1,0 +1,60 @@
+//! Requests that the API server fails because of what is in etcd: a value that is no object, or nothing at all.
+
+use crate::case::Case;
+use crate::journal::What;
+use crate::restores;
+use crate::verdict::{Fault, Verdict};
+use machine_api::tips::{Refusal, TypedLine};
+
+/// How a value begins that the API server has encrypted.
+const ENCRYPTED: &[u8] = b"k8s:enc:";
+
+/// The key of a value that is no object.
+pub struct Undecodable {
+    pub key: String,
+    pub etcdctl: crate::members::Etcdctl,
+}
+
+/// Whether a value is no object in any encoding.
+pub fn is_junk(value: &[u8]) -> bool {
+    !value.starts_with(ENCRYPTED) && kube_api::stored::read(value).is_none_or(|read| !read.is_object())
+}
+
+/// Explains that the API server cannot decode the value of a key, if that is so.
+pub fn undecodable(case: &mut Case, key: &str) -> Fault {
+    case.value(key).filter(|value| is_junk(value))?;
+
+    case.add(Undecodable { key: key.into(), etcdctl: crate::control_plane::etcdctl(case) });
+    case.blame_key(key.as_bytes());
+    Some(Verdict::Undecodable(key.into()))
+}
+
+/// The latest such value that a command has written, among the resources whose prefix passes a test.
+pub fn damage(case: &mut Case, matters: &dyn Fn(&str) -> bool) -> Fault {
+    case.scene.journal().latest().find_map(|(_, deed)| {
+        let What::Object { key, after: Some(_), .. } = &deed.what else { return None };
+        // Only a write to etcd itself gets past the API server.
+        case.scene.journal().changes.of_key(key.as_bytes())?;
+
+        let is_read =
+            case.resources().iter().any(|it| key.starts_with(&format!("{}/", it.prefix)) && matters(&it.prefix));
+        if is_read { undecodable(case, key) } else { None }
+    })
+}
+
+/// Explains why the API server has refused a line, if the cause is in etcd.
+pub fn refusal(case: &mut Case, line: &TypedLine) -> Fault {
+    let failed = case.scene.last_failure().filter(|failed| failed.line.id == line.id)?;
+
+    match failed.refusal? {
+        Refusal::Api { code: 403, message } if message.contains("User \"kubernetes-admin\" cannot") => {
+            restores::started_empty(case, &case.scene.restore_chains())
+        }
+        Refusal::Api { code: 500, .. } => {
+            let words = failed.words.iter().flat_map(|word| word.split([',', '/']));
+            let named: Vec<String> = words.filter_map(|word| Some(case.resource(word)?.prefix.clone())).collect();
+            damage(case, &|prefix| named.iter().any(|it| it == prefix))
+        }
+        _ => None,
+    }
+}
