@@ -13,10 +13,10 @@ fn length(units: i32) -> String {
 fn placed(frame: Memo<Frame>) -> impl leptos::attr::Attribute {
     view! {
         <{..}
-            style:left=move || length(frame.get().left)
-            style:top=move || length(frame.get().top)
-            style:width=move || length(frame.get().width)
-            style:height=move || length(frame.get().height)
+            style:left=move || length(frame.get().x)
+            style:top=move || length(frame.get().y)
+            style:width=move || length(frame.get().w)
+            style:height=move || length(frame.get().h)
         />
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{
     labels::LINE,
-    layout::{Edge, Point, Rect, distance, legs, tenths, towards},
+    layout::{Edge, Point, Rect, distance, legs, towards},
     shapes::{sign, text},
     state::State,
 };
@@ -11,12 +11,13 @@ use crate::{
     element::el,
     press::{Arrow, Control, Node},
 };
+use geometry::pair;
 use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
 use protocol::{Nodes, Part, Power, Role};
 
-/// The length of an arrowhead.
-pub const HEAD: f32 = 7.5;
+pub use geometry::{HEAD, arrowhead, head};
+
 /// The radius of a bend.
 const BEND: f32 = 6.0;
 
@@ -78,17 +79,6 @@ pub fn draw(edge: &Edge, scene: &Scene, spotlight: &Spotlight) -> Node {
     group.kids_after(broken.zip(place).map(|(state, at)| sign(state, at)))
 }
 
-/// The SVG path of an arrowhead.
-pub fn arrowhead(base: Point, tip: Point) -> String {
-    let (x, y) = ((tip.1 - base.1) * 0.56, (base.0 - tip.0) * 0.56);
-    format!("M{}z", [tip, (base.0 + x, base.1 + y), (base.0 - x, base.1 - y)].map(pair).join("L"))
-}
-
-/// The SVG path of the usual arrowhead, at the end of a line that comes straight `from` a point.
-pub fn head(from: Point, tip: Point) -> String {
-    arrowhead(towards(tip, from, HEAD), tip)
-}
-
 /// Draws the lines of a label, aligned to the side of the arrow.
 fn label(words: &str, at: Rect, way: &[Point]) -> Node {
     let is_beside = |(from, to): &(Point, Point)| {
@@ -101,10 +91,6 @@ fn label(words: &str, at: Rect, way: &[Point]) -> Node {
     };
     let line = |(index, words): (u8, &str)| text(class, (x, at.y + 11.0 + LINE * f32::from(index)), words);
     el("g", "").kids((0..).zip(words.lines()).map(line).collect())
-}
-
-fn pair((x, y): Point) -> String {
-    format!("{} {}", tenths(x), tenths(y))
 }
 
 /// The SVG path through these points, with round bends.

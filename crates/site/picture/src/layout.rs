@@ -3,8 +3,9 @@
 use crate::component::is_meant;
 use protocol::{Part, Program};
 
-/// A point on the diagram.
-pub type Point = (f32, f32);
+pub use geometry::{Point, along, distance, legs, tenths, towards};
+
+pub type Rect = geometry::Rect<f32>;
 
 /// The space around the diagram.
 pub const EDGE: f32 = 2.0;
@@ -64,57 +65,6 @@ pub enum Density {
     Tight,
     /// None: only nodes, pods and objects are drawn.
     Omitted,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Rect {
-    pub x: f32,
-    pub y: f32,
-    pub w: f32,
-    pub h: f32,
-}
-
-impl Rect {
-    pub const fn new(x: f32, y: f32, w: f32, h: f32) -> Self {
-        Self { x, y, w, h }
-    }
-
-    pub fn centered((x, y): Point, w: f32, h: f32) -> Self {
-        Self::new(x - w / 2.0, y - h / 2.0, w, h)
-    }
-
-    pub fn center(self) -> Point {
-        (self.x + self.w / 2.0, self.y + self.h / 2.0)
-    }
-
-    pub fn right(self) -> f32 {
-        self.x + self.w
-    }
-
-    pub fn bottom(self) -> f32 {
-        self.y + self.h
-    }
-
-    /// The rectangle that is smaller by `margin` on each side.
-    pub fn inset(self, margin: f32) -> Self {
-        Self::new(self.x + margin, self.y + margin, self.w - 2.0 * margin, self.h - 2.0 * margin)
-    }
-
-    pub fn overlaps(self, other: Self) -> bool {
-        self.x < other.right() && other.x < self.right() && self.y < other.bottom() && other.y < self.bottom()
-    }
-
-    pub fn contains(self, other: Self) -> bool {
-        other.x >= self.x && other.y >= self.y && other.right() <= self.right() && other.bottom() <= self.bottom()
-    }
-
-    /// Where the line from the center to a point outside crosses the border.
-    pub fn exit(self, to: Point) -> Point {
-        let (x, y) = self.center();
-        let (dx, dy) = (to.0 - x, to.1 - y);
-        let part = (self.w / 2.0 / dx.abs().max(0.01)).min(self.h / 2.0 / dy.abs().max(0.01));
-        (x + dx * part, y + dy * part)
-    }
 }
 
 /// The appearance of a component.
@@ -307,57 +257,6 @@ impl Picture {
     }
 }
 
-/// Formats a coordinate with one decimal. The standard formatting of floats would be larger than all numbers on the
-/// page.
-pub fn tenths(value: f32) -> String {
-    // The diagram is a few thousand tenths wide.
-    let tenths = (value * 10.0).round() as i32;
-    let sign = if tenths < 0 { "-" } else { "" };
-    format!("{sign}{}.{}", tenths.abs() / 10, tenths.abs() % 10)
-}
-
-pub fn distance(from: Point, to: Point) -> f32 {
-    ((to.0 - from.0).powi(2) + (to.1 - from.1).powi(2)).sqrt()
-}
-
-/// The point at a distance from `from` in the direction of `to`.
-pub fn towards(from: Point, to: Point, length: f32) -> Point {
-    let part = length / distance(from, to).max(0.01);
-    (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part)
-}
-
-/// The place of a seat on a ring of at least three, stretched to the square from -1 to 1. The first seat is at the top,
-/// and the others follow counterclockwise.
-pub fn on_ring(seat: usize, seats: usize) -> Point {
-    let on_circle = |seat: usize| {
-        let angle = std::f32::consts::TAU * seat as f32 / seats as f32;
-        (-angle.sin(), -angle.cos())
-    };
-    let widest = (0..seats).map(|seat| on_circle(seat).0).fold(0.0, f32::max);
-    let lowest = on_circle(seats / 2).1;
-
-    let (x, y) = on_circle(seat);
-    (x / widest, 2.0 * (y + 1.0) / (lowest + 1.0) - 1.0)
-}
-
-/// The straight pieces of a path.
-pub fn legs(way: &[Point]) -> impl Iterator<Item = (Point, Point)> {
-    way.iter().copied().zip(way.iter().copied().skip(1))
-}
-
-/// The point at a fraction (0 to 1) of a path's length.
-pub fn along(way: &[Point], share: f32) -> Point {
-    let mut left = legs(way).map(|(from, to)| distance(from, to)).sum::<f32>() * share.clamp(0.0, 1.0);
-    for (from, to) in legs(way) {
-        let leg = distance(from, to);
-        if left <= leg && leg > 0.0 {
-            return towards(from, to, left);
-        }
-        left -= leg;
-    }
-    way.last().copied().unwrap_or_default()
-}
-
 #[cfg(test)]
 pub mod tests {
     use super::*;
@@ -383,21 +282,5 @@ pub mod tests {
                 assert!(!crosses, "the arrow from {} to {} crosses {}: {about}", edge.a, edge.b, a.part);
             }
         }
-    }
-
-    #[test]
-    fn coordinates_have_one_decimal_place() {
-        assert_eq!(tenths(0.0), "0.0");
-        assert_eq!(tenths(12.34), "12.3");
-        assert_eq!(tenths(-0.46), "-0.5");
-    }
-
-    #[test]
-    fn positions_on_a_line_are_proportional_to_its_length() {
-        let way = [(0.0, 0.0), (10.0, 0.0), (10.0, 30.0)];
-        assert_eq!(along(&way, 0.0), (0.0, 0.0));
-        assert_eq!(along(&way, 0.625), (10.0, 15.0));
-        assert_eq!(along(&way, 2.0), (10.0, 30.0));
-        assert_eq!(along(&[], 0.5), (0.0, 0.0));
     }
 }

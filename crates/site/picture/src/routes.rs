@@ -12,8 +12,6 @@ use crate::{arrows, element::el};
 use protocol::objects::LinkState;
 use protocol::{LegKind, Part, ServiceView, Visit};
 
-/// The length of an arrowhead.
-const HEAD: f32 = 6.5;
 /// The distance between the way of a client and the ways to the endpoints.
 const ASIDE: f32 = 4.0;
 
@@ -173,9 +171,12 @@ impl Routes {
             let mut ways: Vec<&[Point]> = routes.map(|route| &route.way[..route.wired]).collect();
             ways.dedup();
 
-            let ends =
-                || ways.iter().filter_map(|way| legs(way).last()).filter(|(from, to)| distance(*from, *to) > HEAD);
-            let heads: String = ends().map(|(from, to)| arrows::arrowhead(towards(to, from, HEAD), to)).collect();
+            let ends = || {
+                ways.iter()
+                    .filter_map(|way| legs(way).last())
+                    .filter(|(from, to)| distance(*from, *to) > arrows::HEAD - 1.0)
+            };
+            let heads: String = ends().map(|(from, to)| arrows::head(from, to)).collect();
             let d: String = ways.iter().map(|way| arrows::line(way)).collect();
             let mut kids = vec![el("path", "line").with("d", &d)];
             if traffic == Traffic::Blocked {

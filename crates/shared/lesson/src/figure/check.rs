@@ -42,9 +42,9 @@ pub(crate) fn problems(figure: &Figure) -> Vec<ParseError> {
 fn alone(figure: &Figure, one: &Placed<'_>) -> Option<String> {
     let name = &one.part.name;
     let room = match one.part.shape {
-        Shape::Box(area) | Shape::Group(area) => area.grown(-PADDING),
+        Shape::Box(area) | Shape::Group(area) => area.inset(PADDING),
         Shape::Text(area) => area,
-        Shape::Arrow { .. } => figure.area().grown(PADDING),
+        Shape::Arrow { .. } => figure.area().inset(-PADDING),
     };
     if let Some(label) = one.labels.iter().find(|label| !room.contains(label.area())) {
         let place = if one.route.is_some() { "the figure".to_owned() } else { format!("`{name}`") };
@@ -54,7 +54,7 @@ fn alone(figure: &Figure, one: &Placed<'_>) -> Option<String> {
         ));
     }
     let (route, Shape::Arrow { from, to }) = (one.route?, one.part.shape) else { return None };
-    let touches = |end: usize, point| figure.parts[end].area().is_some_and(|area| area.grown(PADDING).has(point));
+    let touches = |end: usize, point| figure.parts[end].area().is_some_and(|area| area.inset(-PADDING).has(point));
     if !touches(from, route.from) || !touches(to, route.to) {
         return Some(format!("`{name}` misses one of its ends: change `at=`"));
     }
@@ -64,7 +64,7 @@ fn alone(figure: &Figure, one: &Placed<'_>) -> Option<String> {
 fn together(one: &Placed<'_>, other: &Placed<'_>) -> Option<String> {
     let (name, other_name) = (&one.part.name, &other.part.name);
     for label in &one.labels {
-        if let Some(covered) = other.labels.iter().find(|other| other.area().overlaps(label.area().grown(1))) {
+        if let Some(covered) = other.labels.iter().find(|other| other.area().overlaps(label.area().inset(-1))) {
             return Some(format!("\"{}\" overlaps \"{}\"", label.text, covered.text));
         }
     }
@@ -83,7 +83,7 @@ fn together(one: &Placed<'_>, other: &Placed<'_>) -> Option<String> {
     {
         return Some(format!("`{name}` overlaps `{other_name}`"));
     }
-    if let Some(label) = one.labels.iter().find(|label| cuts(label.area().grown(1))) {
+    if let Some(label) = one.labels.iter().find(|label| cuts(label.area().inset(-1))) {
         return Some(format!("\"{}\" runs into `{other_name}`", label.text));
     }
     let passes = is_box && one.route.is_some_and(|route| route.points().any(|point| frame.has(point)));
@@ -92,7 +92,7 @@ fn together(one: &Placed<'_>, other: &Placed<'_>) -> Option<String> {
 
 fn crossed(route: Route, part: &Placed<'_>) -> Option<String> {
     let label = part.labels.iter().find(|label| {
-        let area = label.area().grown(2);
+        let area = label.area().inset(-2);
         route.points().any(|point| area.has(point))
     })?;
     Some(format!("a line runs through \"{}\"", label.text))

@@ -35,7 +35,7 @@ impl Label<'_> {
             Anchor::Middle => x - width / 2,
             Anchor::End => x - width,
         };
-        Area { left, top: y - 6, right: left + width, bottom: y + 6 }
+        Area::new(left, y - 6, width, 12)
     }
 }
 
@@ -83,13 +83,12 @@ impl Route {
 pub(super) fn route(figure: &Figure, part: &Part) -> Option<Route> {
     let Shape::Arrow { from, to } = part.shape else { return None };
     let (a, b) = (figure.parts.get(from)?.area()?, figure.parts.get(to)?.area()?);
-    let is_vertical = (a.bottom < b.top || b.bottom < a.top) && !(part.style.sideways && apart(a, b));
+    let is_vertical = (a.bottom() < b.y || b.bottom() < a.y) && !(part.style.sideways && apart(a, b));
     // A horizontal arrow is a vertical one with the axes swapped.
-    let turn =
-        |r: Area| if is_vertical { r } else { Area { left: r.top, top: r.left, right: r.bottom, bottom: r.right } };
+    let turn = |r: Area| if is_vertical { r } else { Area::new(r.y, r.x, r.h, r.w) };
     let (a, b) = (turn(a), turn(b));
-    let (y1, y2) = if a.top < b.top { (a.bottom + GAP, b.top - GAP) } else { (a.top - GAP, b.bottom + GAP) };
-    let (left, right) = (a.left.max(b.left), a.right.min(b.right));
+    let (y1, y2) = if a.y < b.y { (a.bottom() + GAP, b.y - GAP) } else { (a.y - GAP, b.bottom() + GAP) };
+    let (left, right) = (a.x.max(b.x), a.right().min(b.right()));
     let (x1, x2) = if right - left >= 2 * SQUARE {
         let x = part.style.at.unwrap_or((left + right) / 2);
         (x, x)
@@ -101,12 +100,12 @@ pub(super) fn route(figure: &Figure, part: &Part) -> Option<Route> {
 }
 
 fn apart(a: Area, b: Area) -> bool {
-    a.right < b.left || b.right < a.left
+    a.right() < b.x || b.right() < a.x
 }
 
 /// A point on the edge of `own` that is moved towards `other`, so that several arrows of one part stay apart.
 fn leaning(own: Area, other: Area) -> i32 {
-    let reach = (own.right - own.left) / 4;
+    let reach = own.w / 4;
     own.center().0 + ((other.center().0 - own.center().0) / 4).clamp(-reach, reach)
 }
 
@@ -115,9 +114,9 @@ pub(super) fn labels<'a>(figure: &Figure, part: &Part, lines: &'a [String]) -> V
     // From the middle of the text to the middle of its first line.
     let half = lines.iter().skip(1).map(|_| LINE / 2).sum::<i32>();
     let ((x, y), anchor) = match part.shape {
-        Shape::Group(area) => ((area.left + INDENT, area.top + 14 + half), Anchor::Start),
-        Shape::Box(area) if part.style.left => ((area.left + INDENT, area.center().1), Anchor::Start),
-        Shape::Text(area) if part.style.left => ((area.left, area.center().1), Anchor::Start),
+        Shape::Group(area) => ((area.x + INDENT, area.y + 14 + half), Anchor::Start),
+        Shape::Box(area) if part.style.left => ((area.x + INDENT, area.center().1), Anchor::Start),
+        Shape::Text(area) if part.style.left => ((area.x, area.center().1), Anchor::Start),
         Shape::Box(area) | Shape::Text(area) => (area.center(), Anchor::Middle),
         Shape::Arrow { .. } => match route(figure, part) {
             Some(route) => beside(route, part.style.left, half),

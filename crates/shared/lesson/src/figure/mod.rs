@@ -87,37 +87,8 @@ struct State {
     lines: Vec<String>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Area {
-    left: i32,
-    top: i32,
-    right: i32,
-    bottom: i32,
-}
-
+type Area = geometry::Rect<i32>;
 type Point = (i32, i32);
-
-impl Area {
-    fn center(self) -> Point {
-        ((self.left + self.right) / 2, (self.top + self.bottom) / 2)
-    }
-
-    fn grown(self, by: i32) -> Area {
-        Area { left: self.left - by, top: self.top - by, right: self.right + by, bottom: self.bottom + by }
-    }
-
-    fn has(self, (x, y): Point) -> bool {
-        self.left < x && x < self.right && self.top < y && y < self.bottom
-    }
-
-    fn contains(self, other: Area) -> bool {
-        self.left <= other.left && other.right <= self.right && self.top <= other.top && other.bottom <= self.bottom
-    }
-
-    fn overlaps(self, other: Area) -> bool {
-        self.left < other.right && other.left < self.right && self.top < other.bottom && other.top < self.bottom
-    }
-}
 
 impl Part {
     fn area(&self) -> Option<Area> {
@@ -131,7 +102,7 @@ impl Part {
 impl Figure {
     /// The part of the grid that is in use.
     fn area(&self) -> Area {
-        let bottom = self.parts.iter().filter_map(Part::area).map(|area| area.bottom).max();
-        Area { left: 0, top: 0, right: COLUMNS * SQUARE, bottom: bottom.unwrap_or(0) }
+        let bottom = self.parts.iter().filter_map(Part::area).map(Area::bottom).max();
+        Area::new(0, 0, COLUMNS * SQUARE, bottom.unwrap_or(0))
     }
 }

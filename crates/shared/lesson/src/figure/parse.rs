@@ -159,7 +159,7 @@ fn area(corner: &str, size: &str) -> Result<Area, String> {
     if x + width > COLUMNS || y + height > ROWS {
         return Err(format!("`{corner} {size}` leaves the grid, which has {COLUMNS} columns and {ROWS} rows"));
     }
-    Ok(Area { left: x * SQUARE, top: y * SQUARE, right: (x + width) * SQUARE, bottom: (y + height) * SQUARE })
+    Ok(Area::new(x * SQUARE, y * SQUARE, width * SQUARE, height * SQUARE))
 }
 
 fn style(options: &[&str]) -> Result<Style, String> {

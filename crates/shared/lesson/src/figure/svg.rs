@@ -15,7 +15,7 @@ const WIDTH: i32 = COLUMNS * SQUARE + 2 * MARGIN;
 
 /// Appends a figure. `captions` is the HTML of its captions.
 pub(crate) fn write(out: &mut String, figure: &Figure, captions: &[String]) {
-    let height = figure.area().bottom + 2 * MARGIN;
+    let height = figure.area().bottom() + 2 * MARGIN;
     let alt = escape(&figure.alt);
     let id = format!("figure-{}", figure.line);
     out.push_str("<figure class=\"drawing\">");
@@ -100,7 +100,7 @@ fn write_part(out: &mut String, figure: &Figure, part: &Part, height: i32) {
         }
     }
     // A failure is not shown by color alone.
-    let mark = route.map(Route::middle).or(part.area().map(|area| (area.right - 4, area.top + 1)));
+    let mark = route.map(Route::middle).or(part.area().map(|area| (area.right() - 4, area.y + 1)));
     if let Some(at) = mark.filter(|_| part.states.iter().any(|state| state.failed)) {
         let cross = "<circle r=\"6.5\"/><path d=\"M-2.5-2.5l5 5m0-5l-5 5\"/>";
         write_at(out, at, &format!("<g class=\"d-cross{}\">{cross}</g>", classes(part, 'h', |state| !state.failed)));
@@ -122,13 +122,16 @@ fn write_at(out: &mut String, at: Point, shape: &str) {
 }
 
 fn write_frame(out: &mut String, area: Area) {
-    let (corner, width) = (position((area.left, area.top)), percent(area.right - area.left));
-    let _ = write!(out, "<rect {corner} width=\"{width}\" height=\"{}\" rx=\"7\"/>", area.bottom - area.top);
+    let (corner, width) = (position((area.x, area.y)), percent(area.w));
+    let _ = write!(out, "<rect {corner} width=\"{width}\" height=\"{}\" rx=\"7\"/>", area.h);
 }
 
 fn write_arrow(out: &mut String, part: &Part, route: Route, height: i32) {
     let [a, b, c, d] = route.curve();
-    let [from, a, b, c, d, to] = [route.from, a, b, c, d, route.to].map(|(x, y)| format!("{x} {y}"));
+    // A line ends inside its head, whose tip it would blunt.
+    let from = if part.style.both { a } else { route.from };
+    let to = if part.style.plain { route.to } else { (d.0.midpoint(route.to.0), d.1.midpoint(route.to.1)) };
+    let [from, a, b, c, d, to] = [from, a, b, c, d, to].map(|(x, y)| format!("{x} {y}"));
     let _ = write!(
         out,
         "<svg viewBox=\"-{MARGIN} -{MARGIN} {WIDTH} {height}\" preserveAspectRatio=\"none\"><path class=\"d-line\" \
@@ -136,8 +139,7 @@ fn write_arrow(out: &mut String, part: &Part, route: Route, height: i32) {
     );
     let (dx, dy) = route.direction();
     let head = |dx: i32, dy: i32| {
-        let (x, y) = (-5 * dx, -5 * dy);
-        format!("<path d=\"M{} {}L0 0L{} {}\"/>", x - 4 * dy, y - 4 * dx, x + 4 * dy, y + 4 * dx)
+        format!("<path class=\"d-head\" d=\"{}\"/>", geometry::head((-dx as f32, -dy as f32), (0.0, 0.0)))
     };
     if !part.style.plain {
         write_at(out, route.to, &head(dx, dy));

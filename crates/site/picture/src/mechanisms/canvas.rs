@@ -5,6 +5,7 @@ use crate::element::{Node, el};
 use crate::labels::{LARGE, SMALL, STRONG, width};
 use crate::layout::{Point, Rect, tenths, towards};
 use crate::{press, shapes};
+use geometry::HEAD;
 
 /// The height of a line, the space inside a card, and that between two.
 pub const LINE: f32 = 16.0;
@@ -12,7 +13,6 @@ pub const PADDING: f32 = 8.0;
 pub const GAP: f32 = 10.0;
 /// Keeps outlines from being cut off.
 const MARGIN: f32 = 2.0;
-const HEAD: f32 = 7.0;
 pub const CROSS: &str = "m-3-3l6 6m0-6l-6 6";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -30,13 +30,7 @@ pub enum Area {
     Tray,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Frame {
-    pub left: i32,
-    pub top: i32,
-    pub width: i32,
-    pub height: i32,
-}
+pub type Frame = geometry::Rect<i32>;
 
 /// An arrow, as the data of two paths.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -66,20 +60,6 @@ impl Area {
     /// Arrows arrive at the top of the nodes, where they would cross a title.
     pub fn has_title_below(&self) -> bool {
         *self == Self::Zone(Zone::EveryNode)
-    }
-}
-
-impl Frame {
-    fn right(self) -> i32 {
-        self.left + self.width
-    }
-
-    fn bottom(self) -> i32 {
-        self.top + self.height
-    }
-
-    fn center(self) -> i32 {
-        self.left + self.width / 2
     }
 }
 
@@ -154,14 +134,14 @@ impl Layout {
 
     fn push(&mut self, area: Area, height: i32) {
         let top = self.next_top();
-        self.areas.push((area, Frame { left: 0, top, width: WIDTH, height }));
+        self.areas.push((area, Frame::new(0, top, WIDTH, height)));
         self.height = top + height;
     }
 
     fn add_row(&mut self, row: &[usize], top: i32, width: i32) {
         let mut left = (WIDTH + COLUMN_GAP - row.len() as i32 * (width + COLUMN_GAP)) / 2;
         for part in row {
-            self.frames[*part] = Frame { left, top, width, height: BOX_HEIGHT };
+            self.frames[*part] = Frame::new(left, top, width, BOX_HEIGHT);
             left += width + COLUMN_GAP;
         }
     }
@@ -169,38 +149,38 @@ impl Layout {
     /// An arrow between neighbors is straight, and any other is bent. `has_twin` makes room for one that leads back.
     pub fn arrow(&self, call: Call, has_twin: bool) -> Shape {
         let (from, to) = (self.frames[call.from], self.frames[call.to]);
-        let side = if (from.top, from.left) < (to.top, to.left) { 1 } else { -1 };
+        let side = if (from.y, from.x) < (to.y, to.x) { 1 } else { -1 };
         let shift = if has_twin { 8 * side } else { 0 };
 
-        if from.top == to.top {
-            let (start, end) = if side > 0 { (from.right(), to.left) } else { (from.left, to.right()) };
-            let middle = from.top + BOX_HEIGHT / 2 + shift;
+        if from.y == to.y {
+            let (start, end) = if side > 0 { (from.right(), to.x) } else { (from.x, to.right()) };
+            let middle = from.y + BOX_HEIGHT / 2 + shift;
             if (end - start).abs() <= COLUMN_GAP {
                 return curve((start, middle), (start, middle), (end, middle));
             }
 
-            let (start, end) = (from.center() + 24 * side + shift, to.center() - 24 * side + shift);
+            let (start, end) = (from.center().0 + 24 * side + shift, to.center().0 - 24 * side + shift);
             return curve((start, from.bottom()), ((start + end) / 2, from.bottom() + 30 + shift), (end, to.bottom()));
         }
 
-        let (start, end) = if side > 0 { (from.bottom(), to.top) } else { (from.top, to.bottom()) };
-        let (left, right) = (from.left.max(to.left), from.right().min(to.right()));
-        let is_between = |other: &Frame| (start.min(end)..start.max(end)).contains(&other.top);
+        let (start, end) = if side > 0 { (from.bottom(), to.y) } else { (from.y, to.bottom()) };
+        let (left, right) = (from.x.max(to.x), from.right().min(to.right()));
+        let is_between = |other: &Frame| (start.min(end)..start.max(end)).contains(&other.y);
         if right - left > 2 * COLUMN_GAP && !self.frames.iter().any(is_between) {
-            let after_numbers = if side > 0 { to.left } else { from.left } + NUMBERS_WIDTH;
+            let after_numbers = if side > 0 { to.x } else { from.x } + NUMBERS_WIDTH;
             let across = ((left + right) / 2).max(after_numbers) + shift;
             return curve((across, start), (across, start), (across, end));
         }
 
         // Two boxes in different columns are joined at the corners that face each other.
         if right < left && !self.frames.iter().any(is_between) {
-            let inset = 24 * if from.left < to.left { 1 } else { -1 };
-            let (first, last) = if inset > 0 { (from.right(), to.left) } else { (from.left, to.right()) };
+            let inset = 24 * if from.x < to.x { 1 } else { -1 };
+            let (first, last) = if inset > 0 { (from.right(), to.x) } else { (from.x, to.right()) };
             let (first, last) = (first - inset + 2 * shift, last + inset + 2 * shift);
             return curve((first, start), (first, start), (last, end));
         }
 
-        let (first, last) = (from.center() + 28 + shift, to.center() + 28 + shift);
+        let (first, last) = (from.center().0 + 28 + shift, to.center().0 + 28 + shift);
         curve((first, start), ((first + last) / 2 + 36, (start + end) / 2), (last, end))
     }
 }
@@ -215,7 +195,7 @@ fn box_width(columns: usize) -> i32 {
 
 fn box_in_column(column: usize, top: i32) -> Frame {
     let width = box_width(COLUMNS);
-    Frame { left: PADDING + column as i32 * (width + COLUMN_GAP), top, width, height: BOX_HEIGHT }
+    Frame::new(PADDING + column as i32 * (width + COLUMN_GAP), top, width, BOX_HEIGHT)
 }
 
 /// A quadratic curve with a head at its end.
@@ -239,8 +219,8 @@ mod tests {
             let Some(zone) = zones[part] else { continue };
             let (_, around) = layout.areas.iter().find(|(area, _)| *area == Area::Zone(zone)).unwrap();
 
-            assert!(around.left < frame.left && frame.right() < around.right(), "{zones:?}");
-            assert!(around.top < frame.top && frame.bottom() < around.bottom(), "{zones:?}");
+            assert!(around.x < frame.x && frame.right() < around.right(), "{zones:?}");
+            assert!(around.y < frame.y && frame.bottom() < around.bottom(), "{zones:?}");
             assert!(!layout.frames[..part].contains(frame), "{zones:?}");
         }
     }

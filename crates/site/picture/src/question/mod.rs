@@ -104,7 +104,7 @@ impl Board {
     /// Whether a part is still in the tray.
     pub fn has_unplaced(&self) -> bool {
         let tray = self.areas.iter().find(|(area, _)| *area == Area::Tray);
-        tray.is_some_and(|(_, tray)| self.tiles.iter().any(|tile| tile.frame.top == tray.top))
+        tray.is_some_and(|(_, tray)| self.tiles.iter().any(|tile| tile.frame.y == tray.y))
     }
 }
 

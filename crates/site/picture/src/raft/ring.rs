@@ -6,7 +6,7 @@ use crate::arrows;
 use crate::element::el;
 use crate::kinds::mark;
 use crate::labels::cut;
-use crate::layout::{Point, Rect, distance, on_ring, tenths, towards};
+use crate::layout::{Point, Rect, distance, tenths, towards};
 use fnv1a::Fnv64;
 use protocol::{Part, Power, Role, WireFate, WireKind, WireMessage};
 
@@ -46,6 +46,20 @@ pub(super) fn places(seats: usize) -> Vec<Point> {
     let stretch =
         |(x, y): Point| (width / 2.0 + x * (width / 2.0 - MARGIN.0), height / 2.0 + y * (height / 2.0 - MARGIN.1));
     (0..seats).map(|seat| stretch(on_ring(seat, seats))).collect()
+}
+
+/// The place of a seat on a ring of at least three, stretched to the square from -1 to 1. The first seat is at the top,
+/// and the others follow counterclockwise.
+fn on_ring(seat: usize, seats: usize) -> Point {
+    let on_circle = |seat: usize| {
+        let angle = std::f32::consts::TAU * seat as f32 / seats as f32;
+        (-angle.sin(), -angle.cos())
+    };
+    let widest = (0..seats).map(|seat| on_circle(seat).0).fold(0.0, f32::max);
+    let lowest = on_circle(seats / 2).1;
+
+    let (x, y) = on_circle(seat);
+    (x / widest, 2.0 * (y + 1.0) / (lowest + 1.0) - 1.0)
 }
 
 /// A straight way from the edge of one circle to that of another.
