@@ -14,7 +14,7 @@ use crate::link::world_link::WorkbenchFacet;
 use crate::views::{
     breakage::lazy_story,
     diagram::lazy_diagram,
-    etcd_view::{has_store, lazy_etcd_view, lazy_side_store},
+    etcd_view::{has_store, lazy_etcd_view, lazy_members_diagram, lazy_side_store},
     insides::lazy_insides,
     mechanism::lazy_mechanism,
     new_cluster::NewClusterButton,
@@ -155,12 +155,18 @@ fn Views(
     half: Option<ClusterView>,
 ) -> impl IntoView {
     let layout: Layout = expect_context();
-    subscribe_to_visible_view(half);
+    let world = WorkbenchFacet::from_context();
+    let has_only_etcd = Signal::derive(move || {
+        // A new world begins with a new phase.
+        world.phase.track();
+        world.is_decided.get() && !world.has_kubernetes()
+    });
+    subscribe_to_visible_view(half, has_only_etcd);
 
     let is_chosen = move |view| layout.view.get().tab() == view;
     let has_inside = move || inside.with(Option::is_some);
     let shows_pane = Signal::derive(move || layout.shows(Pane::Cluster));
-    let subject = WorkbenchFacet::from_context().spotlight.shown;
+    let subject = world.spotlight.shown;
     let has_mechanism = Memo::new(move |_| {
         is_chosen(ClusterView::Diagram) && !has_inside() && matches!(subject.read().view, Some(View::Mechanism(_)))
     });
@@ -178,7 +184,14 @@ fn Views(
     view! {
         <TabPanel tab=DIAGRAM class="stage-picture" attr:hidden=move || !has_diagram()>
             // The cluster itself takes longer than this code, and the page already says that it is starting.
-            <OnceShown shown=needs_diagram><Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () /></OnceShown>
+            <OnceShown shown=needs_diagram>
+                <Show
+                    when=move || has_only_etcd.get()
+                    fallback=move || view! { <Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () /> }
+                >
+                    <Lazy view=move || lazy_members_diagram(shows_diagram) fallback=|| () />
+                </Show>
+            </OnceShown>
         </TabPanel>
         <Show when=move || shows_diagram.get() && layout.is_store_open.get()>
             <section class="side-store" aria-label="The store of etcd"><Lazy view=lazy_side_store /></section>
@@ -215,7 +228,7 @@ pub fn OnceShown(shown: Signal<bool>, children: ChildrenFn) -> impl IntoView {
 }
 
 /// The world only reports on the visible view.
-fn subscribe_to_visible_view(half: Option<ClusterView>) {
+fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bool>) {
     let world = WorkbenchFacet::from_context();
     let (inside, spotlight) = (world.inside, world.spotlight);
     let layout: Layout = expect_context();
@@ -238,6 +251,7 @@ fn subscribe_to_visible_view(half: Option<ClusterView>) {
             _ => Subscription::Etcd(inside.keys_query.get()),
         },
         ClusterView::Diagram if shows_store() => Subscription::Keys(inside.keys_query.get()),
+        ClusterView::Diagram if layout.shows(Pane::Cluster) && has_only_etcd.get() => Subscription::Raft,
         _ if inside.figures.get() > 0 || inside.objects_query.with(|query| query.selected.is_some()) => {
             with_store(inside.objects_query.get())
         }

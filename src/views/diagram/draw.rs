@@ -1,6 +1,6 @@
 //! The diagram in the document. It has layers, and a layer is only painted again when its own state changes.
 
-use super::{layers, layout::Picture, rooms::Rooms, state::role_word, watches};
+use super::{layers, layout::Picture, rooms::Rooms, state::role_word};
 use crate::base::{
     dom,
     paint::{Painter, el},
@@ -9,7 +9,7 @@ use crate::link::world_link::Scene;
 use leptos::prelude::document;
 use picture::diagram::{Plan, Sight};
 use picture::press::{Control, Node};
-use protocol::{ComponentView, NodeView, Part, WatchView};
+use protocol::{ComponentView, NodeView, Part};
 use std::{cell::RefCell, sync::Arc};
 use web_sys::Element;
 
@@ -24,7 +24,6 @@ pub struct Drawing {
     pub rooms: Rooms,
     structure: Layer,
     members: Layer,
-    watches: Layer,
     shown: RefCell<Option<Shown>>,
 }
 
@@ -47,11 +46,11 @@ impl Layer {
 impl Drawing {
     /// Replaces the contents of an `<svg>`.
     pub fn build(root: &Element, packets: &Element, picture: Picture) -> Option<Self> {
-        let mut layers = Layer::stack(root, &["", "watches", "members", "pods"]);
-        let (structure, watches, members) = (layers.next()?, layers.next()?, layers.next()?);
+        let mut layers = Layer::stack(root, &["", "members", "pods"]);
+        let (structure, members) = (layers.next()?, layers.next()?);
         let rooms = Rooms::build(&picture, &layers.next()?.0)?;
         let (root, packets, shown) = (root.clone(), packets.clone(), RefCell::default());
-        let drawing = Self { picture, root, packets, rooms, structure, members, watches, shown };
+        let drawing = Self { picture, root, packets, rooms, structure, members, shown };
         drawing.fit_box()?;
         Some(drawing)
     }
@@ -91,7 +90,7 @@ impl Drawing {
 
         // A pod that was bound to a node moves to another space.
         let focused = self.focused();
-        let is_complete = self.picture.rooms.is_empty() || self.rooms.show(plan, spotlight);
+        let is_complete = self.rooms.show(plan, spotlight);
         focused.inspect(|control| self.focus_again(control));
         is_complete
     }
@@ -120,13 +119,6 @@ impl Drawing {
     pub fn focus_again(&self, control: &Control) {
         if dom::nobody_has_focus() {
             self.layers().any(|layer| layer.focus(control));
-        }
-    }
-
-    /// Updates the open watches. In Kubernetes, there are too many, so only the panels list them.
-    pub fn show_watches(&self, watches: &[WatchView]) {
-        if self.picture.rooms.is_empty() {
-            self.watches.paint(watches::lines(&self.picture, watches));
         }
     }
 }

@@ -15,9 +15,10 @@ mod surface;
 mod svg;
 mod tools;
 
-use picture::{kinds, labels, layers, layout, pods, routes, schedule, shapes, state, watches};
+use picture::{kinds, labels, layers, layout, pods, routes, schedule, shapes, state};
 
 pub use camera::emphasize;
 pub use kinds::mark;
 pub use surface::Surface;
 pub(crate) use svg::{lazy_diagram, preload_diagram};
+pub use tools::LegendButton;

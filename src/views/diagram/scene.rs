@@ -129,7 +129,6 @@ impl Stage {
         if !is_complete {
             self.redraw();
         }
-        world.inside.watches.with_untracked(|watches| drawing.show_watches(watches));
         let (selected, highlighted) = (world.selected.get_untracked(), world.highlighted.get_untracked());
         let marks = Marks { selected, highlighted, pointed: self.pointed.get_untracked() };
         // Without any marks, new pods need none.
@@ -215,7 +214,7 @@ impl Stage {
     pub fn play(&self, frame: &Frame) {
         let Some(drawing) = &*self.drawing.borrow() else { return };
         // A slow clock shows everything.
-        let is_busy = !drawing.picture.rooms.is_empty() && frame.playing && frame.speed > protocol::SLOW;
+        let is_busy = frame.playing && frame.speed > protocol::SLOW;
         if !is_busy || is_worth_playing(frame, &self.shown.borrow(), self.operator.called_member().is_some()) {
             self.packets.add_sampled(&drawing.picture, &drawing.packets, &frame.wire, is_busy);
         }

@@ -185,7 +185,7 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
         let size = if world.playback.is_presented.get() { super::layout::seen_from_afar(size) } else { size };
 
         let is_essay = world.prepared_for().is_some_and(|name| name == lesson::site::ESSAY);
-        let beginning = Beginning { nodes: world.nodes(), member_count: world.members_at_first(), is_essay };
+        let beginning = Beginning { nodes: world.nodes()?, member_count: world.members_at_first(), is_essay };
         Some(Ground::new(size, beginning, &world.members.read(), &world.kubernetes.read()))
     });
     Effect::new(move |_| {
@@ -198,10 +198,6 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
 /// Shows the current state of the cluster, or the step of a replay.
 fn follow_cluster(world: DiagramFacet, stage: &Stage) {
     // Kubernetes writes to etcd every second, and its diagram shows neither logs nor watches.
-    let has_rooms = Memo::new(move |_| {
-        world.phase.track();
-        world.nodes().is_some()
-    });
     let role = |member: &MemberView| (member.name.clone(), role_word(member), member.role, member.term);
     let roles = Memo::new(move |_| world.members.with(|members| members.iter().map(role).collect::<Vec<_>>()));
     let marked = stage.clone();
@@ -211,9 +207,6 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
         world.selected.track();
         world.highlighted.track();
         world.spotlight.shown.track();
-        if !has_rooms.get() {
-            world.inside.watches.track();
-        }
         marked.redraw();
     });
     let powers = Memo::new(move |_| {
@@ -232,11 +225,7 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
     });
     let live = stage.clone();
     Effect::new(move |_| {
-        if has_rooms.get() {
-            roles.with(|_| ())
-        } else {
-            world.members.track()
-        }
+        roles.with(|_| ());
         world.kubernetes.track();
         world.inside.objects.track();
         if world.playback.shot.with_untracked(Option::is_none) {

@@ -12,12 +12,6 @@ pub const ARROWS: &str = "diagram-arrows";
 
 #[component]
 pub fn Tools(picture: NodeRef<leptos::svg::Svg>, arrow: RwSignal<Option<usize>>) -> impl IntoView {
-    let is_open = RwSignal::new(false);
-    let close_by_key = move |event: web_sys::KeyboardEvent| {
-        if event.key() == "Escape" {
-            is_open.set(false);
-        }
-    };
     view! {
         <div class="diagram-tools">
             <EtcdStarter />
@@ -30,21 +24,35 @@ pub fn Tools(picture: NodeRef<leptos::svg::Svg>, arrow: RwSignal<Option<usize>>)
             >
                 {icon("M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3")}
             </button>
-            <button
-                type="button"
-                aria-label="Legend"
-                title="Legend"
-                aria-expanded=move || is_open.get().to_string()
-                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
-                on:keydown=close_by_key
-            >
-                {icon("M2 10a8 8 0 1 0 16 0a8 8 0 1 0-16 0M10 9v5M10 6v.2")}
-            </button>
-            <Show when=move || is_open.get()>
-                <Legend />
-            </Show>
+            <LegendButton />
             <SaveMenu picture=move || picture.get_untracked().map(Into::into) />
         </div>
+    }
+}
+
+#[component]
+pub fn LegendButton() -> impl IntoView {
+    let is_open = RwSignal::new(false);
+    let close_by_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Escape" {
+            is_open.set(false);
+        }
+    };
+
+    view! {
+        <button
+            type="button"
+            aria-label="Legend"
+            title="Legend"
+            aria-expanded=move || is_open.get().to_string()
+            on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
+            on:keydown=close_by_key
+        >
+            {icon("M2 10a8 8 0 1 0 16 0a8 8 0 1 0-16 0M10 9v5M10 6v.2")}
+        </button>
+        <Show when=move || is_open.get()>
+            <Legend />
+        </Show>
     }
 }
 

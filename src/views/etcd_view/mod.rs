@@ -8,6 +8,7 @@ mod restore;
 mod side;
 
 pub use keys::{LiveStore, StillStore};
+pub(crate) use raft::lazy_members_diagram;
 pub use restore::RestoreFigure;
 pub(crate) use side::lazy_side_store;
 

@@ -81,9 +81,9 @@ fn Insides() -> impl IntoView {
         let part = inside.shown.with_untracked(|report| part_of(report.as_ref()?));
         inside.target.set(None);
         request_animation_frame(move || {
-            dom::focus_first(".diagram [tabindex='0']");
+            dom::focus_first("#view-diagram [tabindex='0']");
             if let Some(part) = part {
-                dom::focus_first(&format!(".diagram [data-component=\"{part}\"]"));
+                dom::focus_first(&format!("#view-diagram [data-component=\"{part}\"]"));
             }
         });
     };

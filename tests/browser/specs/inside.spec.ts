@@ -115,7 +115,7 @@ test('the only member of a cluster leaves room for the store, and keeps its log 
   await site.ready('tour');
   const etcd = await view(page);
   await expect(etcd.getByRole('table', { name: 'Keys' }).getByText(/^(written|deleted)$/).first()).toBeInViewport();
-  await etcd.getByRole('button', { name: 'controlplane', exact: true }).click();
+  await etcd.getByRole('button', { name: 'etcd controlplane', exact: true }).click();
   await site.act('etcd controlplane', 'Stop');
   await etcd.getByRole('button', { name: 'Raft log' }).click();
   await expect(etcd.getByRole('cell', { name: 'on its disk' }).first()).toBeInViewport();

@@ -17,7 +17,7 @@ test('a member is killed and restarted by keys alone', { tag: '@gate' }, async (
   const leader = await site.leader();
   const member = MEMBERS.find((name) => name !== leader) ?? '';
   await page.keyboard.press('Shift+Tab');
-  await arrowTo(page, member, 'Shift+Tab');
+  await tabTo(page, member, 'Shift+Tab');
   await page.keyboard.press('Enter');
   await site.inside.getByRole('button', { name: 'Log and faults' }).press('Enter');
   const panel = page.getByRole('region', { name: `${member} details` });

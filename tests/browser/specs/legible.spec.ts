@@ -99,12 +99,13 @@ test('a hundred workers are legible', { tag: '@gate' }, async ({ site, page }) =
 test('an election is legible', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
-  await check(page, 'etcd');
+  const isLegible = (message: string) => expect.soft.poll(() => page.evaluate(flawsBesideDiagram), { message }).toEqual([]);
+  await atEachSize(page, 'etcd', isLegible);
   await site.act(leader, 'Kill');
   await site.act('etcd-2', 'Cut off');
   await button(page, 'Close the details').click();
-  await expect(page.locator('.edge.votes, .is-candidate').first()).toBeAttached();
-  await check(page, 'election');
+  await expect(page.locator('.is-candidate').first()).toBeAttached();
+  await atEachSize(page, 'election', isLegible);
 });
 
 test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', { tag: '@gate' }, async ({ site, page }) => {
@@ -144,7 +145,7 @@ function flawsBesideDiagram(): string[] {
     if (box.left < 0 || box.right > innerWidth || (!isDrawn && element.scrollWidth > element.clientWidth + 1)) found.push(`“${words}” is cut off`);
 
     // The members scroll behind the other cards.
-    if (!element.closest('#etcd-members')) continue;
+    if (!element.closest('.raft-cluster')) continue;
     for (const [other, { left, right, top, bottom }] of boxes) {
       if (box.left < right && left < box.right && box.top + 4 < bottom && top + 4 < box.bottom) found.push(`“${words}” lies on “${other}”`);
     }

@@ -40,13 +40,8 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
 
   // Follow has opened the picture of the members.
   await page.getByRole('tab', { name: 'Diagram' }).click();
-  const nodes = ['controlplane', 'worker1', 'worker2'];
-  const parts = ['kubelet', 'kube-proxy', 'container runtime'].flatMap((part) => nodes.map((node) => `${part} ${node}`));
-  const alone = ['kube-apiserver', 'kube-scheduler', 'kube-controller-manager'];
-  for (const name of [...MEMBERS, ...alone, ...nodes, ...parts]) {
-    await expect(site.component(name).first(), name).toBeVisible();
-  }
-  for (const name of [...MEMBERS, ...alone]) {
+  const absent = ['kube-apiserver', 'kube-scheduler', 'kube-controller-manager', 'kubelet', 'kube-proxy', 'container runtime'];
+  for (const name of [...MEMBERS, ...absent]) {
     const panel = await site.inspect(name);
     await expect(panel.getByRole('paragraph').first()).toBeVisible();
     await expect(panel.getByRole('link').first()).toBeVisible();

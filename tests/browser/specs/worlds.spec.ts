@@ -81,13 +81,8 @@ test('on a control plane etcd is a static pod that asks for its certificates', {
   await site.outputOf('etcdctl --command-timeout=1s get greeting; echo code $?');
   await expect(site.log).toContainText('code 1');
 
-  // The member has the same name as its node, but is a separate component.
   const member = await site.inspect('etcd controlplane');
   await expect(member.getByRole('button', { name: 'Kill', exact: true })).toBeVisible();
-  await site.component('controlplane').click();
-  const node = page.getByRole('region', { name: 'controlplane details', exact: true });
-  await expect(node).toContainText('control plane');
-  await expect(node.getByRole('button', { name: 'Kill', exact: true })).toHaveCount(0);
 
   await page.reload();
   await site.answers();

@@ -33,7 +33,7 @@ pub const CONTROLS: &[&str] = &["watches objects,\nchanges them", "changes objec
 pub const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds pods", "binds"];
 pub const STORES: &[&str] = &["stores objects", "stores\nobjects", "stores"];
 /// The label of a line between etcd members, while one of them leads.
-pub const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
+const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
 
 struct Town<'a> {
     nodes: Nodes,

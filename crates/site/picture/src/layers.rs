@@ -2,7 +2,7 @@
 
 use super::{
     arrows,
-    layout::{Look, Picture, tenths},
+    layout::{Look, Picture},
     outline,
     shapes::{self, rect, text},
     switches,
@@ -14,9 +14,6 @@ use crate::{
 use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
 
-/// Shown in place of the members on a machine without any.
-pub const NOBODY: [&str; 2] = ["etcd is not running here yet.", "Start it in the console."];
-
 /// Frames, nodes, arrows and processes, which rarely change.
 pub fn structure(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec<Node> {
     let frames = |are_trays: bool| {
@@ -26,12 +23,6 @@ pub fn structure(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec
     let mut fixed = frames(true);
     fixed.extend(picture.captions.iter().map(|(class, at, words)| text(class, *at, words)));
     fixed.extend(picture.outlines.iter().map(outline::draw));
-    if let Some((x, y)) = picture.empty {
-        let line = |(line, words): (u8, &str)| {
-            el("text", "nobody").with("x", &tenths(x)).with("y", &tenths(y + 18.0 * f32::from(line))).text(words)
-        };
-        fixed.extend((0..).zip(NOBODY).map(line));
-    }
 
     let parts = |is_wanted| parts(picture, scene, spotlight, is_wanted);
     let mut buttons: Vec<Node> = picture.switches.iter().map(|switch| switches::draw(switch, &scene.known)).collect();
@@ -40,8 +31,7 @@ pub fn structure(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec
     );
     vec![
         el("g", "backdrop").kids(frames(false)),
-        el("g", if picture.rooms.is_empty() { "nodes" } else { "nodes machines" })
-            .kids(parts(|look| matches!(look, Look::Node(_) | Look::Tile))),
+        el("g", "nodes").kids(parts(|look| matches!(look, Look::Node(_) | Look::Tile))),
         el("g", "backdrop").kids(fixed),
         el("g", "edges").kids(picture.edges.iter().map(|edge| arrows::draw(edge, scene, spotlight)).collect()),
         el("g", "components").kids(parts(|look| matches!(look, Look::Chip | Look::Minor | Look::Hub))),
@@ -51,7 +41,7 @@ pub fn structure(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec
 
 /// The etcd members.
 pub fn members(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec<Node> {
-    parts(picture, scene, spotlight, |look| matches!(look, Look::Store | Look::Member))
+    parts(picture, scene, spotlight, |look| look == Look::Store)
 }
 
 fn parts(picture: &Picture, scene: &Scene, spotlight: &Spotlight, is_wanted: fn(Look) -> bool) -> Vec<Node> {

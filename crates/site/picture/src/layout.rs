@@ -82,8 +82,6 @@ pub enum Look {
     Hub,
     /// An etcd member in a control plane.
     Store,
-    /// An etcd member with its term and its log.
-    Member,
 }
 
 /// A component with its position.
@@ -154,11 +152,8 @@ pub struct Picture {
     pub outlines: Vec<Placed>,
     /// The power switches, each with the name of its node.
     pub switches: Vec<(String, Rect)>,
-    /// Where the members would be if there were any.
-    pub empty: Option<Point>,
-    /// Empty in a world with only etcd.
     pub rooms: Vec<Room>,
-    /// The space for the objects, or for the watches of etcd.
+    /// The space for the objects.
     pub strip: Option<Rect>,
     /// Whether the diagram is too long to be visible as a whole, and scrolls.
     pub is_long: bool,

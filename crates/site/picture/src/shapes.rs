@@ -17,9 +17,6 @@ use fnv1a::Fnv64;
 use page::cluster::Scene;
 use protocol::{Election, MemberView, Part, Power, Program};
 
-/// The number of log entries shown for each member.
-const CELLS: u64 = 12;
-
 /// The room that a swatch needs beside a name.
 const SWATCH: f32 = 26.0;
 
@@ -125,7 +122,7 @@ pub fn draw(placed: &Placed, scene: &Scene, is_acting: bool) -> Node {
     match placed.look {
         Look::Node(_) | Look::Tile => node(placed, scene),
         Look::Chip | Look::Minor | Look::Hub => chip(placed, scene, acts),
-        Look::Store | Look::Member => member(placed, scene, acts),
+        Look::Store => member(placed, scene, acts),
     }
 }
 
@@ -260,73 +257,34 @@ fn member(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     let state = State::of(name, scene);
     let member = scene.members.iter().find(|member| name.member() == Some(&member.name));
     let role = member.map_or("", role_word);
-    let is_store = placed.look == Look::Store;
-    let about = member.map_or_else(|| state.word().to_owned(), |member| describe(member, role, is_store));
+    let about = member.map_or_else(|| state.word().to_owned(), |member| describe(member, role));
     // A role only matters among several members.
-    let is_alone = is_store && scene.members.len() <= 1;
+    let is_alone = scene.members.len() <= 1;
     let mood = match role {
         "leader" if !is_alone => " is-leader",
         "candidate" | "pre-candidate" => " is-candidate",
         _ => "",
     };
-    let look = if is_store { "chip" } else { "member" };
     let body = rect("body", *at, 9.0);
-    let group = part(&format!("{look} c-etcd {}{mood}{acts}", state.class()), name);
+    let group = part(&format!("chip c-etcd {}{mood}{acts}", state.class()), name);
     let mut group = group.kid(button(body, name, &spoken(name), &about));
     let class = if state.is_broken() { "word" } else { "role" };
     let role = first_fitting(&[role, role.trim_start_matches("pre-"), state.word()], STRONG, at.w - 14.0);
-    if is_store {
-        let second = match state {
-            _ if at.h < TWO_LINES => ("", ""),
-            State::Missing => (class, state.word()),
-            State::Running | State::Absent if is_alone => ("job", fitting_job(name, at.w - 10.0)),
-            _ => (class, role),
-        };
-        group = lines(group, &Placed { label: fit(&placed.label, STRONG, at.w - 8.0), ..placed.clone() }, second);
-    } else {
-        let is_full = at.w >= 130.0 && at.h >= 60.0;
-        let (left, right) = (at.x + if is_full { 10.0 } else { 7.0 }, at.right() - 10.0);
-        let room = if is_full { at.w - 72.0 } else { at.w - 12.0 };
-        group = group.kid(text("name", (left, at.y + 19.0), &fit(&placed.label, LARGE, room)));
-        group = group.kid(text(class, (left, at.y + 37.0), role));
-        if let Some(member) = member.filter(|_| is_full) {
-            // A stopped process has no term. The content of its disk is shown when it starts again.
-            if member.power != Power::Stopped {
-                let log = format!("log {}", member.last_index);
-                let log = first_fitting(&[&log, ""], SMALL, right - left - width(role, STRONG) - 4.0);
-                group = group.kid(text("number", (right, at.y + 19.0), &format!("term {}", member.term)));
-                group = group.kid(text("number", (right, at.y + 37.0), log));
-            }
-            let last = scene.members.iter().map(|member| member.last_index).max().unwrap_or(0);
-            group = group.kid(log(member, last, Rect::new(left, at.y + 47.0, right - left, 9.0)));
-        }
-    }
+    let second = match state {
+        _ if at.h < TWO_LINES => ("", ""),
+        State::Missing => (class, state.word()),
+        State::Running | State::Absent if is_alone => ("job", fitting_job(name, at.w - 10.0)),
+        _ => (class, role),
+    };
+    group = lines(group, &Placed { label: fit(&placed.label, STRONG, at.w - 8.0), ..placed.clone() }, second);
     group.kids_after(state.is_broken().then(|| sign(state, (at.right() - 3.0, at.y + 2.0))))
 }
 
 /// Says what is drawn. The log of a control plane grows every second, and is not.
-fn describe(member: &MemberView, role: &str, is_store: bool) -> String {
-    let MemberView { term, last_index, commit, .. } = member;
+fn describe(member: &MemberView, role: &str) -> String {
     let cut_off = if member.power == Power::Running && member.cut_off { ", cut off from the network" } else { "" };
     match member.power {
         Power::Stopped => role.to_owned(),
-        _ if is_store => format!("{role}, term {term}{cut_off}"),
-        _ => format!("{role}, term {term}, log {last_index}, committed {commit}{cut_off}"),
+        _ => format!("{role}, term {}{cut_off}", member.term),
     }
-}
-
-/// The latest entries of a member's log, up to the last index of any member.
-fn log(member: &MemberView, last: u64, at: Rect) -> Node {
-    // A dozen is exact in an f32.
-    let step = (at.w + 2.0) / CELLS as f32;
-    let first = (last + 1).saturating_sub(CELLS).max(1);
-    let cell = |offset: u64| {
-        let class = match first + offset {
-            index if index <= member.commit.min(member.last_index) => "cell committed",
-            index if index <= member.last_index => "cell stored",
-            _ => "cell none",
-        };
-        rect(class, Rect { x: at.x + step * offset as f32, w: step - 2.0, ..at }, 1.5)
-    };
-    el("g", "").kids((0..CELLS).map(cell).collect())
 }

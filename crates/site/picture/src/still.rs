@@ -46,7 +46,7 @@ pub struct Still<'a> {
 
 /// The ground of that cluster.
 pub fn ground(size: Point) -> Ground {
-    Ground { size, nodes: Some(Nodes::FEW), clusters: vec![vec![Nodes::FIRST.into()]], ..Ground::default() }
+    Ground { size, nodes: Nodes::FEW, members: vec![Nodes::FIRST.into()], started: Vec::new(), assembled: None }
 }
 
 impl Still<'_> {

@@ -2,12 +2,13 @@
 
 use super::Shared;
 use crate::base::dom;
+use crate::base::layout::Layout;
 use crate::base::paint::{el, use_painter};
 use crate::link::world_link::Narrator;
 use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
-use picture::layers::NOBODY;
+use picture::component::target_of;
 use picture::raft::flights;
 use picture::raft::{self, Action, Overlay, Packet, members::Clusters, replay::Replay};
 use protocol::{Frame, MemberView, Part, StoryStep};
@@ -15,9 +16,20 @@ use web_sys::{KeyboardEvent, MouseEvent};
 
 /// The time between two drawings of moving messages, in milliseconds. Without a GPU, each is expensive.
 const FRAME: f64 = 33.0;
+/// The same while only heartbeats move.
+const IDLE_FRAME: f64 = 83.0;
+/// The id of the picture in the tab Diagram.
+pub(super) const IN_DIAGRAM: &str = "diagram-members";
 
 #[component]
-pub(super) fn Members(shared: Shared) -> impl IntoView {
+pub(super) fn Members(
+    shared: Shared,
+    /// In the diagram, a member opens its inside, as every component does.
+    #[prop(optional)]
+    is_diagram: bool,
+) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let id = if is_diagram { IN_DIAGRAM } else { super::super::MEMBERS.0 };
     let Shared { world, shown, members, raft, is_slow, chosen } = shared;
     let followed = Memo::new(move |_| {
         world.playback.story.with(|story| story.as_ref()?.steps.get(world.playback.at.get()).cloned())
@@ -25,7 +37,7 @@ pub(super) fn Members(shared: Shared) -> impl IntoView {
     let replay = use_replay(shared, followed);
 
     let highlighted = Memo::new(move |_| {
-        let is_told = world.spotlight.narrator.get() == Some(Narrator::Player);
+        let is_told = is_diagram || world.spotlight.narrator.get() == Some(Narrator::Player);
         let is_subject = |part: &Part| is_told && world.spotlight.shown.read().contains(part);
         let parts: Vec<Part> = members.read().iter().map(MemberView::part).collect();
         parts.into_iter().filter(|part| is_subject(part) || world.highlighted.read().contains(part)).collect::<Vec<_>>()
@@ -37,12 +49,15 @@ pub(super) fn Members(shared: Shared) -> impl IntoView {
             return None;
         }
         if world.has_no_members() {
-            return Some(vec![el("p", "raft-nobody").text(&NOBODY.join(" "))]);
+            return Some(vec![el("p", "raft-nobody").text(raft::NOBODY)]);
         }
 
         let (members, raft, replay, step) = (members.read(), raft.read(), replay.read(), followed.read());
         let (selected, highlighted) = (world.selected.read(), highlighted.read());
-        let now = world.history.looked_at.get().unwrap_or_else(|| world.clock.get().now);
+        // The diagram stays open beside a text for long, and running timers would keep the browser busy.
+        let has_timers = !is_diagram || is_slow.get();
+        let clock = if has_timers { world.clock.get() } else { world.clock.get_untracked() };
+        let now = world.history.looked_at.get().unwrap_or(clock.now);
         let is_live = step.is_none();
 
         let mut packets = replay.packets(dom::now());
@@ -50,13 +65,14 @@ pub(super) fn Members(shared: Shared) -> impl IntoView {
             packets.extend(Packet::in_flight(&raft, now));
         }
         let overlay = Overlay {
-            now: is_live.then_some(now),
+            now: (is_live && has_timers).then_some(now),
             is_slow: is_slow.get(),
             selected: selected.as_ref().and_then(Part::member),
             highlighted: &highlighted,
             packets: &packets,
             chosen: chosen.get(),
             arrows: step.as_ref().map_or(&[][..], |step| &step.wire),
+            id_prefix: id,
         };
         let members = step.as_ref().map_or(&members[..], |step| &step.members);
 
@@ -71,7 +87,18 @@ pub(super) fn Members(shared: Shared) -> impl IntoView {
         }
     });
 
-    let click = move |event: MouseEvent| painted.pressed(&event).into_iter().for_each(|action| shared.act(action));
+    let act = move |action: Action, event: &web_sys::Event| {
+        if is_diagram
+            && followed.with_untracked(Option::is_none)
+            && let Action::Member(name) = &action
+            && let Some(target) = target_of(&Part::Member(name.clone()))
+        {
+            layout.open_inside_from(target, &event_target(event));
+        } else {
+            shared.act(action);
+        }
+    };
+    let click = move |event: MouseEvent| painted.pressed(&event).into_iter().for_each(|action| act(action, &event));
     let key = move |event: KeyboardEvent| {
         // Buttons handle these keys themselves, but drawn elements do not.
         let is_drawn = event_target::<web_sys::Element>(&event).tag_name() != "BUTTON";
@@ -79,11 +106,11 @@ pub(super) fn Members(shared: Shared) -> impl IntoView {
             && let Some(action) = painted.pressed(&event).filter(|_| is_drawn)
         {
             event.prevent_default();
-            shared.act(action);
+            act(action, &event);
         }
     };
 
-    view! { <div id=super::super::MEMBERS.0 tabindex="-1" node_ref=host on:click=click on:keydown=key></div> }
+    view! { <div id=id tabindex="-1" node_ref=host on:click=click on:keydown=key></div> }
 }
 
 /// The messages of a fast cluster or of a followed step, slowed down. The signal changes for each drawing.
@@ -109,11 +136,12 @@ fn use_replay(shared: Shared, followed: Memo<Option<StoryStep>>) -> RwSignal<Rep
         replay.notify();
     };
     let wait = use_timeout_fn(next_frame, FRAME).start;
+    let wait_longer = use_timeout_fn(next_frame, IDLE_FRAME).start;
     Effect::new(move || {
         replay.track();
         if replay.write_untracked().advance(dom::now()) && !is_waiting.get_value() {
             is_waiting.set_value(true);
-            wait(());
+            if replay.read_untracked().is_idle() { wait_longer(()) } else { wait(()) }
         }
     });
     replay

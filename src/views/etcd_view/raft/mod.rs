@@ -1,7 +1,10 @@
 //! Raft: the picture of the members and their logs, and below it the same in tables, with the messages in flight.
 
+mod diagram;
 mod members;
 mod told;
+
+pub(crate) use diagram::lazy_members_diagram;
 
 use crate::base::dom;
 use crate::base::layout::{ClusterView, Layout};
@@ -56,6 +59,17 @@ struct Shared {
 }
 
 impl Shared {
+    fn new(world: EtcdFacet, shown: Signal<bool>) -> Self {
+        Self {
+            world,
+            shown,
+            members: paced(world.members, shown),
+            raft: paced(world.inside.raft, shown),
+            is_slow: Memo::new(move |_| world.clock.with(|clock| !clock.playing || clock.speed <= SLOW)),
+            chosen: RwSignal::new(None),
+        }
+    }
+
     fn act(self, action: Action) {
         let world = self.world;
         match action {
@@ -81,14 +95,7 @@ impl Shared {
 pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children>) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let layout: Layout = expect_context();
-    let shared = Shared {
-        world,
-        shown,
-        members: paced(world.members, shown),
-        raft: paced(world.inside.raft, shown),
-        is_slow: Memo::new(move |_| world.clock.with(|clock| !clock.playing || clock.speed <= SLOW)),
-        chosen: RwSignal::new(None),
-    };
+    let shared = Shared::new(world, shown);
 
     // A narrow /etcd has room for one picture. Stories are about the members, and your own commands about the keys.
     let is_told =

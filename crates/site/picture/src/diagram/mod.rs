@@ -19,7 +19,7 @@ use crate::pods::{Census, Contents, Filling, Homes, ONE_ROW, is_own};
 use crate::press::{Fold, Node};
 use crate::routes::Routes;
 use crate::state::State;
-use crate::{etcd, first_machine, kubernetes, layers, machines, outline};
+use crate::{first_machine, kubernetes, layers, machines, outline};
 use lesson::spotlight::Target;
 use protocol::{Nodes, Part, PodView, Program};
 use std::sync::Arc;
@@ -63,12 +63,11 @@ pub struct Planner {
 impl Ground {
     /// The layout without labels.
     fn lay_out(&self, wants: &Wants) -> Picture {
-        let (mut nodes, assembled) = match (self.nodes, &self.assembled) {
-            (None, _) => return etcd::picture(self.size, &self.clusters),
-            (Some(nodes), _) if nodes.is_plain() => return machines::picture(nodes, &self.started, wants),
-            (Some(nodes), None) => return kubernetes::picture(&self.clusters.concat(), nodes, wants),
-            (Some(nodes), Some(assembled)) => (nodes, assembled),
-        };
+        let mut nodes = self.nodes;
+        if nodes.is_plain() {
+            return machines::picture(nodes, &self.started, wants);
+        }
+        let Some(assembled) = &self.assembled else { return kubernetes::picture(&self.members, nodes, wants) };
 
         let is_agent = |part: &Part| part.program().is_some_and(|program| Program::ON_EVERY_NODE.contains(&program));
         if assembled.iter().all(is_agent) {
@@ -79,7 +78,7 @@ impl Ground {
             nodes.workers = 0;
         }
 
-        let mut picture = kubernetes::picture(&self.clusters.concat(), nodes, wants);
+        let mut picture = kubernetes::picture(&self.members, nodes, wants);
         if let Some(strip) = picture.strip.filter(|_| nodes.workers == 0) {
             picture.height = strip.bottom() + EDGE;
         }
@@ -105,7 +104,9 @@ impl Ground {
         let mut parts =
             scene.known.components.iter().map(|it| it.part.clone()).chain(scene.members.iter().map(|it| it.part()));
 
-        self.nodes.is_some_and(|nodes| !nodes.is_plain() && !nodes.is_highly_available() && nodes.workers <= 3)
+        !self.nodes.is_plain()
+            && !self.nodes.is_highly_available()
+            && self.nodes.workers <= 3
             && !sight.spotlight.is_whole_cluster()
             && is_about_objects
             && sight.spotlight.acting.as_ref().is_none_or(is_object)
@@ -164,7 +165,7 @@ impl Planner {
         };
 
         let probe = self.squeezed(&wants);
-        if probe.strip.is_none() || probe.rooms.is_empty() {
+        if probe.strip.is_none() {
             return self.share(wants, sight, choice, census);
         }
         wants.more_pods += (self.room_for_band(&wants) - STEP_BAND).max(-shortfall_max);
@@ -191,7 +192,7 @@ impl Planner {
     fn share(&self, mut wants: Wants, sight: &Sight, choice: &Choice, census: &Census) -> Share {
         let probe = self.squeezed(&wants);
         let contents = contents(&probe, sight, census);
-        if probe.strip.is_none() || probe.rooms.is_empty() {
+        if probe.strip.is_none() {
             return Share { wants, band: Band::default(), contents, fits: true };
         }
         let (least, best) = pod_needs(&probe, &contents);

@@ -6,6 +6,7 @@ pub mod members;
 pub mod replay;
 mod ring;
 mod strips;
+pub mod surroundings;
 pub mod table;
 #[cfg(test)]
 mod tests;
@@ -14,6 +15,9 @@ use crate::element::{button, el};
 use fnv1a::Fnv64;
 use members::{Cluster, Clusters, Health, Process};
 use protocol::{Part, Power, WireMessage};
+
+/// Shown in place of the members on a machine without any.
+pub const NOBODY: &str = "etcd is not running here yet. Start it in the console.";
 
 /// What a press in the picture asks for. A message is named by its id.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,6 +84,8 @@ pub struct Overlay<'a> {
     pub chosen: Option<u64>,
     /// The messages of the step that you follow, which stay as arrows.
     pub arrows: &'a [WireMessage],
+    /// Keeps the ids of its elements apart from those of another picture on the page.
+    pub id_prefix: &'a str,
 }
 
 /// Draws each cluster, and then the servers that belong to none.

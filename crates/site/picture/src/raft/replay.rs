@@ -1,7 +1,7 @@
 //! Replays messages slowly enough to see them. In the world, one takes half a millisecond.
 
 use super::Packet;
-use crate::schedule::{Schedule, Slot};
+use crate::schedule::{Schedule, Slot, is_heartbeat};
 use protocol::WireMessage;
 
 /// For the messages of a followed step, in milliseconds: the pause before each, and how long each takes.
@@ -37,6 +37,11 @@ impl Replay {
     pub fn advance(&mut self, now: f64) -> bool {
         self.messages.retain(|(_, slot)| now < slot.end);
         !self.messages.is_empty()
+    }
+
+    /// Whether nothing but heartbeats is left, for which fewer drawings are enough.
+    pub fn is_idle(&self) -> bool {
+        self.messages.iter().all(|(message, _)| is_heartbeat(message.kind))
     }
 
     /// The messages that are on their way.

@@ -3,10 +3,11 @@
 use super::members::{Cluster, Process, Seat};
 use super::{Action, Node, Overlay, Packet};
 use crate::arrows;
+use crate::component::title;
 use crate::element::el;
 use crate::kinds::mark;
 use crate::labels::cut;
-use crate::layout::{Point, Rect, distance, tenths, towards};
+use crate::layout::{Point, Rect, ZOOM_MIN, distance, tenths, towards};
 use fnv1a::Fnv64;
 use protocol::{Part, Power, Role, WireFate, WireKind, WireMessage};
 
@@ -130,7 +131,14 @@ pub(super) fn draw(cluster: &Cluster<'_>, overlay: &Overlay<'_>) -> Node {
     let group = |name: &str| el("g", "").with("role", "group").with("aria-label", name);
 
     let (width, height) = size(count);
-    el("svg", if count > 3 { "raft-ring is-crowded" } else { "raft-ring" })
+    let class = match count {
+        ..=3 => "raft-ring",
+        4 | 5 => "raft-ring is-crowded",
+        _ => "raft-ring is-crowded is-large",
+    };
+    // The stylesheet only widens it, so its text stays legible.
+    el("svg", class)
+        .with("width", &tenths(width * ZOOM_MIN))
         .with("viewBox", &format!("0 0 {width} {height}"))
         .kid(el("g", "").with("aria-hidden", "true").kids(links.collect()))
         .kid(group("Members on a ring").kids(members.collect()))
@@ -247,11 +255,11 @@ impl Ring<'_> {
         }
         about.extend(note.map(str::to_owned));
 
-        let id = format!("on-ring-{:x}", Fnv64::of(view.name.as_bytes()));
+        let id = format!("{}on-ring-{:x}", self.overlay.id_prefix, Fnv64::of(view.name.as_bytes()));
         circle
             .with("role", "button")
             .with("tabindex", "0")
-            .with("aria-label", &view.name)
+            .with("aria-label", &title(&view.part()))
             .with("aria-describedby", &id)
             .with("aria-pressed", if self.overlay.selected == Some(&view.name) { "true" } else { "false" })
             .with("data-component", &view.name)
