@@ -338,6 +338,11 @@ impl Layout {
         self.router.route.with(|route| route.path() == lesson::site::ARCHITECTURE)
     }
 
+    /// Whether the page begins with the poster of the diagram.
+    pub fn has_poster(self) -> bool {
+        self.router.route.with(|route| *route == Route::Front) || self.is_architecture()
+    }
+
     /// Whether the panes are tabs.
     pub fn has_tabs(self) -> bool {
         self.narrow.get() && self.has_panes()

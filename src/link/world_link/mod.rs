@@ -33,7 +33,7 @@ use protocol::{
 };
 pub use spotlight::{Narrator, SpotlightSignals};
 use std::cell::RefCell;
-pub use story::{Playback, Shot};
+pub use story::Playback;
 pub use terminals::Terminals;
 pub use worker::{Report, WorldWorker};
 

@@ -1,17 +1,9 @@
 //! The story of a command: which commands have one, and the step that the diagram shows.
 
-use super::{Notice, Scene, WorldLink};
+use super::{Notice, WorldLink};
 use leptos::prelude::*;
-use page::follow::Commands;
-use protocol::{Frame, Story, ToWorld, WireMessage};
-
-/// A step on the diagram: its initial state, the moving messages, and the resulting state.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Shot {
-    pub before: Scene,
-    pub wire: Vec<WireMessage>,
-    pub after: Scene,
-}
+use page::follow::{Commands, Shot};
+use protocol::{Frame, Story, ToWorld};
 
 /// The replay of a command's story on the diagram; a handle that can be copied.
 #[derive(Clone, Copy)]

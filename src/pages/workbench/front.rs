@@ -5,14 +5,12 @@ use crate::base::{
     dom, fetch,
     layout::{Breakage, ClusterView, Layout, Purpose, Stage, prerendered::Prerendered},
     lazy::Lazy,
-    route::Route,
     router::{MAIN, Router},
 };
 use crate::link::world_link::{NoteFacet, Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
 use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest, player::Players};
 use leptos::{prelude::*, task::spawn_local};
-use lesson::site::ARCHITECTURE;
 use protocol::Frame;
 use web_sys::{Element, MouseEvent};
 
@@ -162,9 +160,8 @@ pub fn Poster() -> impl IntoView {
     // It shows the cluster of a first visit.
     let fits = Memo::new(move |_| {
         world.phase.track();
-        let is_its_page = router.route.with(|route| *route == Route::Front || route.path() == ARCHITECTURE);
         let is_its_cluster = !world.is_decided.get() || world.setup() == page::session::TOUR;
-        is_its_page && is_its_cluster && layout.view.get() == ClusterView::Diagram
+        layout.has_poster() && is_its_cluster && layout.view.get() == ClusterView::Diagram
     });
     let is_starting = move || match world.phase.get() {
         Phase::Failed { .. } => false,

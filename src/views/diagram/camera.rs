@@ -63,6 +63,11 @@ impl Operator {
         }
     }
 
+    /// Whether the diagram shows a step of a story. Not reactive.
+    pub fn is_step(self) -> bool {
+        self.world.spotlight.narrator.get_untracked() == Some(Narrator::Player)
+    }
+
     /// Marks the parts of a drawing that has changed, and keeps its subject in view.
     pub fn follow(self, drawing: &Drawing, known: &Known) -> Option<()> {
         let spotlight = self.spotlight();
@@ -73,7 +78,7 @@ impl Operator {
         }
 
         let before = placement(drawing)?;
-        let lighting = light(drawing, &spotlight, known, before);
+        let lighting = light(drawing, &spotlight, known, before, self.is_step());
         let description = (!lighting.found.is_empty()).then(|| describe(&lighting.found));
         if self.description.get_untracked() != description {
             self.description.set(description);
@@ -133,7 +138,7 @@ fn is_framed(window: &Element) -> bool {
 }
 
 /// Sets `data-emphasis` on the parts and the arrows.
-fn light(drawing: &Drawing, spotlight: &Spotlight, known: &Known, at: Placement) -> Lighting {
+fn light(drawing: &Drawing, spotlight: &Spotlight, known: &Known, at: Placement, is_step: bool) -> Lighting {
     let controls = drawing.controls().into_iter().filter_map(|(control, group)| Some((control.part()?.clone(), group)));
     let containers = dom::all(&drawing.root, ".container").into_iter().map(|group| (named(CONTAINERS), group));
     let (parts, groups): (Vec<Part>, Vec<Element>) = controls.chain(containers).unzip();
@@ -144,7 +149,10 @@ fn light(drawing: &Drawing, spotlight: &Spotlight, known: &Known, at: Placement)
         Rect::new(x / at.scale, y / at.scale, area.w / at.scale, area.h / at.scale)
     };
     let drawn: Vec<(Part, Rect)> = parts.into_iter().zip(groups.iter().map(in_picture)).collect();
-    let lighting = Lighting::new(spotlight, &drawn, known);
+    let mut lighting = Lighting::new(spotlight, &drawn, known);
+    if is_step {
+        lighting.put_cards_first(&drawn);
+    }
 
     for (group, (_, emphasis)) in groups.iter().zip(&lighting.parts) {
         emphasize(group, *emphasis);

@@ -8,7 +8,7 @@ use super::{
     pointing::{self, Marks},
 };
 use crate::base::{dom, layout::Layout};
-use crate::link::world_link::{DiagramFacet, Known, Narrator, Scene};
+use crate::link::world_link::{DiagramFacet, Known, Scene};
 use leptos::prelude::*;
 use picture::diagram::backlog::{Backlog, is_crowded, is_worth_playing};
 use picture::diagram::{Ground, Plan, Planner, Sight};
@@ -98,7 +98,9 @@ impl Stage {
         let (spotlight, unfolded) = (self.operator.spotlight(), self.unfolded.get_untracked());
         let mut sight = Sight::new(&scene, &objects.1, flow.as_ref(), &spotlight, &unfolded);
         sight.tells_causes = self.world.lab.with_untracked(Option::is_none);
-        sight.is_step = self.world.spotlight.narrator.get_untracked() == Some(Narrator::Player);
+        sight.is_step = self.operator.is_step();
+        // The captions of a followed request name addresses, and the kube-proxy of the control plane.
+        sight.is_brief = untrack(|| self.layout.has_poster() && self.world.playback.shot.read().is_none());
         sight.calls_etcd = untrack(|| self.operator.called_member()).is_some();
         let plan = self.planner.borrow_mut().as_mut()?.plan(&sight);
         Some(then(&plan, &sight))

@@ -235,11 +235,14 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
     let replayed = stage.clone();
     Effect::new(move |_| match world.playback.shot.get() {
         Some(shot) => {
-            replayed.cut_to(shot.before);
+            replayed.cut_to(shot.scene);
+            // The messages need the arrows of this step's layout.
+            if replayed.is_seen.get() {
+                untrack(|| replayed.draw());
+            }
             if let Some(drawing) = &*replayed.drawing.borrow() {
                 replayed.packets.play(&drawing.picture, &drawing.packets, &shot.wire);
             }
-            replayed.follow(shot.after);
         }
         None => {
             replayed.packets.clear();
@@ -252,7 +255,8 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
 fn follow_traffic(world: DiagramFacet, stage: &Stage) {
     let state = |flow: &Flow| (flow.namespace.clone(), flow.service.clone(), flow.failing.clone(), verdict(flow));
     let layout = stage.layout;
-    let lines = Memo::new(move |_| (layout.is_front(), world.flows.with(|flows| flows.last().map(state))));
+    let lines =
+        Memo::new(move |_| (layout.is_front(), layout.has_poster(), world.flows.with(|flows| flows.last().map(state))));
     let (lined, stage) = (stage.clone(), stage.clone());
     Effect::new(move |_| lines.with(|_| lined.redraw()));
     Effect::new(move |_| {

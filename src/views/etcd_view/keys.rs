@@ -100,8 +100,13 @@ pub fn LiveStore(
 fn Tables(scene: Memo<Scene>, keys: Memo<KeysView>, query: RwSignal<KeysQuery>, shown: Signal<bool>) -> impl IntoView {
     let host = NodeRef::<Div>::new();
     let painter = StoredValue::new_local(Painter::<Press>::default());
-    let paint = move |tables: &Element, folding: Option<Folding>| {
+    let followed = EtcdFacet::from_context().playback.story;
+    let paint = move |tables: &Element, mut folding: Option<Folding>| {
         let scene = scene.read();
+        // Follow leaves out the keys that its step is not about.
+        if folding.is_none() && followed.with(Option::is_some) && !scene.foldings().is_empty() {
+            folding = Some(Folding::Unmarked(0));
+        }
         let folded = folding.map(|folding| scene.folded(folding, &query.read()));
         let nodes = draw::tables(folded.as_ref().unwrap_or(&*scene), Some(&keys.read()));
         painter.read_value().paint(tables, nodes);

@@ -51,6 +51,9 @@ pub fn Slide(
     });
 
     let has_player = move || setting.get() == Setting::Alone && sentence.read().is_some();
+    // A followed command has its own captions.
+    let followed = InsidesFacet::from_context().playback.story;
+    let is_followed = move || setting.get() == Setting::InStory && followed.with(Option::is_some);
     let is_trouble =
         move || sentence.read().as_ref().is_some_and(|it| it.is_trouble) && player.flow().read().is_at_end();
 
@@ -89,7 +92,7 @@ pub fn Slide(
             <Show when=has_player>
                 <PlayerBar player />
             </Show>
-            <Show when=move || sentence.read().is_some() && !has_player()>
+            <Show when=move || sentence.read().is_some() && !has_player() && !is_followed()>
                 <Caption
                     sentence=Signal::derive(move || sentence.get().unwrap_or_default())
                     is_status=setting.get_untracked() != Setting::Figure
@@ -99,7 +102,8 @@ pub fn Slide(
     }
 }
 
-/// An example waits at its first stage. Any other decision passes through its stages, and stays at its result.
+/// An example waits at its first stage. Any other decision passes through its stages, and stays at its result. A step
+/// of a story begins with the result, which its caption tells.
 fn follow_decisions(
     inside: Inside,
     slide: Memo<slide::Slide>,
@@ -128,7 +132,7 @@ fn follow_decisions(
             false if id.is_none() && last == 0 && previous.is_none() => {}
             false => player.send(Event::Go(last)),
         }
-        if !waits && id != previous && !is_scrubbing && !is_new_figure {
+        if !waits && id != previous && !is_scrubbing && !is_new_figure && setting.get_untracked() != Setting::InStory {
             pace.run_through();
         }
         id

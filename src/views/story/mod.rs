@@ -8,13 +8,13 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
     router::{Parameter, Router},
 };
-use crate::link::world_link::{Narrator, PlayerFacet, Shot};
+use crate::link::world_link::{Narrator, PlayerFacet};
 use crate::views::map::SmallMap;
 use crate::views::player::{PlayerBar, PlayerLink, Seat, set_presented};
 use leptos::{html, portal::Portal, prelude::*};
-use page::follow::{self, Hop};
+use page::follow::{self, Hop, Shot};
 use page::player::{Event, Script, Step};
-use protocol::{Part, Story, StoryStep, decisions::Target};
+use protocol::{Part, Story, decisions::Target};
 
 /// The id of the timeline's track, which gets the focus after a story.
 pub const TRACK: &str = "timeline-track";
@@ -32,26 +32,24 @@ fn Follow(story: Story, map_place: NodeRef<html::Div>) -> impl IntoView {
     mark_page("follows");
     take_stage(world, layout);
 
-    let scenes = world.kubernetes.with_untracked(|now| follow::scenes(&story, now));
-    let stops: Vec<Part> =
-        story.steps.iter().zip(&scenes[1..]).map(|(step, scene)| follow::stop(step, scene)).collect();
+    let shots = world.kubernetes.with_untracked(|now| follow::shots(&story, now));
+    let stops: Vec<Part> = story.steps.iter().zip(&shots).map(|(step, shot)| follow::stop(step, &shot.scene)).collect();
     // In a cluster with only etcd, the story is about the messages between the members.
     let hops = if untrack(|| world.has_kubernetes()) { follow::hops(&story) } else { Vec::new() };
     let has_insides = !hops.is_empty();
 
-    let player = PlayerLink::new(Signal::stored(script(&story, &stops)));
+    let player = PlayerLink::new(Signal::stored(script(&story.text, &shots, &stops)));
     let target = open_insides(world, layout, player, &hops);
     player.focus();
 
     let command = StoredValue::new((story.command, story.text));
     Effect::new(move || {
         let at = player.at.get();
-        let Some(step) = story.steps.get(at) else { return };
-        let shot = Shot { before: scenes[at].clone(), wire: step.wire.clone(), after: scenes[at + 1].clone() };
+        let Some(shot) = shots.get(at) else { return };
 
         world.playback.at.set(at);
-        world.playback.shot.set(Some(shot));
-        world.spotlight.set(Narrator::Player, Some(follow::spotlight(step)));
+        world.playback.shot.set(Some(shot.clone()));
+        world.spotlight.set(Narrator::Player, Some(shot.spotlight.clone()));
     });
     on_cleanup(move || {
         if world.playback.story.with_untracked(Option::is_none) {
@@ -100,13 +98,13 @@ fn Follow(story: Story, map_place: NodeRef<html::Div>) -> impl IntoView {
     }
 }
 
-fn script(story: &Story, stops: &[Part]) -> Script {
-    let step = |(step, stop): (&StoryStep, &Part)| Step {
-        title: step.caption.clone(),
+fn script(command: &str, shots: &[Shot], stops: &[Part]) -> Script {
+    let step = |(shot, stop): (&Shot, &Part)| Step {
+        title: shot.caption.clone(),
         actor: Some(stop.clone()),
         ..Step::default()
     };
-    Script::complete(format!("Follow {}", story.text), story.steps.iter().zip(stops).map(step).collect())
+    Script::complete(format!("Follow {command}"), shots.iter().zip(stops).map(step).collect())
 }
 
 /// Shows the picture that the steps are about. Another view ends them, and so does your next command.

@@ -3,7 +3,7 @@
 use crate::cluster::{Known, Scene};
 use lesson::spotlight::Spotlight;
 use protocol::decisions::{Focus, ObjectName};
-use protocol::{Frame, Part, PodState, Program, Story, StoryStep};
+use protocol::{Frame, Part, PodState, Program, Story, StoryStep, WireMessage};
 
 /// A decision on the way of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,26 +36,37 @@ pub fn hops(story: &Story) -> Vec<Option<Hop>> {
     story.steps.iter().map(hop).collect()
 }
 
-/// The state of the cluster before the first step, and after each. `now` is its present state.
-pub fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
+/// The moment of a step. Its picture has the result from the start, because its caption tells that result.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Shot {
+    pub caption: String,
+    pub scene: Scene,
+    pub spotlight: Spotlight,
+    /// The messages that have led to it.
+    pub wire: Vec<WireMessage>,
+}
+
+/// The shot of each step. `now` is the present state of the cluster.
+pub fn shots(story: &Story, now: &Known) -> Vec<Shot> {
     // Stories do not include the state of component processes.
     let mut known = Known { components: now.components.clone(), ..Known::default() };
     known.take(story.before.clone());
     known.take_objects(story.objects.clone());
 
-    let members = story.steps.first().map(|step| step.members.clone()).unwrap_or_default();
-    let mut scenes = vec![Scene { members, known: known.clone() }];
+    let mut shots = Vec::new();
     for step in &story.steps {
         known.take(step.news.clone());
         known.take_objects(step.objects.clone());
         known.leg = step.leg.clone();
-        scenes.push(Scene { members: step.members.clone(), known: known.clone() });
+
+        let scene = Scene { members: step.members.clone(), known: known.clone() };
+        shots.push(Shot { caption: step.caption.clone(), scene, spotlight: spotlight(step), wire: step.wire.clone() });
     }
-    scenes
+    shots
 }
 
 /// The parts and objects of a step, with the ends of its messages, so that you see where they come from.
-pub fn spotlight(step: &StoryStep) -> Spotlight {
+fn spotlight(step: &StoryStep) -> Spotlight {
     let objects = step.subjects.iter().map(Part::of);
     let leg = step.leg.iter().flat_map(|leg| [Some(leg.from.clone()), leg.to.clone()]).flatten();
     let ends = step.wire.iter().flat_map(|message| [message.from.clone(), message.to.clone()]);

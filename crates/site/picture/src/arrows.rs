@@ -21,8 +21,18 @@ pub use geometry::{HEAD, arrowhead, head};
 /// The radius of a bend.
 const BEND: f32 = 6.0;
 
-/// Draws an arrow in its current state.
-pub fn draw(edge: &Edge, scene: &Scene, spotlight: &Spotlight) -> Node {
+/// Draws the arrows in their current state.
+pub fn draw_all(edges: &[Edge], scene: &Scene, spotlight: &Spotlight) -> Vec<Node> {
+    let mut drawn = Vec::new();
+    for (index, edge) in edges.iter().enumerate() {
+        let is_said = edges[..index].iter().any(|earlier| earlier.label.is_some() && earlier.words == edge.words);
+        drawn.push(draw(edge, is_said && !edge.is_between_members(), scene, spotlight));
+    }
+    drawn
+}
+
+/// An arrow that `repeats` the label of another one only shows it when it matters.
+fn draw(edge: &Edge, repeats: bool, scene: &Scene, spotlight: &Spotlight) -> Node {
     let states = [&edge.a, &edge.b].map(|name| State::of(name, scene));
     let broken = states.into_iter().skip(usize::from(edge.is_shared())).find(|state| state.is_broken());
     let mut points = edge.points.clone();
@@ -57,6 +67,7 @@ pub fn draw(edge: &Edge, scene: &Scene, spotlight: &Spotlight) -> Node {
         None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_) | Part::Node(_)) => mood = " absent",
         None if is_bypass && spotlight.is_acting(&edge.b) => mood = " acts to-etcd",
         None if mood.is_empty() && spotlight.is_acting(&edge.a) && !edge.is_between_members() => mood = " acts",
+        None if repeats => mood = " repeats",
         None => {}
     }
     let mut group = el("g", &format!("edge {}{mood}", Family::of(&edge.a).class()));

@@ -3,7 +3,7 @@
 
 use super::{
     labels::{STRONG, first_fitting},
-    layout::{ABOVE, Density, EDGE, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
+    layout::{ABOVE, Agents, Density, EDGE, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
     pods::ONE_ROW,
     shapes::fold_width,
     switches, workers,
@@ -228,7 +228,12 @@ impl Town<'_> {
         let (left, top) = self.corner(COLUMN);
         let (beside, above) = if self.wants.calls_etcd { BYPASS } else { (0.0, 0.0) };
         let frame = Rect::new(left, top + above, self.picture.width - EDGE - left, 0.0);
-        let room = frame.w - if self.is_wide { AGENTS } else { 0.0 };
+        let has_agents = match self.wants.agents {
+            Agents::Omitted => false,
+            Agents::IfRoom => self.is_wide || self.picture.height >= 560.0,
+            Agents::Needed => true,
+        };
+        let room = frame.w - if self.is_wide && has_agents { AGENTS } else { 0.0 };
         let mut y = self.head(&node, ("Control plane", "on the node controlplane"), frame, room - beside);
         let is_roomy = self.picture.is_roomy(self.wants);
         let gap = match self.wants.density {
@@ -242,7 +247,7 @@ impl Town<'_> {
         let has_jobs = self.is_wide && (self.picture.height >= LOW || self.wants.has_stuck_pod);
         let high = self.eased(if has_jobs { TWO_LINES + 2.0 } else { 0.0 }, if is_roomy { 50.0 } else { 40.0 });
         y += if is_roomy { 4.0 } else { 0.0 };
-        if !self.is_wide && (self.wants.has_agents || self.picture.height >= 560.0) {
+        if !self.is_wide && has_agents {
             let row = Rect { y, w: inner.w - beside, h: self.picture.target, ..inner };
             y = workers::own(&mut self.picture, &node, row) + gap;
         }
@@ -270,7 +275,7 @@ impl Town<'_> {
             x = rect.right() + GAP;
         }
         self.process(&node, Program::ApiServer, hub);
-        if self.is_wide {
+        if self.is_wide && has_agents {
             self.own_column(&node, hub);
         }
         self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - 6.0, hub.center().1 - 23.0));

@@ -33,7 +33,7 @@ pub fn structure(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec
         el("g", "backdrop").kids(frames(false)),
         el("g", "nodes").kids(parts(|look| matches!(look, Look::Node(_) | Look::Tile))),
         el("g", "backdrop").kids(fixed),
-        el("g", "edges").kids(picture.edges.iter().map(|edge| arrows::draw(edge, scene, spotlight)).collect()),
+        el("g", "edges").kids(arrows::draw_all(&picture.edges, scene, spotlight)),
         el("g", "components").kids(parts(|look| matches!(look, Look::Chip | Look::Minor | Look::Hub))),
         el("g", "").kids(buttons),
     ]

@@ -47,13 +47,22 @@ pub struct Wants {
     pub more_pods: f32,
     /// Whether a pod without a node has to say why.
     pub has_stuck_pod: bool,
-    /// Whether the control plane's own kubelet, kube-proxy and runtime are drawn even on a phone.
-    pub has_agents: bool,
+    pub agents: Agents,
     /// Whether your latest command has called etcd, and so needs an arrow past the API server.
     pub calls_etcd: bool,
     pub density: Density,
     /// Whether everything is a step smaller, so that more fits.
     pub is_zoomed_out: bool,
+}
+
+/// When the control plane's own kubelet, kube-proxy and runtime are drawn.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Agents {
+    Omitted,
+    #[default]
+    IfRoom,
+    /// Even on a phone.
+    Needed,
 }
 
 /// How much room the components get.

@@ -13,8 +13,6 @@ use protocol::{
 
 /// The pods with their nodes. Their real names differ from visit to visit, so the poster leaves out the endings.
 const PODS: [(&str, &str); 3] = [("web-1", "worker1"), ("web-2", "worker1"), ("web-3", "worker2")];
-/// The Service's address differs too. This one only keeps its room.
-const ADDRESS: &str = "10.96.123.123";
 
 /// The cluster of a first visit, and its traffic. `tests/browser/specs/picture.spec.ts` compares it with the real one.
 pub fn first_scene() -> (Scene, Flow) {
@@ -80,7 +78,7 @@ pub(crate) fn healthy_deployment(name: &str, pods: &[&str]) -> Workload {
 
 fn first_objects() -> ObjectsView {
     let service = ServiceFacts {
-        address: ServiceAddress::ClusterIp(ADDRESS.into()),
+        address: ServiceAddress::ClusterIp("10.96.123.123".into()),
         ports: vec![PortMapping { port: 80, target: "80".into(), node_port: None }],
         selector: vec!["app=web".into()],
         ..ServiceFacts::default()
@@ -152,7 +150,6 @@ pub fn markup() -> String {
 
     let pictures = SHAPES.map(|shape| still.write(&with_introductions(still.draw(shape)))).join("\n");
     let pictures = PODS.iter().fold(pictures, |text, (name, _)| text.replace(name, "web"));
-    let pictures = pictures.replace(&format!("{ADDRESS}:80"), "");
     let about = "A cluster with a control plane and two workers. A Service leads visitors to three pods.";
     format!("<div class=\"stills\" role=\"img\" aria-label=\"{about}\">\n{pictures}\n</div>\n")
 }

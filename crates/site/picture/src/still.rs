@@ -58,6 +58,7 @@ impl Still<'_> {
     pub(crate) fn draw(&self, (class, size): Shape) -> Node {
         let objects = self.scene.known.objects.open().unwrap_or_default();
         let mut sight = Sight::new(self.scene, &objects, self.flow, self.spotlight, &[]);
+        sight.is_brief = true;
         // A still cannot scroll, as the steps of a story do on a phone.
         sight.is_step = !self.spotlight.is_whole_cluster() && Picture::for_room(size).is_wide();
         let plan = Planner::new(ground(size)).plan(&sight);

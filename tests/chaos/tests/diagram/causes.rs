@@ -6,7 +6,7 @@ use calendar::micros::SECOND;
 use lesson::spotlight::Spotlight;
 use picture::diagram::Sight;
 use protocol::objects::{Packed, Space};
-use protocol::{ToWorld, help};
+use protocol::{LabSetup, Nodes, ToWorld, help};
 
 fn causes(session: &Session) -> Vec<String> {
     let cards = session.objects.spaces.iter().flat_map(Space::cards).filter(|card| !card.trouble.is_empty());
@@ -71,4 +71,35 @@ fn the_control_plane_shows_the_edit_that_has_stopped_the_api_server() {
 fn a_cause_without_a_label_of_its_own_has_its_sentence() {
     let kubelet = |verb| format!("ssh worker2 systemctl {verb} kubelet");
     check(&kubelet("stop"), "Node worker2", "The kubelet of worker2 is stopped", &kubelet("start"));
+}
+
+#[test]
+fn an_exercise_hides_the_causes_that_a_note_shows() {
+    for (name, is_shown) in [("notes/taints", true), ("taints", false), ("incident/1", false), ("exam/1/1", false)] {
+        let (flags, steps) = Default::default();
+        let lab = LabSetup {
+            name: name.into(),
+            members: 1,
+            tls: true,
+            mirror: false,
+            kubernetes: Some(Nodes::FEW),
+            flags,
+            steps,
+        };
+        let mut session = Session::of(protocol::Session::of_lab(1, lab));
+        session.send(ToWorld::Help(Packed::of(&help::Request::Tips(true))));
+        session.wait(15 * SECOND);
+        session.run(r#"kubectl run held --image=nginx --overrides='{"metadata":{"finalizers":["example.com/hold"]}}'"#);
+        session.run("sleep 3; kubectl delete pod held --wait=false; kubectl taint node worker1 repair=yes:NoSchedule");
+        session.wait(20 * SECOND);
+
+        // The tab Objects gets the same cards, so the world has to leave the causes out.
+        let spotlight = Spotlight::default();
+        let sight = Sight::new(&session.scene, &session.objects, None, &spotlight, &[]);
+        let words = Drawing::of(&sight, SIZES[0]).words() + &causes(&session).join("\n");
+        assert!(words.contains("held"), "{name}: {words}");
+        for cause in ["repair=yes", "example.com/hold"] {
+            assert_eq!(words.contains(cause), is_shown, "{name}: {words}");
+        }
+    }
 }

@@ -1,10 +1,13 @@
 //! Reads the drawn elements, as a browser gets them.
 
+use picture::camera::Camera;
 use picture::diagram::{Planner, Sight};
-use picture::layout::Point;
-use picture::press::Node;
+use picture::layout::{Picture, Point, Rect, ZOOM_MIN};
+use picture::press::{Control, Node};
 use picture::routes::Route;
 use picture::still::ground;
+use picture::subject::Lighting;
+use protocol::Part;
 
 /// How far from a shape a line may end, in pixels.
 const TOUCH: f32 = 4.0;
@@ -15,6 +18,7 @@ pub struct Drawing {
     pub elements: Vec<Node>,
     /// The lines of the traffic, which are drawn as a few joint paths.
     pub routes: Vec<Route>,
+    picture: Picture,
 }
 
 /// The group of a part.
@@ -35,7 +39,34 @@ pub fn attribute<'a>(node: &'a Node, name: &str) -> &'a str {
 impl Drawing {
     pub fn of(sight: &Sight, size: Point) -> Self {
         let plan = Planner::new(ground(size)).plan(sight);
-        Self { elements: plan.draw(sight).iter().flat_map(flatten).collect(), routes: plan.routes.all }
+        Self {
+            elements: plan.draw(sight).iter().flat_map(flatten).collect(),
+            routes: plan.routes.all,
+            picture: plan.picture,
+        }
+    }
+
+    /// The cards in the spotlight of a step that the camera leaves outside a window.
+    pub fn cards_out_of_view(&self, sight: &Sight, window: Point) -> Vec<Part> {
+        let mut drawn = Vec::new();
+        for shape in self.shapes() {
+            if let Some(Control::Part(part)) = &shape.group.action {
+                let [left, top, right, bottom] = shape.bounds();
+                drawn.push((part.clone(), Rect::new(left, top, right - left, bottom - top)));
+            }
+        }
+        let mut lighting = Lighting::new(sight.spotlight, &drawn, &sight.scene.known);
+        lighting.put_cards_first(&drawn);
+
+        let Picture { width, height, is_long, .. } = self.picture;
+        let camera = Camera { picture: (width, height), window, is_long, magnifies: false, least_scale: ZOOM_MIN };
+        let Some(frame) = camera.frame(&lighting.boxes, None) else { return Vec::new() };
+
+        drawn.retain(|(part, area)| sight.spotlight.contains(part) && !camera.visible(frame).contains(area.inset(1.0)));
+        let is_card = |part: &Part| {
+            self.shape(&part.to_string()).is_some_and(|it| it.has_class("item") || it.has_class("within"))
+        };
+        drawn.into_iter().map(|(part, _)| part).filter(is_card).collect()
     }
 
     pub fn shapes(&self) -> impl Iterator<Item = Shape<'_>> {

@@ -34,7 +34,11 @@ pub struct Session {
 
 impl Session {
     pub fn open(seed: u64) -> Self {
-        let stored = protocol::Session::fresh(seed, Setup::Serving(Nodes::FEW));
+        Self::of(protocol::Session::fresh(seed, Setup::Serving(Nodes::FEW)))
+    }
+
+    pub fn of(stored: protocol::Session) -> Self {
+        let seed = stored.seed;
         let driver = Driver::open(stored, &machine::maker(), Some(Kubernetes::kubeadm()), &mut Vec::new());
         let mut session = Self {
             driver,

@@ -2,9 +2,10 @@
 
 use crate::drawing::Drawing;
 use crate::session::SIZES;
+use lesson::spotlight::Spotlight;
 use page::breakage::headless::{Connection, Headless, TICK};
 use page::breakage::{Breakage, Caption, Director, Effect, Ending, FIRST_SEED, Theater};
-use page::cluster::diagram_query;
+use page::cluster::{Scene, diagram_query};
 use page::store::memory::run;
 use picture::diagram::Sight;
 use picture::element::{Node, el};
@@ -12,7 +13,7 @@ use picture::raft::{self, Overlay, members::Clusters};
 use picture::store;
 use protocol::timeline::TimelineRequest;
 use protocol::{
-    EtcdRelease, FromWorld, Inside, KeysQuery, KeysView, MemberView, Nodes, RaftView, Session, Setup, Story,
+    EtcdRelease, Flow, FromWorld, Inside, KeysQuery, KeysView, MemberView, Nodes, RaftView, Session, Setup, Story,
     Subscription, ToWorld,
 };
 use std::sync::LazyLock;
@@ -129,6 +130,72 @@ fn places(drawing: &Drawing) -> Vec<(String, [i32; 4])> {
     fixed.map(|shape| (shape.name.to_owned(), shape.bounds().map(|edge| edge.round() as i32))).collect()
 }
 
+/// A step in each of the [`SIZES`], and in the low window of a small phone.
+fn draw_step(scene: &Scene, flow: Option<&Flow>, spotlight: &Spotlight, is_brief: bool) -> [Drawing; 4] {
+    let objects = scene.known.objects.open().unwrap_or_default();
+    let mut sight = Sight::new(scene, &objects, flow, spotlight, &[]);
+    sight.is_step = true;
+    sight.is_brief = is_brief;
+
+    [SIZES[0], SIZES[1], SIZES[2], (340.0, 254.0)].map(|size| {
+        let drawing = Drawing::of(&sight, size);
+        assert_eq!(drawing.cards_out_of_view(&sight, size), [], "at {size:?}: {spotlight:?}");
+        drawing
+    })
+}
+
+/// What moves between the steps of a story, and the captions that its diagram contradicts.
+fn faults_of(story: &str, frames: Vec<(String, [Drawing; 4])>) -> Vec<String> {
+    let mut faults = Vec::new();
+    for (caption, drawings) in &frames {
+        for (size, drawing) in drawings.iter().enumerate() {
+            if places(drawing) != places(&frames[0].1[size]) {
+                faults.push(format!("{story}: parts have moved in size {size}: {caption}"));
+            }
+            // A card may appear later, and grow.
+            for card in drawing.shapes().filter(|shape| shape.has_class("item")) {
+                let first = frames.iter().find_map(|(_, drawings)| drawings[size].shape(card.name));
+                if first.is_some_and(|first| first.bounds()[..2] != card.bounds()[..2]) {
+                    faults.push(format!("{story}: {} has moved in size {size}: {caption}", card.name));
+                }
+            }
+        }
+    }
+
+    let words: Vec<_> =
+        frames.into_iter().map(|(caption, [_, laptop, ..])| (caption, laptop.visible_words())).collect();
+    faults.extend(contradictions(story, &words));
+    faults
+}
+
+fn pass_seconds(page: &Page) {
+    for _ in 0..4_000 / TICK {
+        run(page.wait());
+    }
+}
+
+/// Runs the session's command with this number, and returns its story.
+fn follow(page: &Page, number: u64, command: &str) -> Story {
+    page.carry_out(Effect::Submit(command.into()));
+    pass_seconds(page);
+    send(page, ToWorld::Replay(number));
+    page.world.borrow_mut().story.take().expect("it has reached the cluster")
+}
+
+#[test]
+fn the_diagram_shows_what_each_caption_of_a_followed_command_says() {
+    let page = &open(Setup::Serving(Nodes::FEW), Subscription::Nothing);
+    let commands = FACTS.lines().filter(|line| line.starts_with("[kubectl ")).map(|line| line.trim_matches(['[', ']']));
+    let mut faults = Vec::new();
+
+    for (number, command) in (1..).zip(commands) {
+        let shots = page::follow::shots(&follow(page, number, command), &page.kubernetes());
+        let frames = shots.into_iter().map(|shot| (shot.caption, draw_step(&shot.scene, None, &shot.spotlight, false)));
+        faults.extend(faults_of(command, frames.collect()));
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
 #[test]
 fn the_diagram_shows_what_each_caption_says_and_keeps_its_parts_in_place() {
     let outages = protocol::decisions::COMPONENTS.map(|(component, _)| Breakage::Without(component).name());
@@ -138,22 +205,9 @@ fn the_diagram_shows_what_each_caption_says_and_keeps_its_parts_in_place() {
         let page = &open(Setup::Serving(Nodes::FEW), Subscription::Objects(diagram_query(&Default::default())));
         let frames = frames(page, story, |caption| {
             let moment = page.moments().pop().expect("the story has run");
-            let (objects, spotlight) = (moment.scene.known.objects.open().unwrap_or_default(), caption.spotlight());
-            let mut sight = Sight::new(&moment.scene, &objects, moment.flow.as_ref(), &spotlight, &[]);
-            sight.is_step = true;
-            SIZES.map(|size| Drawing::of(&sight, size))
+            draw_step(&moment.scene, moment.flow.as_ref(), &caption.spotlight(), true)
         });
-
-        for (caption, drawings) in &frames {
-            for ((drawing, first), size) in drawings.iter().zip(&frames[0].1).zip(SIZES) {
-                if places(drawing) != places(first) {
-                    faults.push(format!("{story}: parts have moved at {size:?}: {caption}"));
-                }
-            }
-        }
-        let words: Vec<_> =
-            frames.into_iter().map(|(caption, [_, laptop, _])| (caption, laptop.visible_words())).collect();
-        faults.extend(contradictions(story, &words));
+        faults.extend(faults_of(story, frames));
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
 }
@@ -171,21 +225,11 @@ fn the_members_and_the_store_show_what_each_caption_says() {
 #[test]
 fn a_followed_write_reaches_the_store_in_the_step_that_commits_it() {
     let page = &open(Setup::default(), Subscription::Etcd(KeysQuery::default()));
-    let pass_seconds = || {
-        for _ in 0..4_000 / TICK {
-            run(page.wait());
-        }
-    };
-    pass_seconds();
+    pass_seconds(page);
     let leader = page.members().iter().position(|member| member.role == protocol::Role::Leader).expect("one leads");
-    page.carry_out(Effect::Submit(format!(
-        "etcdctl put color blue --endpoints 127.0.0.1:{}",
-        Setup::etcd_ports(leader).0
-    )));
-    pass_seconds();
-    send(page, ToWorld::Replay(1));
+    let story =
+        follow(page, 1, &format!("etcdctl put color blue --endpoints 127.0.0.1:{}", Setup::etcd_ports(leader).0));
 
-    let story = page.world.borrow_mut().story.take().expect("it has reached etcd");
     let mut frames = Vec::new();
     for step in story.steps {
         let query = KeysQuery { revision: page::follow::revision(&step), ..KeysQuery::default() };

@@ -12,7 +12,7 @@ pub use ground::{Beginning, Ground};
 pub use sight::Sight;
 
 use crate::component::is_meant;
-use crate::layout::{Density, EDGE, Picture, Wants};
+use crate::layout::{Agents, Density, EDGE, Picture, Wants};
 use crate::objects::band::{Band, Budget};
 use crate::objects::choice::{self, Choice};
 use crate::pods::{Census, Contents, Filling, Homes, ONE_ROW, is_own};
@@ -224,13 +224,22 @@ impl Planner {
         let scene = sight.scene;
         let matters = |program: &Program| {
             let part = program.on(Nodes::FIRST);
-            State::of(&part, scene).is_broken() || sight.spotlight.contains(&part)
+            State::of(&part, scene).is_broken() || !sight.is_step && sight.spotlight.contains(&part)
         };
+        let open = open_nodes(sight);
+        let agents = if self.ground.assembled.is_some() || Program::ON_EVERY_NODE.iter().any(matters) {
+            Agents::Needed
+        } else if sight.is_brief && open.is_empty() {
+            Agents::Omitted
+        } else {
+            Agents::IfRoom
+        };
+
         Wants {
             size: self.ground.size,
-            open: open_nodes(sight),
+            open,
             explained: explained_nodes(sight),
-            has_agents: self.ground.assembled.is_some() || Program::ON_EVERY_NODE.iter().any(matters),
+            agents,
             calls_etcd: sight.calls_etcd,
             density: Density::Tight,
             ..Wants::default()

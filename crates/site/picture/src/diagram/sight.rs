@@ -22,6 +22,8 @@ pub struct Sight<'a> {
     pub calls_etcd: bool,
     /// Whether this is a step of a story, whose parts have to keep their places.
     pub is_step: bool,
+    /// Whether to leave out what a first look does not need: the addresses of Services, and the control plane's agents.
+    pub is_brief: bool,
     cards: Vec<&'a Card>,
     troubled: Vec<&'a Card>,
 }
@@ -46,6 +48,7 @@ impl<'a> Sight<'a> {
             tells_labels: true,
             calls_etcd: false,
             is_step: false,
+            is_brief: false,
             troubled: cards.iter().copied().filter(|card| !card.trouble.is_empty()).collect(),
             cards,
         }

@@ -103,6 +103,26 @@ fn the_first_cluster_shows_its_objects_without_scrolling() {
 }
 
 #[test]
+fn a_first_look_has_no_address_and_only_the_agents_that_matter() {
+    let agent = Program::Kubelet.on(Nodes::FIRST);
+    let has_agent = |change: &dyn Fn(&mut Cluster)| {
+        let mut cluster = Cluster::first();
+        change(&mut cluster);
+        let mut sight = cluster.sight();
+        sight.is_brief = true;
+
+        let plan = Planner::new(ground(FRONT)).plan(&sight);
+        assert!(plan.draw(&sight).iter().all(|node| !node.words().contains("10.96.")));
+        plan.picture.find(&agent).is_some()
+    };
+
+    assert!(!has_agent(&|_| ()));
+    assert!(has_agent(&|cluster| cluster.unfolded.push(Fold::SystemPods(Nodes::FIRST.into()))));
+    assert!(has_agent(&|cluster| cluster.spotlight = Spotlight::on([Program::Kubelet.all()])));
+    assert!(has_agent(&|cluster| cluster.scene.known.components.retain(|it| it.part != agent)));
+}
+
+#[test]
 fn an_owner_shows_the_pod_that_it_lacks_and_the_deleted_pod_leaves_a_trace() {
     let mut cluster = Cluster::first();
     let deleted = vec![running_pod("default", "web-2", "worker1")];

@@ -4,7 +4,7 @@ use super::choice::{Choice, Rank};
 use super::draw;
 use super::summary::Summary;
 use crate::layout::{Picture, Point, Rect, TOOLS};
-use crate::press::{Fold, Node};
+use crate::press::{Control, Fold, Node};
 use crate::shapes::{fold, fold_width};
 use lesson::spotlight::Spotlight;
 use protocol::Part;
@@ -18,6 +18,9 @@ const LANE: f32 = 12.0;
 const SERVICE_MIN: f32 = 256.0;
 /// The height of a row of cards with two lines.
 pub const ROW: f32 = 56.0;
+/// In a story: the most cards that all stay whole, the width of a Service, and its height below its title.
+const STEADY_MAX: usize = 8;
+const STEADY_SERVICE: Point = (352.0, 18.0);
 
 /// How much of a card is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -89,7 +92,7 @@ impl Band {
     /// Places the cards for a picture, below its origin. If they are unfolded, all are whole, however long that gets.
     pub fn arrange(choice: &Choice, picture: &Picture, budget: Budget, is_unfolded: bool) -> Self {
         let mut packer = Packer::new(choice, picture, is_unfolded);
-        if !is_unfolded {
+        if !is_unfolded && !packer.is_steady() {
             packer.fit(budget);
         }
 
@@ -179,7 +182,37 @@ impl<'a> Packer<'a> {
         }
 
         let forms = vec![Form::Whole; choice.cards.len()];
-        Self { choice, sizes, forms, width, target, is_unfolded }
+        let mut packer = Self { choice, sizes, forms, width, target, is_unfolded };
+        if packer.is_steady() {
+            packer.reserve_widths();
+        }
+        packer
+    }
+
+    /// Among many cards, it matters more that those of a step are whole than that they keep their places.
+    fn is_steady(&self) -> bool {
+        self.choice.is_steady && self.choice.cards.len() <= STEADY_MAX
+    }
+
+    /// Gives each card whose words change the width that it may come to need.
+    fn reserve_widths(&mut self) {
+        let mut room = self.width;
+        for (card, [(width, _), _]) in self.choice.cards.iter().zip(&mut self.sizes) {
+            match card.summary.part() {
+                Some(Part::Service { .. }) => *width = STEADY_SERVICE.0.min(room),
+                Some(_) if !card.summary.marks.is_empty() || card.summary.kind == "Deployment" => {
+                    *width = draw::WIDTH_MAX.min(self.width);
+                }
+                _ => {}
+            }
+            // Visitors share a row with their Service, which is the next card.
+            let is_visitors = matches!(card.summary.control, Some(Control::Arrow(_)));
+            room = if is_visitors { (self.width - *width - ARROW).floor() } else { self.width };
+        }
+    }
+
+    fn with(&self, form: Form) -> impl Iterator<Item = usize> {
+        (0..self.forms.len()).filter(move |at| self.forms[*at] == form)
     }
 
     /// The height of the cards that have at least this rank, if they are whole.
@@ -242,13 +275,16 @@ impl<'a> Packer<'a> {
 
     /// Uses the whole width, unless it takes less height to end the rows before the tools.
     fn pack(&self) -> Packing {
+        if self.is_steady() {
+            let (order, rects) = self.steady_rows();
+            return self.shelve(&order, rects, self.width);
+        }
         let (whole, narrow) = (self.pack_within(self.width), self.pack_within(self.width - TOOLS.0));
         if narrow.height < whole.height { narrow } else { whole }
     }
 
     fn pack_within(&self, limit: f32) -> Packing {
-        let with = |form: Form| (0..self.forms.len()).filter(move |at| self.forms[*at] == form);
-        let mut order: Vec<usize> = with(Form::Whole).collect();
+        let mut order: Vec<usize> = self.with(Form::Whole).collect();
         let mut rects = self.rows(&order, limit);
 
         // The arrow to a dead address needs a row with its Service, for which the routes before that make room.
@@ -263,15 +299,49 @@ impl<'a> Packer<'a> {
         }
 
         // Lines only reach the first row, so the Service that has them moves there, with its entrances after it.
-        if let Some(at) = order.iter().position(|index| Some(*index) == self.choice.lead && rects[*index].y > 0.0) {
+        if let Some(at) = self.stranded_lead(&order, &rects) {
             order[..=at].reverse();
             rects = self.rows(&order, limit);
         }
+        self.shelve(&order, rects, limit)
+    }
 
+    /// The order and the places of the cards in a story. The traffic has the first row, even if there is none yet, so
+    /// whatever appears moves no owner.
+    fn steady_rows(&self) -> (Vec<usize>, Vec<Rect>) {
+        let is_service = |index: usize| self.choice.cards[index].summary.kind == "Service";
+        let is_traffic = |index: &usize| {
+            is_service(*index) || self.with(Form::Whole).any(|other| is_service(other) && self.is_tied(*index, other))
+        };
+        let (mut order, mut below): (Vec<usize>, Vec<usize>) = self.with(Form::Whole).partition(is_traffic);
+        let mut rects = self.rows(&order, self.width);
+        if let Some(at) = self.stranded_lead(&order, &rects) {
+            order.rotate_left(at);
+            rects = self.rows(&order, self.width);
+        }
+
+        let fitting = order.iter().take_while(|index| rects[**index].y == 0.0).count();
+        below.extend(order.split_off(fitting));
+        let top = order.first().map_or(0.0, |first| rects[*first].h).max(self.target + STEADY_SERVICE.1) + GAP;
+        let lower = self.rows(&below, self.width);
+        for index in below {
+            rects[index] = Rect { y: top + lower[index].y, ..lower[index] };
+            order.push(index);
+        }
+        (order, rects)
+    }
+
+    /// The position of the Service that has lines, unless it is in the first row, which alone they reach.
+    fn stranded_lead(&self, order: &[usize], rects: &[Rect]) -> Option<usize> {
+        order.iter().position(|index| Some(*index) == self.choice.lead && rects[*index].y > 0.0)
+    }
+
+    /// Adds the names, and the button for the rest, after the whole cards.
+    fn shelve(&self, order: &[usize], mut rects: Vec<Rect>, limit: f32) -> Packing {
         let row = order.last().map_or(Rect::default(), |last| rects[*last]);
         let left = if order.is_empty() { 0.0 } else { row.right() + GAP };
         let mut shelf = Shelf { left, beside_until: row.bottom(), x: left, y: row.y, limit, target: self.target };
-        with(Form::Name).for_each(|index| rects[index] = shelf.put(self.sizes[index][1].0));
+        self.with(Form::Name).for_each(|index| rects[index] = shelf.put(self.sizes[index][1].0));
         let more = self.more().map(|words| (shelf.put(fold_width(&words)), words));
 
         let all = || rects.iter().chain(more.iter().map(|(rect, _)| rect));

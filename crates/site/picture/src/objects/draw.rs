@@ -24,7 +24,7 @@ const MARK: f32 = 14.0;
 const MARKS_MAX: usize = 8;
 const BAR: f32 = 64.0;
 /// The most width of a card, the width that its trouble can ask for, and the most width of a name.
-const WIDTH_MAX: f32 = 430.0;
+pub const WIDTH_MAX: f32 = 430.0;
 const TROUBLE: f32 = 290.0;
 const NAME_MAX: f32 = 150.0;
 /// A width is a multiple of this, so that a small change moves no other card.

@@ -213,7 +213,10 @@ impl Summary {
             let selection =
                 look::selection(&facts.selector).filter(|_| sight.tells_labels || facts.endpoint_count == 0);
             words = selection.map_or(words.clone(), |selection| format!("{selection}: {words}"));
-            (summary.aside, more) = (address(facts), ports(facts));
+            more = ports(facts);
+            if !sight.is_brief || !matches!(facts.address, ServiceAddress::ClusterIp(_)) {
+                summary.aside = address(facts);
+            }
         }
         if !matches!(
             card.map(|card| &card.facts),
@@ -239,13 +242,19 @@ impl Summary {
         if view.trouble.is_empty() {
             summary.about = format!("leads to {}", count(view.receivers().len(), "pod"));
         }
+        // A further line would push the cards below it away. The card stays red, and its lines show what fails.
+        if sight.is_step && !summary.trouble.is_empty() {
+            summary.about = std::mem::take(&mut summary.trouble);
+        }
         summary
     }
 
     /// An address in the rules for a Service that nothing has any more.
-    pub fn of_dead_address(address: &str) -> Self {
+    pub fn of_dead_address(address: &str, sight: &Sight) -> Self {
+        // Outside a story, the Service says this.
+        let aside = if sight.is_step { "still in the rules".into() } else { String::new() };
         let lines = vec![Line::new("its pod is gone".into(), Health::Bad)];
-        Self { lines, health: Health::Missing, ..Self::titled(None, None, "", address.to_owned()) }
+        Self { aside, lines, health: Health::Missing, ..Self::titled(None, None, "", address.to_owned()) }
     }
 
     pub fn of_visitors(flow: &Flow) -> Self {
