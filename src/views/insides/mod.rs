@@ -70,6 +70,13 @@ fn Insides() -> impl IntoView {
             request_animation_frame(move || motion::grow(&host, origin));
         }
     });
+    // On a phone, the map that leads to another component is at the bottom.
+    Effect::new(move || {
+        component.with(|_| ());
+        if let Some(host) = host.get() {
+            host.set_scroll_top(0);
+        }
+    });
     keep_focus(host, move || {
         inside.report.track();
         inside.target.track();

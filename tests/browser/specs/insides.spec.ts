@@ -93,7 +93,7 @@ test('an example goes stage by stage, and gives way to what you do', { tag: '@ga
   await expect(site.inside).not.toContainText('An example');
 
   await onMap(page, 'kubelet').press('Enter');
-  await expect(site.inside.getByRole('table', { name: 'Pods on this node' }).getByRole('img', { name: 'Ready: done' })).not.toHaveCount(0);
+  await expect(picture).toContainText(/Volumes.*mounted.*Ready/);
 });
 
 test('a click opens an inside with an address, and Escape and Back return', async ({ site, page }) => {

@@ -1,6 +1,6 @@
 //! The control loops: what each wanted, what it saw, and what it did about the difference.
 
-use super::elements::{ago, cell, count, div, excerpt, span, table};
+use super::elements::{count, div, excerpt, span};
 use super::stages::{Stage, Station, Verdict, track};
 use super::{Node, Picture, icons};
 use crate::element::{button, el};
@@ -26,12 +26,12 @@ const COUNTING: [(&str, &str, &str); 12] = [
 ];
 /// This many of them are always shown, and the autoscaler once it has work. One more is whichever other loop has acted last.
 const ALWAYS_SHOWN: usize = 8;
-/// Passes that are this close to the latest one are shown as one chain of reactions.
+/// Passes that are this close to the latest one count as one chain of reactions.
 const CHAIN: u64 = 4 * SECOND;
 const DOTS_MAX: usize = 10;
 
 /// `selection` is the id of a pass, or the name of a controller.
-pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>, stage: usize) -> Picture {
+pub fn draw(manager: &ControlLoops, selection: Option<&str>, stage: usize) -> Picture {
     let latest = manager.loops.iter().filter_map(acted_at).max().unwrap_or(0);
     let is_recent = |it: &ControlLoop| acted_at(it).is_some_and(|at| at + CHAIN >= latest);
     let importance = |it: &&ControlLoop| {
@@ -56,13 +56,6 @@ pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>, stage: us
         .with("role", "group")
         .with("aria-label", "Controllers");
 
-    let reactions = loops.iter().filter(|it| is_recent(it));
-    let rows: Vec<Node> = reactions.filter_map(|it| row(it, now, it.name == shown.name)).collect();
-    let columns = ["Controller", "Object", "Wanted", "Saw", "So it", "When"];
-    // The table can scroll, and has no button that would let the keyboard do so.
-    let chain =
-        (is_recent(shown) && rows.len() > 1).then(|| table("Chain of reactions", &columns, rows).with("tabindex", "0"));
-
     let pass = shown.pass.as_ref().filter(|_| shown.is_enabled);
     let lead_in = pass.map_or_else(Vec::new, |pass| lead_in(shown, pass));
     let stage = Stage::new(stage, &lead_in);
@@ -72,7 +65,7 @@ pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>, stage: us
     };
 
     Picture {
-        body: div("in-loops", vec![choices, decision]).kids_after(chain),
+        body: div("in-loops", vec![choices, decision]),
         lead_in,
         sentence: sentence(shown),
         is_trouble: shown.pass.as_ref().is_some_and(|pass| pass.error.is_some()),
@@ -124,21 +117,6 @@ fn choice(control_loop: &ControlLoop, is_shown: bool) -> Node {
 
     let choose = super::Action::ChooseController(control_loop.name.clone());
     button("in-choice", choose, &format!("{}{state}", title(control_loop))).with("aria-pressed", &is_shown.to_string())
-}
-
-fn row(control_loop: &ControlLoop, now: u64, is_shown: bool) -> Option<Node> {
-    let pass = control_loop.pass.as_ref()?;
-    let number =
-        |pick: fn(Comparison) -> usize| telling_comparison(pass).map(|it| pick(it).to_string()).unwrap_or_default();
-
-    Some(el("tr", if is_shown { "in-shown" } else { "" }).kids(vec![
-        el("th", "in-clipped").with("scope", "row").text(title(control_loop)),
-        cell("in-clipped in-wide", object(pass)),
-        cell("", &number(|it| it.desired)),
-        cell("", &number(|it| it.current)),
-        cell(if pass.error.is_some() { "in-clipped of in-bad" } else { "in-clipped" }, &deeds(pass)),
-        cell("in-note in-wide", &ago(now, pass.at)),
-    ]))
 }
 
 /// The comparison of a pass, if it explains what the pass has done.

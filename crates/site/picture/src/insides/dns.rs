@@ -1,6 +1,6 @@
 //! A name passing the search domains of its client, as CoreDNS sees it: one query after another.
 
-use super::elements::{card, cell, count, div, qualified, span, table, table_row};
+use super::elements::{card, count, div, qualified, span};
 use super::stages::{Stage, Station, Verdict, Wire, fork, slot, track};
 use super::{Node, Picture, icons, selected};
 use crate::element::el;
@@ -9,7 +9,6 @@ use protocol::decisions::{DnsAnswer, DnsQuery, NameService, ObjectName};
 
 /// The queries of a lookup follow each other within this time.
 const LOOKUP_GAP: u64 = SECOND / 10;
-const RECORDS_MAX: usize = 8;
 
 pub fn draw(service: &NameService, selection: Option<&str>, stage: usize) -> Picture {
     let lookups = lookups(&service.queries);
@@ -91,14 +90,8 @@ fn records(service: &NameService, selection: Option<&str>, stage: usize) -> Pict
     ];
     let stations = track("", stations, Stage::new(stage, &lead_in), name);
 
-    let visible = service.records.iter().enumerate().skip(index / RECORDS_MAX * RECORDS_MAX).take(RECORDS_MAX);
-    let rows = visible.map(|(at, (it, address))| {
-        table_row(&pages[at], &it.name, at == index, vec![cell("in-clipped", &it.namespace), cell("", address)])
-    });
-    let all = table("Known Services", &[&count(pages.len(), "Service"), "Namespace", "Cluster IP"], rows.collect());
-
     Picture {
-        body: div("in-records", vec![stations, all]),
+        body: div("in-records", vec![stations]),
         lead_in,
         sentence: format!("Nobody has asked yet. A pod that asks for {name}.{namespace} gets the answer {address}."),
         shown: Some(pages[index].clone()),

@@ -59,28 +59,6 @@ pub fn card(class: &str, name: &str, detail: &str) -> Node {
     el("div", &format!("in-card {class}")).kid(el("strong", "").text(name)).kid(span("", detail))
 }
 
-/// A table that scrolls if the picture has no room for it. The first cell of each row is its heading.
-pub fn table(caption: &str, columns: &[&str], rows: Vec<Node>) -> Node {
-    let headings = columns.iter().map(|column| el("th", "").with("scope", "col").text(column)).collect();
-    let table = el("table", "")
-        .with("aria-label", caption)
-        .kid(el("thead", "").kid(el("tr", "").kids(headings)))
-        .kid(el("tbody", "").kids(rows));
-    div("in-more", vec![table])
-}
-
-/// A row of a [`table`], whose heading is the button that shows it.
-pub fn table_row(id: &str, name: &str, is_shown: bool, cells: Vec<Node>) -> Node {
-    let mut row = el("tr", if is_shown { "in-shown" } else { "" });
-    row.kids.push(el("th", "").with("scope", "row").kid(selector("in-name", id, name, is_shown)));
-    row.kids.extend(cells);
-    row
-}
-
-pub fn cell(class: &str, text: &str) -> Node {
-    el("td", class).text(text)
-}
-
 /// A button that shows another decision.
 pub fn selector(class: &str, id: &str, text: &str, is_shown: bool) -> Node {
     let tail = text.char_indices().nth_back(TAIL_LENGTH - 1).filter(|_| text.chars().count() > SHORT_NAME_MAX);

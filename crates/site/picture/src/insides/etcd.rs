@@ -83,7 +83,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture
         None => finished(store, shown, stage),
     };
     let command = pending.is_none().then(|| read_button(store, shown));
-    let rows = [way].into_iter().chain(command).chain([title, lanes]).collect();
+    let rows = [way].into_iter().chain(command).chain([div("in-history", vec![title, lanes])]).collect();
 
     let sentence = match pending {
         Some(_) => "A write is on its way. It gets a revision once a majority of the members has it.".into(),

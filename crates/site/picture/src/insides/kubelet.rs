@@ -1,9 +1,8 @@
 //! The pods of a kubelet on their way from volumes to readiness.
 
-use super::elements::{ago, count, div, duration, excerpt, is_system, qualified, span, table, table_row};
+use super::elements::{ago, count, div, duration, excerpt, is_system, qualified, span};
 use super::stages::{Sign, Stage, Station, Verdict, track};
 use super::{Node, Picture, icons, selected};
-use crate::element::el;
 use protocol::decisions::{PodProgress, PodStep, PodWorkers, ProbeResults, Report};
 
 /// Each step with its name, its question, and its result.
@@ -14,7 +13,6 @@ const STEPS: [(PodStep, Sign, &str); 5] = [
     (PodStep::Start, ["Start", "Its containers", icons::PLAY], "started"),
     (PodStep::Readiness, ["Ready", "Its probes", icons::PULSE], "reported"),
 ];
-const ROWS_MAX: usize = 8;
 
 pub fn draw(kubelet: &PodWorkers, report: &Report, is_live: bool, selection: Option<&str>, stage: usize) -> Picture {
     let Report { now, is_past, .. } = *report;
@@ -42,15 +40,8 @@ pub fn draw(kubelet: &PodWorkers, report: &Report, is_live: bool, selection: Opt
         let verdict = verdict(shown, *step);
         Station::saying(*words, verdict, if verdict == Verdict::Passed { result } else { outcome(shown, verdict) })
     });
-    let stations = track("", stations.collect(), Stage::new(stage, &lead_in), &shown.pod.name);
-
-    let visible = pods.iter().enumerate().skip(index / ROWS_MAX * ROWS_MAX).take(ROWS_MAX);
-    let title = match visible.len() < pods.len() {
-        true => format!("{} of {} here", visible.len(), count(pods.len(), "pod")),
-        false => format!("{} here", count(pods.len(), "pod")),
-    };
-    let rows = visible.map(|(at, pod)| row(pod, now, is_live, at == index)).collect();
-    let all = table("Pods on this node", &[&title, "Steps", "State and probes"], rows);
+    let stage = Stage::new(stage, &lead_in);
+    let stations = track("", stations.collect(), stage, &shown.pod.name);
 
     let heartbeat = span(
         "in-note in-heartbeat",
@@ -62,7 +53,7 @@ pub fn draw(kubelet: &PodWorkers, report: &Report, is_live: bool, selection: Opt
     );
 
     Picture {
-        body: div("in-kubelet", vec![stations, all, heartbeat]),
+        body: div("in-kubelet", vec![stations, state(shown, now, is_live, stage), heartbeat]),
         lead_in,
         sentence: if kubelet.has_runtime {
             sentence(pods[index])
@@ -130,19 +121,8 @@ fn lead_in(pod: &PodProgress) -> Vec<String> {
     passed.map(|(_, sentence)| sentence).collect()
 }
 
-fn row(pod: &PodProgress, now: u64, is_live: bool, is_shown: bool) -> Node {
-    let tick = |(step, [name, ..], _): (PodStep, Sign, &str)| {
-        let verdict = verdict(pod, step);
-        let (class, sign) = match verdict {
-            Verdict::Passed => ("in-good", "✓"),
-            Verdict::Failed => ("in-bad", "✕"),
-            Verdict::Open => ("", "…"),
-            Verdict::Skipped => ("in-missing", ""),
-        };
-        let words = format!("{name}: {}", outcome(pod, verdict));
-        span(&format!("in-tick {class}"), sign).with("role", "img").with("aria-label", &words).with("title", &words)
-    };
-
+/// What the kubelet is doing about a pod, with its restarts and its probes.
+fn state(pod: &PodProgress, now: u64, is_live: bool, stage: Stage) -> Node {
     let mut state = vec![match &pod.obstacle {
         Some(obstacle) => span("of in-bad", &obstacle.reason),
         None => span("", activity(pod.step)),
@@ -155,12 +135,11 @@ fn row(pod: &PodProgress, now: u64, is_live: bool, is_shown: bool) -> Node {
             .map(|at| span("", &format!("next check in {}", duration(at - now)))),
     );
     for probe in pod.probes.iter().filter(|probe| probe.streak > 0) {
-        let (class, result) = if probe.failure.is_some() { ("of in-bad", "fails") } else { ("in-wide", "passes") };
+        let (class, result) = if probe.failure.is_some() { ("of in-bad", "fails") } else { ("", "passes") };
         state.push(span(class, &format!("{} {result}", probe.kind)));
     }
 
-    let cells = vec![el("td", "").kids(STEPS.map(tick).into()), el("td", "in-state").kids(state)];
-    table_row(&qualified(&pod.pod), &pod.pod.name, is_shown, cells)
+    div(if stage.is_last() { "in-state" } else { "in-state is-ahead" }, state)
 }
 
 fn sentence(pod: &PodProgress) -> String {

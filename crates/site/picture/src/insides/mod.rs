@@ -7,6 +7,7 @@ mod elements;
 mod etcd;
 mod icons;
 mod kubelet;
+mod names;
 pub mod profile;
 mod proxy;
 mod runtime;
@@ -79,7 +80,7 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
     let focused = report.target.focus.as_ref().and_then(|focus| focused_id(report.decisions.as_ref()?, focus));
     let selection = selection.or(focused.as_deref());
 
-    Some(match report.decisions.as_ref()? {
+    let mut picture = match report.decisions.as_ref()? {
         Decisions::Kubelet(_) | Decisions::Runtime(_) | Decisions::Proxy(_) if report.process.as_ref()?.is_node_off => {
             return None;
         }
@@ -93,12 +94,14 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
         Decisions::ApiServer(requests) => api_server::draw(requests, report, selection, stage),
         Decisions::Etcd(revisions) => etcd::draw(revisions, selection, stage),
         Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, is_live, selection, stage),
-        Decisions::Controllers(loops) => controllers::draw(loops, report.now, selection, stage),
+        Decisions::Controllers(loops) => controllers::draw(loops, selection, stage),
         Decisions::Kubelet(workers) => kubelet::draw(workers, report, is_live, selection, stage),
         Decisions::Runtime(state) => runtime::draw(state, selection, stage),
         Decisions::Proxy(rules) => proxy::draw(rules, selection, stage),
         Decisions::Dns(names) => dns::draw(names, selection, stage),
-    })
+    };
+    names::shorten(&mut picture);
+    Some(picture)
 }
 
 /// The id of the decision that a focus selects.

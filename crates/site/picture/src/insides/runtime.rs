@@ -1,6 +1,6 @@
 //! The images of a node, and its sandboxes with their containers.
 
-use super::elements::{card, cell, count, div, is_system, not_shown, qualified, span, table, table_row};
+use super::elements::{card, count, div, is_system, not_shown, qualified, span};
 use super::icons::{self, icon};
 use super::stages::{Stage, slot, traveler};
 use super::{Node, Picture, selected};
@@ -12,7 +12,6 @@ const IMAGE: usize = 1;
 const CONTAINER: usize = 2;
 
 const IMAGES_MAX: usize = 3;
-const SANDBOXES_MAX: usize = 8;
 
 pub fn draw(runtime: &RuntimeState, selection: Option<&str>, stage: usize) -> Picture {
     if runtime.sandboxes.is_empty() {
@@ -32,14 +31,8 @@ pub fn draw(runtime: &RuntimeState, selection: Option<&str>, stage: usize) -> Pi
     let stage = Stage::new(stage, &lead_in);
     let newest = shown.containers.last();
 
-    let visible = sandboxes.iter().enumerate().skip(index / SANDBOXES_MAX * SANDBOXES_MAX).take(SANDBOXES_MAX);
-    let part = if sandboxes.len() > visible.len() { format!("{} of ", visible.len()) } else { String::new() };
-    let title = format!("{part}{} here", count(sandboxes.len(), "pod"));
-    let rows = visible.map(|(at, it)| row(it, at == index)).collect();
-    let all = table("Sandboxes on this node", &[&title, "Address", "Containers"], rows);
-
     Picture {
-        body: div("in-runtime", vec![div("in-yard", vec![sandbox(shown, stage), shelf(runtime, shown, stage)]), all]),
+        body: div("in-runtime", vec![div("in-yard", vec![sandbox(shown, stage), shelf(runtime, shown, stage)])]),
         lead_in,
         sentence: sentence(shown),
         is_trouble: newest.and_then(|container| container.exit_code).is_some_and(|code| code != 0),
@@ -123,12 +116,6 @@ fn sandbox(sandbox: &SandboxState, stage: Stage) -> Node {
             div("in-containers", latest_attempts(sandbox).map(container).chain(placeholder).collect()),
         ],
     )
-}
-
-fn row(sandbox: &SandboxState, is_shown: bool) -> Node {
-    let containers: Vec<String> = latest_attempts(sandbox).map(|it| format!("{} {}", it.name, state(it))).collect();
-    let cells = vec![cell("", address(sandbox)), cell("in-clipped", &containers.join("; "))];
-    table_row(&qualified(&sandbox.pod), &sandbox.pod.name, is_shown, cells)
 }
 
 fn network(sandbox: &SandboxState) -> String {

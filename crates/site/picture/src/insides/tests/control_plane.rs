@@ -245,7 +245,10 @@ fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
     let picture = scaling(None);
 
     assert_looks_like("controllers", &picture);
-    assert_shows(&picture, &["web 5 3 updated 1 ReplicaSet", "web-1 5 3 created 2 pods", "Deployment ReplicaSet Job"]);
+    assert_shows(
+        &picture,
+        &["What should be? 5 pods", "What is there? 3 pods", "created 2 pods", "Deployment ReplicaSet Job"],
+    );
     assert_eq!(picture.lead_in[1], "It counts what is there, and finds 3 pods. That is 2 too few.");
     assert_eq!(picture.sentence, "The ReplicaSet controller wanted 5 pods for web-1 and saw 3, so it created 2 pods.");
 }

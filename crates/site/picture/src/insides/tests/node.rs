@@ -26,9 +26,9 @@ fn the_kubelet_puts_a_pod_in_trouble_before_newer_ones() {
     let picture = kubelet(vec![stuck, pod("web", PodStep::Ready)]);
 
     assert_looks_like("kubelet", &picture);
-    assert_shows(&picture, &["typo ✓ ✓ ✕ ImagePullBackOff next check in 20 s web ✓ ✓ ✓ ✓ ✓ ready", "Lease 5 s ago"]);
+    assert_shows(&picture, &["ImagePullBackOff next check in 20 s", "Lease 5 s ago"]);
     assert_eq!(place_of_traveler(&picture.body, "in-station").as_deref(), Some("typo ✕ Image Its program fails"));
-    assert!(with_class(&picture.body, "in-tick")[2].attributes.contains(&("aria-label", "Image: fails".into())));
+    assert_eq!(picture.pages, ["default/typo", "default/web"]);
     assert_eq!(picture.sentence, "The kubelet cannot get an image for typo: nginx:nope: not found");
     assert!(picture.is_trouble);
 }
@@ -83,7 +83,7 @@ fn the_containers_of_a_sandbox_share_its_address() {
 #[test]
 fn the_runtime_only_shows_the_latest_attempt_of_a_container() {
     let restarted = runtime(&[("app", 0, Some(1)), ("app", 1, None)]);
-    assert_shows(&restarted, &["10.244.1.5 app running, after 1 restart"]);
+    assert_shows(&restarted, &["Containers app running, after 1 restart"]);
     assert!(restarted.sentence.starts_with("The runtime replaced app with a new container."));
     assert!(!restarted.is_trouble);
 
