@@ -6,7 +6,7 @@ use super::{
     labels::{BOLD, SMALL, width},
     layout::{Picture, Point, Rect, along, distance, legs},
     routes::Routes,
-    schedule::{Schedule, Slot, is_heartbeat},
+    schedule::{Schedule, Slot, has_words, is_heartbeat},
     shapes::{path_at, rect, sender, text},
 };
 use crate::base::{
@@ -16,7 +16,7 @@ use crate::base::{
 };
 use leptos::prelude::document;
 use picture::press::{Control, Node};
-use protocol::{Part, Visit, WireFate, WireKind, WireMessage};
+use protocol::{Visit, WireFate, WireKind, WireMessage};
 use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::Element;
@@ -215,13 +215,6 @@ impl Packets {
             dom::after(frame as i32, move || packets.tick());
         }
     }
-}
-
-/// Whether a message is shown with its words: the requests of the learner, and those of components for a change.
-fn has_words(message: &WireMessage) -> bool {
-    let is_change = message.gist.is_change && matches!(Family::of(&message.to), Family::ApiServer | Family::Balancer);
-    let is_wanted = message.from == Part::Learner || is_change && Family::of(&message.from) != Family::Balancer;
-    message.kind == WireKind::Request && is_wanted && !message.gist.words.is_empty()
 }
 
 /// Where the words of a message stop: on the label of its arrow, which they replace for a moment, or else halfway.

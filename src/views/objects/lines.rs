@@ -7,7 +7,7 @@ use crate::base::{
 use leptos::prelude::document;
 use picture::arrows::head;
 use picture::layout::{Point, Rect};
-use picture::objects::geometry::{Course, are_neighbours, at, branch, call, course};
+use picture::objects::geometry::{Course, anchor, are_neighbours, at, branch, call, course, within};
 use protocol::objects::{Flight, Link, LinkState};
 use web_sys::Element;
 
@@ -80,17 +80,17 @@ impl Lines {
 fn between(from: u64, to: u64, state: LinkState, cards: &Cards) -> Option<Course> {
     let (from, to, origin) = (cards.get(from)?, cards.get(to)?, cards.origin);
     let around = |element: &Element, selector: &str| element.closest(selector).ok().flatten();
-    let mut target = dom::area(to).within(origin);
-    let source = dom::area(from).within(origin);
+    let mut target = within(dom::area(to), origin);
+    let source = within(dom::area(from), origin);
     // An image has no buttons.
     if source.w == 0.0 {
         return None;
     }
     if state == LinkState::Blocked {
-        let left = around(to, ".object-fence").map_or(target.x - 9.0, |fence| dom::area(&fence).within(origin).x);
+        let left = around(to, ".object-fence").map_or(target.x - 9.0, |fence| within(dom::area(&fence), origin).x);
         target = Rect { x: left, w: target.right() - left, ..target };
     }
-    let place = |element: &Element| dom::area(element).within(origin);
+    let place = |element: &Element| within(dom::area(element), origin);
     let is_used = [from, to].map(|end| around(end, ".object-uses").is_some());
     Some(
         match (
@@ -133,9 +133,9 @@ fn line(Course { start, way, end, heading: (dx, dy) }: &Course, state: LinkState
 /// The path of a request, and its end. Between two lines, it passes behind their card.
 fn way(flight: &Flight, cards: &Cards) -> Option<(String, Point)> {
     if let [only] = flight.path[..] {
-        let card = dom::area(cards.get(only)?).within(cards.origin);
-        let end = (card.right() + 9.0, card.anchor());
-        return Some((format!("M{}L{}", at((card.right(), card.anchor())), at(end)), end));
+        let card = within(dom::area(cards.get(only)?), cards.origin);
+        let end = (card.right() + 9.0, anchor(card));
+        return Some((format!("M{}L{}", at((card.right(), anchor(card))), at(end)), end));
     }
     let (mut path, mut last) = (String::new(), None);
     for (index, pair) in flight.path.windows(2).enumerate() {

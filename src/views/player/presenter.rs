@@ -52,7 +52,7 @@ fn Presenter() -> impl IntoView {
     let move_focus = move || match players.top() {
         _ if document().has_focus() != Ok(true) => {}
         Some(player) => player.focus(),
-        None => request_animation_frame(|| dom::focus_first(".diagram [tabindex='0']")),
+        None => request_animation_frame(|| dom::focus_first("#view-diagram [tabindex='0']")),
     };
     Effect::watch(move || is_on.get(), move |_, _, _| request_animation_frame(move || untrack(move_focus)), false);
 

@@ -72,7 +72,7 @@ fn spotlight(step: &StoryStep) -> Spotlight {
     let ends = step.wire.iter().flat_map(|message| [message.from.clone(), message.to.clone()]);
 
     let mut parts = Vec::new();
-    for part in step.about.iter().cloned().chain(objects).chain(leg).chain(ends) {
+    for part in step.about.iter().cloned().chain(actor(step)).chain(objects).chain(leg).chain(ends) {
         if !parts.contains(&part) {
             parts.push(part);
         }

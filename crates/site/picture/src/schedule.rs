@@ -60,8 +60,20 @@ pub fn is_routine(message: &WireMessage) -> bool {
     let is_plain = !is_heartbeat(message.kind)
         && !matches!(message.kind, WireKind::Vote | WireKind::VoteAnswer | WireKind::Snapshot);
     // A write to etcd does not say what it is for.
-    let is_news = message.gist.is_change && Family::of(&message.to) != Family::Etcd;
+    let is_news = message.gist.is_change && Family::of(&message.to) != Family::Etcd && !is_node_report(message);
     message.root == 0 && message.fate == WireFate::Carried && is_plain && !is_news
+}
+
+/// A kubelet repeats the status of its node even if nothing happens, and all the more during an outage.
+fn is_node_report(message: &WireMessage) -> bool {
+    Family::of(&message.from) == Family::Kubelet && message.gist.words.ends_with("nodes/status")
+}
+
+/// Whether a message is shown with its words: the requests of the learner, and those of components for a change.
+pub fn has_words(message: &WireMessage) -> bool {
+    let is_change = message.gist.is_change && matches!(Family::of(&message.to), Family::ApiServer | Family::Balancer);
+    let is_wanted = message.from == Part::Learner || is_change && Family::of(&message.from) != Family::Balancer;
+    message.kind == WireKind::Request && is_wanted && !message.gist.words.is_empty() && !is_node_report(message)
 }
 
 impl Schedule {

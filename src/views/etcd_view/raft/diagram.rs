@@ -21,7 +21,8 @@ fn MembersDiagram() -> impl IntoView {
     let shared = Shared::new(world, Signal::derive(move || !world.inside.is_page_hidden.get()));
 
     let below = NodeRef::<html::Div>::new();
-    let painted = use_painter(below, move || Some(surroundings::draw(&world.inside.watches.read())));
+    let painted =
+        use_painter(below, move || Some(surroundings::draw(&world.inside.watches.read(), &world.highlighted.read())));
     let select = move |event: MouseEvent| {
         if let Some(part) = painted.pressed(&event) {
             world.selected.set(Some(part));

@@ -75,7 +75,7 @@ fn a_cause_without_a_label_of_its_own_has_its_sentence() {
 
 #[test]
 fn an_exercise_hides_the_causes_that_a_note_shows() {
-    for (name, is_shown) in [("notes/taints", true), ("taints", false), ("incident/1", false), ("exam/1/1", false)] {
+    for (name, is_shown) in [("notes/taints", true), ("taints", false), ("incidents#1", false), ("exam/1/1", false)] {
         let (flags, steps) = Default::default();
         let lab = LabSetup {
             name: name.into(),

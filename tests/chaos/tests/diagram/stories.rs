@@ -156,7 +156,8 @@ fn faults_of(story: &str, frames: Vec<(String, [Drawing; 4])>) -> Vec<String> {
             for card in drawing.shapes().filter(|shape| shape.has_class("item")) {
                 let first = frames.iter().find_map(|(_, drawings)| drawings[size].shape(card.name));
                 if first.is_some_and(|first| first.bounds()[..2] != card.bounds()[..2]) {
-                    faults.push(format!("{story}: {} has moved in size {size}: {caption}", card.name));
+                    let (name, words) = (card.name, drawing.visible_words());
+                    faults.push(format!("{story}: {name} has moved in size {size}: {caption}\n  picture: {words}"));
                 }
             }
         }

@@ -136,7 +136,7 @@ fn arrow(parts: &[Part], name: &str) -> Result<Shape, String> {
     let (from, to) = name.split_once('>').ok_or("write `arrow FROM>TO: label`, without spaces around `>`")?;
     let (from, to) = (find(parts, from)?, find(parts, to)?);
     match (parts[from].area(), parts[to].area()) {
-        (Some(a), Some(b)) if !a.grown(SQUARE).overlaps(b) => Ok(Shape::Arrow { from, to }),
+        (Some(a), Some(b)) if !a.inset(-SQUARE).overlaps(b) => Ok(Shape::Arrow { from, to }),
         _ => Err(format!("`{name}` needs two boxes, groups or texts with at least one square between them")),
     }
 }

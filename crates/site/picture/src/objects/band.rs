@@ -200,7 +200,7 @@ impl<'a> Packer<'a> {
         for (card, [(width, _), _]) in self.choice.cards.iter().zip(&mut self.sizes) {
             match card.summary.part() {
                 Some(Part::Service { .. }) => *width = STEADY_SERVICE.0.min(room),
-                Some(_) if !card.summary.marks.is_empty() || card.summary.kind == "Deployment" => {
+                Some(_) if card.summary.counts_pods() => {
                     *width = draw::WIDTH_MAX.min(self.width);
                 }
                 _ => {}
@@ -311,7 +311,8 @@ impl<'a> Packer<'a> {
     fn steady_rows(&self) -> (Vec<usize>, Vec<Rect>) {
         let is_service = |index: usize| self.choice.cards[index].summary.kind == "Service";
         let is_traffic = |index: &usize| {
-            is_service(*index) || self.with(Form::Whole).any(|other| is_service(other) && self.is_tied(*index, other))
+            let is_tied = self.with(Form::Whole).any(|other| is_service(other) && self.is_tied(*index, other));
+            is_service(*index) || is_tied && !self.choice.cards[*index].summary.counts_pods()
         };
         let (mut order, mut below): (Vec<usize>, Vec<usize>) = self.with(Form::Whole).partition(is_traffic);
         let mut rects = self.rows(&order, self.width);

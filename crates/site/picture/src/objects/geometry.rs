@@ -22,18 +22,16 @@ pub struct Course {
     pub heading: Point,
 }
 
-impl Rect {
-    /// Its place within another one.
-    pub fn within(self, outer: Self) -> Self {
-        let [left, right] = [self.x, self.right()].map(|x| (x - outer.x).round());
-        let [top, bottom] = [self.y, self.bottom()].map(|y| (y - outer.y).round());
-        Self::new(left, top, right - left, bottom - top)
-    }
+/// The place of a card within another box.
+pub fn within(card: Rect, outer: Rect) -> Rect {
+    let [left, right] = [card.x, card.right()].map(|x| (x - outer.x).round());
+    let [top, bottom] = [card.y, card.bottom()].map(|y| (y - outer.y).round());
+    Rect::new(left, top, right - left, bottom - top)
+}
 
-    /// The height at which lines meet it.
-    pub fn anchor(self) -> f32 {
-        self.y + ((self.bottom() - self.y) / 2.0).min(ANCHOR)
-    }
+/// The height at which lines meet a card.
+pub fn anchor(card: Rect) -> f32 {
+    card.y + ((card.bottom() - card.y) / 2.0).min(ANCHOR)
 }
 
 /// Formats a point for a path.
@@ -43,7 +41,7 @@ pub fn at((x, y): Point) -> String {
 
 /// The line between two cards. Within a column, it runs along the left side, or the right one if `is_right`.
 pub fn course(from: Rect, to: Rect, is_right: bool) -> Course {
-    let (y, end_y) = (from.anchor(), to.anchor());
+    let (y, end_y) = (anchor(from), anchor(to));
     if from.right() <= to.x || to.right() <= from.x {
         let (x, end_x, sign) =
             if from.right() <= to.x { (from.right(), to.x, 1.0) } else { (from.x, to.right(), -1.0) };
@@ -84,7 +82,7 @@ pub fn are_neighbours(one: Rect, other: Rect) -> bool {
 /// The line from a card of one tier to a card of another, each given with its tier. It leaves on the right and arrives on
 /// the left, and passes above the tiers that are in its way.
 pub fn call((from, from_tier): (Rect, Rect), (to, to_tier): (Rect, Rect)) -> Course {
-    let (start, end) = ((from.right(), from.anchor()), (to.x, to.anchor()));
+    let (start, end) = ((from.right(), anchor(from)), (to.x, anchor(to)));
     let (out, into, above) = (from_tier.right() + CALL_LANE, to_tier.x - CALL_LANE, to_tier.y - 9.0);
     let corners = match (into - out).abs() < CALL_LANE {
         true => vec![start, (out, start.1), (out, end.1), end],
@@ -101,7 +99,7 @@ pub fn call((from, from_tier): (Rect, Rect), (to, to_tier): (Rect, Rect)) -> Cou
 
 /// The line from a card to one that it uses, below its frame and indented.
 pub fn branch(frame: Rect, to: Rect) -> Course {
-    let (x, end) = (frame.x + 8.0, (to.x, to.anchor()));
+    let (x, end) = (frame.x + 8.0, (to.x, anchor(to)));
     let way = format!("L{}Q{} {}L{}", at((x, end.1 - 5.0)), at((x, end.1)), at((x + 5.0, end.1)), at(end));
     Course { start: (x, frame.bottom()), way, end, heading: (1.0, 0.0) }
 }

@@ -97,6 +97,13 @@ impl Summary {
         self.part().into_iter().chain(self.lines.iter().filter_map(|line| Some(&line.inner.as_ref()?.0)))
     }
 
+    /// Whether it has marks for pods, or would if it were scaled up.
+    pub fn counts_pods(&self) -> bool {
+        !self.marks.is_empty()
+            || self.style == Some(Style::NAME_SERVER)
+            || matches!(self.kind.as_str(), "Deployment" | "StatefulSet" | "ReplicaSet")
+    }
+
     /// Any object, in the words of the view of the objects.
     pub fn of(card: &Card) -> Self {
         let protocol::Subject { kind, namespace, name } = &card.subject;
@@ -210,8 +217,9 @@ impl Summary {
             if unready > 0 {
                 words = format!("{} of {} ready", view.pods.len(), count(view.pods.len() + unready, "endpoint"));
             }
-            let selection =
-                look::selection(&facts.selector).filter(|_| sight.tells_labels || facts.endpoint_count == 0);
+            // Beside the visitors on a phone, the selector would cut off the numbers that a story is about.
+            let tells_labels = sight.tells_labels && !(sight.is_step && sight.is_visited(view));
+            let selection = look::selection(&facts.selector).filter(|_| tells_labels || facts.endpoint_count == 0);
             words = selection.map_or(words.clone(), |selection| format!("{selection}: {words}"));
             more = ports(facts);
             if !sight.is_brief || !matches!(facts.address, ServiceAddress::ClusterIp(_)) {

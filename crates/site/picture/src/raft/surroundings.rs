@@ -10,7 +10,8 @@ type Node = crate::element::Node<Part>;
 /// The maximum length of a label; the panel has the full text.
 const LABEL: usize = 27;
 
-pub fn draw(watches: &[WatchView]) -> Vec<Node> {
+/// `highlighted` are the parts that the page talks about.
+pub fn draw(watches: &[WatchView], highlighted: &[Part]) -> Vec<Node> {
     let mut sorted: Vec<&WatchView> = watches.iter().collect();
     sorted.sort_by_key(|watch| &watch.member);
 
@@ -22,7 +23,12 @@ pub fn draw(watches: &[WatchView]) -> Vec<Node> {
 
     let mut absent = el("p", "raft-outsiders").kid(el("span", "").text("Kubernetes, not running:"));
     for program in Program::CONTROL_PLANE.into_iter().chain(Program::ON_EVERY_NODE) {
-        absent.kids.push(button("raft-chip", program.all(), program.name()).with("data-component", program.name()));
+        let chip = button("raft-chip", program.all(), program.name()).with("data-component", program.name());
+        let mut place = el("span", "").kid(chip);
+        if highlighted.iter().any(|part| part.program() == Some(program)) {
+            place = place.with("data-forward", "");
+        }
+        absent.kids.push(place);
     }
     vec![watched, absent]
 }

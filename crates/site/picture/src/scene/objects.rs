@@ -43,8 +43,8 @@ pub(super) fn draw(scene: &Scene, run: &Run, heights: &mut Heights) -> Option<No
     sight.tells_labels = scene.shows_labels;
 
     let mut plan = if names_component(&scene.spotlight) {
-        let clusters = vec![run.cluster.members.iter().map(|member| member.name.clone()).collect()];
-        Planner::new(Ground { size: DIAGRAM, nodes: Some(nodes), clusters, ..Ground::default() }).plan(&sight)
+        let members = run.cluster.members.iter().map(|member| member.name.clone()).collect();
+        Planner::new(Ground { size: DIAGRAM, nodes, members, started: Vec::new(), assembled: None }).plan(&sight)
     } else {
         let width = if scene.sides.len() == 1 { WIDTH } else { HALF };
         Layout { sight: &sight, run, nodes, width }.plan(heights)
