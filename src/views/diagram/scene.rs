@@ -110,6 +110,10 @@ impl Stage {
     fn paint(&self) -> bool {
         let painted = self.with_plan(|plan, sight| {
             if let Some(drawing) = self.drawing.borrow_mut().as_mut().filter(|it| it.picture != plan.picture) {
+                // A story begins with another layout, in which the messages on their way would miss their arrows.
+                if sight.is_step && drawing.picture.placed != plan.picture.placed {
+                    self.packets.clear();
+                }
                 drawing.rearrange(plan.picture.clone());
                 self.marked.replace(None);
             }
