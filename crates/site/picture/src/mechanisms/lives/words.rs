@@ -127,7 +127,7 @@ fn traffic(service: &Front, has_trouble: bool, Shot { film, period, meets_goal, 
         return (Tone::Bad, "all requests fail".into());
     }
     if failed > 0 && (has_trouble || answers.last() == Some(&false)) {
-        return (Tone::Bad, format!("{failed} of {} fail", answers.len()));
+        return (Tone::Bad, format!("{} % fail now", (100 * failed).div_ceil(answers.len())));
     }
 
     match failures(&film.requests, period.from, period.shown).last() {
