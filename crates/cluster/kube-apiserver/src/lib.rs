@@ -54,6 +54,7 @@ mod webhook;
 mod write;
 
 pub use actor::ApiServer;
+pub use codec::is_undecodable;
 pub use config::Config;
 pub use gaps::RegistryGap;
 pub use meta::generated;

@@ -109,6 +109,9 @@ fn containers(case: &Case, component: &Component) -> Vec<Container> {
     all
 }
 
+/// The source files that the API server's log names for a value that it cannot read.
+const STORAGE_FILES: [&str; 2] = ["watcher.go", "cacher.go"];
+
 /// Whether a component works. One whose flags are wrong can run for a while before it exits.
 fn works(case: &Case, component: &Component) -> bool {
     let is_failing = || {
@@ -119,7 +122,10 @@ fn works(case: &Case, component: &Component) -> bool {
         }
         let Some(container) = containers(case, component).into_iter().next() else { return false };
         let is_new = case.scene.now().saturating_sub(container.started) < SETTLING * 1_000_000;
-        is_new && logs::lines(case, &component.node, &container.id).last().is_some_and(|line| logs::is_complaint(line))
+        // A server that complains about a stored value has started.
+        let is_fatal =
+            |line: &String| logs::is_complaint(line) && !STORAGE_FILES.iter().any(|file| line.contains(file));
+        is_new && logs::lines(case, &component.node, &container.id).last().is_some_and(is_fatal)
     };
     case.works(component) && (component.role != API_SERVER || !is_failing())
 }

@@ -150,7 +150,7 @@ impl<'a> Effect<'a> {
                 match &versions {
                     [None, None] => Vec::new(),
                     [None, Some(new)] => vec![Action::Created(new.into())],
-                    [Some(_), None] if after.as_ref().is_some_and(|value| crate::registry::is_junk(value)) => {
+                    [Some(_), None] if after.as_ref().is_some_and(|value| !crate::registry::is_encrypted(value)) => {
                         vec![Action::Changed(crate::changes::Change::Put(key.as_str().into()))]
                     }
                     [Some(old), None] => vec![Action::Deleted(old.into())],

@@ -15,14 +15,14 @@ pub struct Undecodable {
     pub etcdctl: crate::members::Etcdctl,
 }
 
-/// Whether a value is no object in any encoding.
-pub fn is_junk(value: &[u8]) -> bool {
-    !value.starts_with(ENCRYPTED) && kube_api::stored::read(value).is_none_or(|read| !read.is_object())
+/// Whether only the API server's keys can tell what a value holds.
+pub fn is_encrypted(value: &[u8]) -> bool {
+    value.starts_with(ENCRYPTED)
 }
 
 /// Explains that the API server cannot decode the value of a key, if that is so.
 pub fn undecodable(case: &mut Case, key: &str) -> Fault {
-    case.value(key).filter(|value| is_junk(value))?;
+    case.value(key).filter(|value| !is_encrypted(value) && kube_apiserver::is_undecodable(key, value))?;
 
     case.add(Undecodable { key: key.into(), etcdctl: crate::control_plane::etcdctl(case) });
     case.blame_key(key.as_bytes());

@@ -134,8 +134,12 @@ fn objects_that_etcdctl_has_changed_are_on_record() {
     let world = &mut front_page();
     enter(world, "etcdctl put /registry/configmaps/default/menu broken");
     check_why(world, "cannot decode|you wrote the key /registry/configmaps/default/menu");
+    check_tip(world, "kubectl get configmaps", "cannot decode");
     prepare(world, "why configmap/menu | grep 'cannot decode'");
+    enter(world, r#"etcdctl put /registry/configmaps/default/menu '{"apiVersion":"v1","kind":"Secret"}'"#);
+    check_why(world, "cannot decode");
     enter(world, "etcdctl del /registry/configmaps/default/menu");
+    enter(world, "kubectl get configmaps");
 
     enter(world, "etcdctl del /registry/services/specs/kube-system/kube-dns");
     wait(world, 10);

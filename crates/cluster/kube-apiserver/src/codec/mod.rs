@@ -70,6 +70,11 @@ impl<'a> Owner<'a> {
     }
 }
 
+/// Whether a key belongs to a resource, and this value, which is not encrypted, is no object of it.
+pub fn is_undecodable(key: &str, value: &[u8]) -> bool {
+    Owner::of(key).is_some_and(|owner| owner.decode(value, None).is_err())
+}
+
 /// Go replaces bytes that are not UTF-8.
 fn parse_json(bytes: &[u8]) -> Result<Value, String> {
     json::from_str(&String::from_utf8_lossy(bytes)).map_err(|error| json_words::syntax_error(bytes, &error.to_string()))

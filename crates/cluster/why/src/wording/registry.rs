@@ -13,7 +13,7 @@ impl Link for Undecodable {
     fn step(&self) -> Step {
         let Self { key, etcdctl } = self;
         let text = format!(
-            "The value of {key} in etcd is not an object, so the API server cannot decode it. Requests that read it \
+            "The value of {key} in etcd is not an object of its kind, so the API server cannot decode it. Requests that read it \
              fail, including lists, until you delete the key with etcdctl or put a valid value back."
         );
         show(text, format!("{etcdctl} get {key}"))
