@@ -25,6 +25,9 @@ test('each button tells its story, answers Why? and has a way back', { tag: '@ga
     await button(page, back).click();
     await expect(card(page)).toBeHidden(SLOW);
   }
+  // Until kubectl has worked again, `why` is about its failure in the last story.
+  await site.run('kubectl get deployment web -o name');
+  await expect(site.log.getByText('deployment.apps/web', { exact: true })).toBeVisible();
   expect((await site.outputOf('why')).join(' ')).toContain('finds no fault');
 });
 

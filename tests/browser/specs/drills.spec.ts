@@ -97,7 +97,7 @@ test('Today has the due drills, on the front page and at its former address', as
   await expect(page.getByRole('link', { name: /Repeat 2 things/ })).toBeVisible();
 
   await page.goto('review');
-  await expect(page.getByRole('region', { name: 'Your round' })).toContainText(/2 drills.*How Kubernetes works/);
+  await expect(page.getByRole('region', { name: 'Your round' })).toContainText(/2 drills.*One container/);
   expect(await violations(page)).toEqual([]);
   await page.getByRole('link', { name: /Try it without help/ }).click();
   await task(page, /^Store \w+ under the key/);
