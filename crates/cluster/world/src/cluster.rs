@@ -2,8 +2,8 @@
 
 use crate::{condition::Condition, messages, node::Node, pipe::Pipe, setup::WorldSetup};
 use etcd::server::{Config, Server};
-use etcd_api::Feature;
 use etcd_api::flags::{self, Settings};
+use etcd_api::{Feature, Release};
 use kube_runtime::{Msg, Placed};
 use machine_api::firewall::Firewall;
 use machine_api::node::{Request, Response, RuntimeVerb};
@@ -327,6 +327,7 @@ impl Cluster {
         };
         // Version 2 of the API is the reason to choose a release from before its deprecation.
         config.enable_v2 = config.has(Feature::ApiV2) && !config.has(Feature::ApiV2Deprecated);
+        config.pre_vote = Release::new(&config.version).server_default("pre-vote") != Some("false");
         if self.setup.kubernetes {
             // As in kubeadm's manifest. With the default, the log would grow to a hundred megabytes.
             config.snapshot_count = 10_000;

@@ -1,7 +1,7 @@
 //! The release of etcd that a session names, or does not name.
 
 use protocol::release::{ETCD_VERSION, KUBERNETES_MINOR, KUBERNETES_NEXT, KUBERNETES_VERSION};
-use protocol::{EtcdRelease, LabSetup, Nodes, Preparation, Session, Setup};
+use protocol::{EtcdRelease, Fault, Input, LabSetup, Nodes, Preparation, Session, Setup};
 use world::{World, WorldSetup};
 
 fn open(session: &Session) -> World {
@@ -76,4 +76,18 @@ fn only_a_node_of_a_session_without_a_release_restores_with_etcdctl() {
 
     let named = restore(Some(EtcdRelease::CURRENT));
     assert!(named.contains("unknown flag: --data-dir") && named.contains("No such file"), "{named}");
+}
+
+#[test]
+fn a_lone_survivor_only_raises_its_term_before_pre_vote_became_the_default() {
+    for (release, raises) in [(EtcdRelease::V3_3, true), (EtcdRelease::V3_4, true), (EtcdRelease::V3_5, false)] {
+        let mut world = open(&Session::fresh(1, Setup::Etcd { members: 3 }).with_etcd(Some(release)));
+        let before = world.members()[0].term;
+
+        for member in ["etcd-1", "etcd-2"] {
+            world.apply(&Input::Fault { component: member.into(), fault: Fault::Kill });
+        }
+        output(&mut world, "sleep 15");
+        assert_eq!(world.members()[0].term > before, raises, "{release:?}");
+    }
 }
