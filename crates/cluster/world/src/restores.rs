@@ -100,7 +100,10 @@ impl World {
         let change = self.data_changes.get(&member.node);
         let node = self.cluster.setup().nodes.name(self.cluster.machine_of(member));
 
-        let waiting = unused.iter().find(|restore| self.is_meant_for(member, &node, restore));
+        // Members on one machine each get a directory, which etcd names after the member.
+        let own_directory = format!("/{}.etcd", member.name);
+        let candidates = unused.iter().filter(|restore| self.is_meant_for(member, &node, restore));
+        let waiting = candidates.min_by_key(|restore| !restore.directory.ends_with(&own_directory));
         let restored = match waiting {
             Some(restore) => Some((&restore.directory, restore.revision)),
             None => change.and_then(|change| Some((&change.data_dir, change.revision?))),

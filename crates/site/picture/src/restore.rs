@@ -60,7 +60,7 @@ pub fn verdict(chain: &RestoreChain) -> String {
     } else if chain.breaks.is_empty() {
         format!("{etcd} serves the restored data.")
     } else {
-        format!("{etcd} still serves its old data.")
+        format!("{etcd} still runs with its old data.")
     }
 }
 
@@ -111,6 +111,6 @@ mod tests {
         let names: Vec<_> = stations(&plain).into_iter().map(|station| station.name).collect();
 
         assert_eq!(names, ["Snapshot", "Restored to", "--data-dir"]);
-        assert_eq!(verdict(&plain), "controlplane still serves its old data.");
+        assert_eq!(verdict(&plain), "controlplane still runs with its old data.");
     }
 }
