@@ -89,7 +89,9 @@ impl<'a> History<'a> {
 
     /// The track that the learner has chosen, or else the first with the note that they have opened last.
     pub fn followed(&self) -> Option<&'a Outline> {
-        self.chosen().or_else(|| self.home_of(&self.learning.last.as_ref()?.0))
+        // The overview is a door of the site, so reading it chooses nothing.
+        let last = self.learning.last.as_ref().filter(|(page, _)| page != lesson::site::ARCHITECTURE);
+        self.chosen().or_else(|| self.home_of(&last?.0))
     }
 
     /// The first track with a note or a trial. Labs have an order of their own, so they lead into no track.
@@ -168,7 +170,7 @@ impl<'a> History<'a> {
 
         if let Some((id, title)) = self.learning.last.as_ref().filter(|(id, _)| !is_in_track(id)) {
             let is_page = id.starts_with("notes/") || id.starts_with("labs/");
-            let is_unfinished = is_page && self.of_page(id) == Standing::New;
+            let is_unfinished = is_page && id != lesson::site::ARCHITECTURE && self.of_page(id) == Standing::New;
             // A look at another page does not lead away from a track, but work in it does.
             if is_unfinished && followed.is_none() || self.is_under_way(id) {
                 return self.resume(id, id, "Continue where you were", title);

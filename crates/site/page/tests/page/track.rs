@@ -357,3 +357,10 @@ fn what_an_earlier_release_has_finished_stays_finished() {
         assert!(summary("applications").starts_with("2 of "));
     });
 }
+
+#[test]
+fn a_look_at_the_overview_still_leads_to_the_essentials() {
+    with_history(&COURSE, &records("last notes/cluster-architecture Cluster architecture", ""), |history| {
+        assert_eq!(history.continuation().reason, "Start here");
+    });
+}
