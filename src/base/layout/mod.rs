@@ -208,6 +208,8 @@ impl Layout {
                 layout.view.set(layout.usual_view());
             }
         });
+        // The next page may have a task bar, which leaves no room for the picture below its text.
+        Effect::watch(move || router.route.get(), move |route, _, _| layout.below.set(router.is_foreign(route)), false);
         layout.follow_address();
         layout
     }
