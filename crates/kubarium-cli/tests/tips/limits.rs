@@ -56,6 +56,11 @@ fn a_failure_without_a_known_cause_is_admitted() {
 }
 
 #[test]
+fn a_capitalized_command_is_no_question() {
+    check_tip(&mut kubernetes(), "Kubectl get pod a", "lowercase");
+}
+
+#[test]
 fn a_complaint_in_words_is_answered_at_once() {
     prepare(&mut kubernetes(), "kubectl run lost --image=ngnix; sleep 5; why is my pod not running | grep ngnix");
 }

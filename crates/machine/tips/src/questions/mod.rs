@@ -57,6 +57,8 @@ pub fn explain(search: &Search<'_>, line: &Line) -> Option<Finding> {
             (is_sentence && (has_failed || words[0] == "who") && words != ["who", "am", "i"])
                 .then(|| answer(search, &words))
         }
+        // A phone capitalizes the first word, which has a tip of its own.
+        ["Etcdctl" | "Etcdutl" | "Kubectl" | "Kubeadm" | "Helm", ..] => None,
         _ => (has_failed && (is_unknown || runs.is_empty()) && shell::spelling::is_sentence(&words)).then(|| {
             let finding = answer(search, &words);
             match line.stage() {

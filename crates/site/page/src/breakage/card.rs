@@ -97,7 +97,10 @@ impl Card {
             }
             Ending::Refused(obstacle) => {
                 let text = format!("{} If you use a new cluster, your work in this one is kept.", obstacle.reason);
-                Script { steps: vec![Step { title: "Not in this cluster".into(), text, ..Step::default() }], ..script }
+                Script {
+                    steps: vec![Step { title: "The story cannot begin".into(), text, ..Step::default() }],
+                    ..script
+                }
             }
             Ending::Told(_) | Ending::Closed => script,
         }
