@@ -189,6 +189,7 @@ fn Views(
                     when=move || has_only_etcd.get()
                     fallback=move || view! { <Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () /> }
                 >
+                    <h2 class="visually-hidden">"The members of etcd"</h2>
                     <Lazy view=move || lazy_members_diagram(shows_diagram) fallback=|| () />
                 </Show>
             </OnceShown>
