@@ -1,4 +1,4 @@
-//! Requests and limits that a LimitRange has put into a pod. Whoever has asked for the pod has only set that off.
+//! Requests and limits that a LimitRange has put into a pod. The LimitRange is the cause, not whoever created the pod.
 
 use crate::case::Case;
 use crate::fields::SPEC;

@@ -135,7 +135,7 @@ pub enum Chart {
 /// A script whose current output is shown.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Watch {
-    /// If it is empty, the script stands in its place.
+    /// If it is empty, the script is shown instead.
     pub label: String,
     pub script: String,
 }
