@@ -26,6 +26,7 @@ test('each button tells its story, answers Why? and has a way back', { tag: '@ga
     await expect(card(page)).toBeHidden(SLOW);
   }
   // Until kubectl has worked again, `why` is about its failure in the last story.
+  expect((await site.outputOf('why')).join(' ')).toMatch(/etcd\s+on\s+controlplane\s+was\s+stopped/);
   await site.run('kubectl get deployment web -o name');
   await expect(site.log.getByText('deployment.apps/web', { exact: true })).toBeVisible();
   expect((await site.outputOf('why')).join(' ')).toContain('finds no fault');

@@ -261,6 +261,21 @@ impl Journal {
         self.add(at, By::Program, What::Fault { process: process.to_owned(), fault });
     }
 
+    /// A process that was stopped at a time, and has been started again since.
+    pub(crate) fn repaired_since(&self, at: u64) -> Option<&str> {
+        let mut stopped = SortedSet::new();
+        for deed in &self.deeds {
+            let What::Fault { process, fault } = &deed.what else { continue };
+            match fault {
+                Fault::Stop if deed.at <= at => _ = stopped.insert(process),
+                Fault::Restart if deed.at <= at => _ = stopped.remove(&process),
+                Fault::Restart if stopped.contains(&process) => return Some(process),
+                _ => {}
+            }
+        }
+        None
+    }
+
     /// Notes the loss of a member's disk.
     pub fn wipe(&mut self, at: u64, member: &str) {
         self.add(at, By::Setup, What::Wipe { member: member.to_owned() });

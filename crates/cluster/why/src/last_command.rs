@@ -7,7 +7,7 @@ use crate::exits::message;
 use crate::overview::Scope;
 use crate::verdict::{Fault, Verdict};
 use calendar::micros::SECOND;
-use machine_api::tips::{ConnectionCause, FailedConnection, FailedLine, LineState, Refusal, TypedLine};
+use machine_api::tips::{ConnectionCause, FailedConnection, FailedLine, LineState, Refusal, Setback, TypedLine};
 use protocol::Subject;
 
 /// How long a failure is news, in microseconds.
@@ -71,6 +71,14 @@ pub enum Cause {
         tool: &'static str,
         code: Option<i32>,
     },
+    /// A tool has failed while this process was stopped, which runs again.
+    PastOutage {
+        at: u64,
+        tool: &'static str,
+        process: String,
+    },
+    /// `etcdctl` has found no such key, and nothing shows that it has existed.
+    UnknownKey(String),
     /// The rules find nothing else.
     NothingElse(Scope),
 }
@@ -82,7 +90,7 @@ pub fn put_first(case: &mut Case, answers: &mut Vec<Answer>, scope: Scope) -> bo
     let mut fault = quiet_setback(case).or_else(|| explain(case));
     // Otherwise, one of the other answers is the likely cause.
     if fault.is_none() && is_alone {
-        fault = unexplained(case);
+        fault = unexplained(case).or_else(|| unknown_key(case));
     }
     let Some(verdict) = fault else { return false };
 
@@ -118,8 +126,29 @@ fn unexplained(case: &mut Case) -> Fault {
     if is_test || code.is_none() && ENDLESS.iter().any(has) {
         return None;
     }
-    case.add(Cause::Unexplained { at: line.started_at, tool, code });
+
+    let at = line.started_at;
+    match case.scene.journal().repaired_since(at) {
+        Some(process) => {
+            let is_member = case.scene.members().iter().any(|member| member.name == process && member.node == process);
+            let process = if is_member { format!("etcd on {process}") } else { process.to_owned() };
+            case.add(Cause::PastOutage { at, tool, process });
+        }
+        None => case.add(Cause::Unexplained { at, tool, code }),
+    }
     Some(Verdict::CommandFailed(line.text))
+}
+
+/// Your latest `etcdctl` has asked for a key that does not exist.
+fn unknown_key(case: &mut Case) -> Fault {
+    let line = case.scene.lines_after(0).into_iter().rfind(|line| line.etcd_reports.is_some())?;
+    let Some(Setback::NoKey(key)) = &line.etcd_setback else { return None };
+    if !is_news(case, &line) || case.value(key).is_some() {
+        return None;
+    }
+
+    case.add(Cause::UnknownKey(key.clone()));
+    Some(Verdict::NoKey(key.clone()))
 }
 
 /// Whether your last failed line has waited for the object with this name.

@@ -38,6 +38,16 @@ impl Link for Cause {
                 "You started {tool} at {}, and it was interrupted. Kubarium does not know what it was waiting for.",
                 clock(*at)
             )),
+            Self::PastOutage { at, tool, process } => say(format!(
+                "You started {tool} at {}, while {process} was stopped. That may be the cause. It has been started \
+                 since, so try the command again.",
+                clock(*at)
+            )),
+            Self::UnknownKey(key) => say(format!(
+                "etcdctl prints nothing for a missing key. It looks for exactly {}, so capitals and slashes count, and \
+                 only --prefix finds longer keys.",
+                quote(key)
+            )),
             Self::NothingElse(scope) => {
                 say(format!("Apart from this, nothing stands out in what Kubarium has examined: {}.", examined(*scope)))
             }

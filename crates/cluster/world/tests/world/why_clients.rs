@@ -53,7 +53,7 @@ fn it_begins_with_the_failed_command_until_that_works() {
     );
     check(world, &format!("{ETCDCTL} --cert me.crt --key peer.key get a"), "rejected|incompatible key usage");
 
-    let answer = check(world, &format!("{ETCDCTL} --cert peer.crt --key peer.key get a"), "finds no fault");
+    let answer = check(world, &format!("{ETCDCTL} --cert peer.crt --key peer.key put a 1"), "finds no fault");
     assert!(!answer.contains("Why did"));
 }
 
