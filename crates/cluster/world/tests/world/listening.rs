@@ -107,3 +107,12 @@ fn pods_answer_at_localhost_on_their_node() {
     run(world, "kubectl delete pod web");
     expect(world, &[("controlplane", "localhost:8088", "000")]);
 }
+
+#[test]
+fn a_header_of_busybox_wget_replaces_its_own() {
+    let world =
+        &mut with_pod("containers: [{name: c, image: busybox, args: [sleep, 1d]}, {name: s, image: traefik/whoami}]");
+    let text = run(world, "kubectl exec web -c c -- wget -qO- --header 'Host: shop.example' 127.0.0.1").text;
+
+    assert!(text.contains("Host: shop.example"), "{text}");
+}

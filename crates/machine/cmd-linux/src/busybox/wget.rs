@@ -78,7 +78,8 @@ async fn get(process: &Process, transport: &dyn Transport, options: &Options, ur
             };
             let address = addresses.into_iter().next().unwrap_or_default();
             tell(format!("Connecting to {authority} ({address}:{})\n", url.port));
-            let own = [("host".to_owned(), authority), ("user-agent".to_owned(), "Wget".to_owned())];
+            let mut own = vec![("host".to_owned(), authority), ("user-agent".to_owned(), "Wget".to_owned())];
+            own.retain(|(name, _)| !options.headers.iter().any(|(given, _)| given.eq_ignore_ascii_case(name)));
             let request = HttpRequest {
                 method: if options.body.is_some() { "POST" } else { "GET" }.into(),
                 target: url.target(),
