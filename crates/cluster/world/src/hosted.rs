@@ -16,6 +16,8 @@ const HAND_STARTED_MAX: usize = 16;
 const UNITS_MAX: usize = 100;
 
 const TOO_MANY: &str = "Kubarium runs at most 32 etcd members in containers: this one ends; remove another one first.";
+const KILLED: &str = "Kubarium ends this member at once, whatever the signal, while a real leader hands over to another \
+    member on SIGTERM. To start it again, select it in the picture.";
 
 /// What a program has received from its member. The key is the program's number.
 #[derive(Clone, Debug)]
@@ -99,6 +101,10 @@ impl World {
                 }
                 request => match (self.supervision, request) {
                     (Some(supervision), request) => (supervision.execute_order)(self, request),
+                    (None, MachineRequest::Ask { program, request: Request::Kill(pid), .. }) => {
+                        let answer = self.kill_member(pid);
+                        self.machine.notify(program, Event::Answer(answer));
+                    }
                     (None, MachineRequest::Ask { program, node, request }) => {
                         let answer = self.answer_of_members(&node, &request);
                         self.machine.notify(program, Event::Answer(answer));
@@ -125,6 +131,16 @@ impl World {
             }
             _ => None,
         }
+    }
+
+    /// Ends a member that was there from the start; `None` if none has this process id.
+    fn kill_member(&mut self, pid: u32) -> Option<Response> {
+        let name = self.cluster.members().iter().find(|member| number(member.node) == pid)?.name.clone();
+
+        self.journal.control(self.now(), &name, protocol::Fault::Kill);
+        self.kill(&name);
+        self.machine.notice(KILLED.to_owned());
+        Some(Response::Done)
     }
 
     fn linked(&self, program: u64) -> Option<NodeId> {

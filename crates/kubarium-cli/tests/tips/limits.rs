@@ -56,6 +56,37 @@ fn a_failure_without_a_known_cause_is_admitted() {
 }
 
 #[test]
+fn an_outage_that_has_ended_is_named() {
+    let world = &mut kubernetes();
+    prepare(world, "systemctl stop containerd; sleep 1");
+    enter(world, "crictl ps");
+    prepare(world, "sleep 1; systemctl start containerd");
+    wait(world, 60);
+
+    check_why(world, "container runtime controlplane was stopped|try the command again");
+}
+
+#[test]
+fn a_key_that_has_never_existed_gets_no_all_clear() {
+    let world = &mut etcd();
+    enter(world, "etcdctl put color red");
+    enter(world, "etcdctl get Color");
+
+    check_why(world, "Color|capitals");
+}
+
+#[test]
+fn a_signal_reaches_a_member_that_was_there_from_the_start() {
+    let world = &mut etcd();
+    prepare(world, "test $(pgrep -cx etcd) = 3");
+    enter(world, "kill -9 $(pgrep -f 'name etcd-[1]')");
+    wait(world, 10);
+
+    prepare(world, "test $(pgrep -cx etcd) = 2");
+    check_why(world, "etcd-1|kill -9");
+}
+
+#[test]
 fn a_capitalized_command_is_no_question() {
     check_tip(&mut kubernetes(), "Kubectl get pod a", "lowercase");
 }

@@ -168,6 +168,7 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
             let _ = os.files().write_executable(&format!("{directory}/{name}"), &Os::executable_image(name));
         }
     }
+    crate::system::reach_processes(os, &node.hosting);
     if setup.kubernetes {
         crate::logs::follow(os, &node.hosting);
         crate::system::follow(os, &node.hosting);

@@ -71,10 +71,14 @@ pub(crate) fn is_on_node_disk(files: &Files) -> bool {
     files.with(|files| files.disk().0 == NODE_DISK)
 }
 
-/// Connects the shell of a node to the processes and connections of its services.
+/// Lets `pgrep` and `kill` reach the processes outside a machine's shell.
+pub(crate) fn reach_processes(os: &Os, hosting: &Hosting) {
+    os.set_outside(Rc::new(Processes(hosting.services())));
+}
+
+/// Shows the processes and connections of a node's services in `/proc`.
 pub(crate) fn follow(os: &Os, hosting: &Hosting) {
     let (files, services) = (os.files(), hosting.services());
-    os.set_outside(Rc::new(Processes(services.clone())));
     let mirror = |refresh: fn(Files, Services) -> LocalBoxFuture<'static, ()>| {
         let (files, services) = (files.clone(), services.clone());
         Rc::new(move || refresh(files.clone(), services.clone()))
