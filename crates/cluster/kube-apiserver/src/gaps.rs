@@ -15,6 +15,7 @@ pub enum RegistryGap {
     Misplaced,
     OtherVersion,
     Addresses,
+    Custom,
 }
 
 impl RegistryGap {
@@ -48,7 +49,8 @@ impl RegistryGap {
         match owner {
             _ if owner.names_in(&key) != (object.namespace(), object.name()) => Some(Self::Misplaced),
             Owner::BuiltIn(resource) if has_other_version(resource, &put.value) => Some(Self::OtherVersion),
-            _ => Self::of_key(&key),
+            Owner::Custom { .. } => Some(Self::Custom),
+            Owner::BuiltIn(_) => Self::of_key(&key),
         }
     }
 
@@ -67,6 +69,10 @@ impl RegistryGap {
             Self::OtherVersion => {
                 "Kubarium reads this value as if it had the current API version, while a real API server converts its \
                  fields; use the apiVersion that kubectl shows."
+            }
+            Self::Custom => {
+                "Kubarium does not compare the kind in this value with that of its CustomResourceDefinition; if they \
+                 differ, a real API server can answer differently."
             }
             Self::Addresses => {
                 "Kubarium does not repair IPAddress objects after you change them or their Services in etcd, while a real \

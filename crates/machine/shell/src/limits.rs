@@ -65,7 +65,7 @@ impl Limit {
                  machine has no such limit: the rest is lost; write it to a file."
             }
             Self::Binary => {
-                "Kubarium's shell keeps only UTF-8 text from $( ), while a real one keeps every byte except zero: the \
+                "Kubarium's shell keeps only UTF-8 text from $( ) and read, while a real one keeps every byte except zero: the \
                  other bytes are replaced; keep binary data in a file or a pipe."
             }
             Self::Input => {
@@ -102,4 +102,12 @@ impl Limit {
             }
         }
     }
+}
+
+/// Bytes as the text that the shell can keep, with a notice if that changes them.
+pub(crate) fn text_of(bytes: Vec<u8>) -> String {
+    String::from_utf8(bytes).unwrap_or_else(|error| {
+        Limit::Binary.report();
+        String::from_utf8_lossy(error.as_bytes()).into_owned()
+    })
 }

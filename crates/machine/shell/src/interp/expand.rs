@@ -221,13 +221,7 @@ impl Shell {
         while bytes.last() == Some(&b'\n') {
             bytes.pop();
         }
-        Ok(match String::from_utf8(bytes) {
-            Ok(text) => text,
-            Err(error) => {
-                Limit::Binary.report();
-                String::from_utf8_lossy(error.as_bytes()).into_owned()
-            }
-        })
+        Ok(crate::limits::text_of(bytes))
     }
 
     /// The content of a redirected file.

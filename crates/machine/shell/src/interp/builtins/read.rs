@@ -4,6 +4,7 @@ use crate::grammar::is_name;
 use crate::interp::Ran;
 use crate::interp::io::Io;
 use crate::interp::shell::Shell;
+use crate::limits::text_of;
 use crate::os::future::{Either, LocalBoxFuture, race};
 
 type Future<'a> = LocalBoxFuture<'a, Ran>;
@@ -128,7 +129,7 @@ async fn take(input: &crate::io::Reader, options: &Reading) -> (String, bool) {
             break;
         }
     }
-    (String::from_utf8_lossy(&bytes).into_owned(), complete)
+    (text_of(bytes), complete)
 }
 
 /// Each character, with whether a backslash escaped it.
@@ -219,7 +220,7 @@ pub fn mapfile<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a
         } else {
             data = input.read_to_end(ALL_LIMIT).await.unwrap_or_default();
         }
-        let text = String::from_utf8_lossy(&data);
+        let text = text_of(data);
         let lines = text.split_inclusive(end).skip(number('s')).take(most);
         let lines = lines.map(|line| if options.has('t') { line.strip_suffix(end).unwrap_or(line) } else { line });
         let items: Vec<String> = lines.map(str::to_owned).collect();
