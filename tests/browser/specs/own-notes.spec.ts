@@ -97,6 +97,8 @@ test('a folder has contents, links and pictures, and fetches nothing', async ({ 
   await expect(page.getByText('Missing picture: a node')).toBeVisible();
   await button(page, 'Save and apply').click();
   await expect(site.log).toContainText('configmap/mine created');
+  await button(page, 'Save and apply').click();
+  await expect(site.log).toContainText(/-> '\S+\.\d+\.bak'/);
   expect(elsewhere).toEqual([]);
 
   await page.setViewportSize({ width: 320, height: 640 });

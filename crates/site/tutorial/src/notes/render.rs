@@ -286,10 +286,13 @@ impl Renderer<'_> {
             let action = self.action(Action::Run(script));
             format!("<button type=\"button\" class=\"button small\" {action}>{}</button>", escape(words))
         };
-        let saving = scripts::writing(name, &block.text);
+        // The notes share their cluster with the playground, so the file may be your own work.
+        let file = scripts::quoted(name);
+        let copying = format!("if [ -f {file} ]; then cp -v {file} {file}.$RANDOM.bak; fi");
+        let saving = format!("{copying}\n{}", scripts::writing(name, &block.text));
         let mut buttons = button(saving.clone(), &format!("Save as {name}"));
         if block.is_object() {
-            buttons += &button(format!("{saving}\nkubectl apply -f {}", scripts::quoted(name)), "Save and apply");
+            buttons += &button(format!("{saving}\nkubectl apply -f {file}"), "Save and apply");
         }
         format!("<div class=\"step-block\"><pre>{code}</pre>{buttons}</div>")
     }

@@ -175,10 +175,11 @@ fn a_manifest_can_be_saved_and_applied_but_an_excerpt_cannot() {
         read(text).actions.into_iter().filter_map(script).collect()
     };
     let pod = "```\n  apiVersion: v1\n  kind: Pod\n  metadata:\n    name: web\n```\n";
-    let saving = "cat > web.yaml <<'EOF'\napiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nEOF";
+    let saving = "if [ -f web.yaml ]; then cp -v web.yaml web.yaml.$RANDOM.bak; fi\n\
+        cat > web.yaml <<'EOF'\napiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nEOF";
 
     assert_eq!(scripts(pod), [saving.to_owned(), format!("{saving}\nkubectl apply -f web.yaml")]);
-    assert!(scripts(&format!("{pod}```\nkubectl create -f mine.yml\n```"))[0].starts_with("cat > mine.yml"));
+    assert!(scripts(&format!("{pod}```\nkubectl create -f mine.yml\n```"))[0].contains("cat > mine.yml"));
     assert_eq!(scripts("```yaml\nspec:\n  replicas: 2\n```"), [""; 0]);
 }
 
