@@ -119,3 +119,15 @@ test.describe('on a phone', () => {
     await expect(page.getByRole('listitem').filter({ hasText: '1 of 2 goals' })).toBeVisible();
   });
 });
+
+test('an editor hides the task bar, but not the question whether to end the exam', async ({ site, page }) => {
+  await site.open('exam');
+  await button(page, 'Start the exam').click();
+  await expect(site.input).toBeEditable({ timeout: 90_000 });
+  await site.answers();
+  await site.run('vi notes');
+  await expect(page.getByRole('region', { name: 'Your task' })).toBeHidden();
+
+  await button(page, 'End the exam').click();
+  await expect(button(page, 'Yes, end the exam')).toBeVisible();
+});

@@ -156,6 +156,14 @@ fn Actions() -> impl IntoView {
         _ => last.cloned().unwrap_or(Route::Notes),
     });
 
+    // An open editor would hide the task bar, and the question with it.
+    let is_finishing = link.select(Desk::is_finishing);
+    Effect::new(move || {
+        if is_finishing.get() {
+            crate::base::layout::mark_page("ending-exam");
+        }
+    });
+
     let search = move |_| dialogs.open(SiteDialog::Search { query: String::new() });
     let end = move |_| {
         if link.router.route.get_untracked() != Route::Exam {

@@ -17,6 +17,11 @@ impl Desk {
         }
     }
 
+    /// Whether the bar asks you to confirm the end.
+    pub fn is_finishing(&self) -> bool {
+        self.is_finishing
+    }
+
     fn task_bar(&self, exam: &Exam) -> Bar<Event> {
         let at = exam.at;
         let sheet = &exam.sheets[at];

@@ -58,15 +58,15 @@ impl Desk {
     /// The answer that this tab has to judge now, with the cluster of its question.
     pub fn handed_in(&self) -> Option<HandedIn> {
         let (_, at) = self.unscored().filter(|_| self.scorer == Scorer::ThisTab)?;
-        self.answer_at(at)
+        self.answer_at(at).filter(|answer| !answer.draft.is_empty())
     }
 
-    /// The answer to the question at a position of the latest attempt, if you have given one.
+    /// The answer to the question at a position of the latest attempt. Its draft is empty if you have given none.
     pub fn answer_at(&self, at: usize) -> Option<HandedIn> {
         let sheet = self.exams.last()?.sheets.get(at)?;
         let question = question_of(&sheet.task)?.to_owned();
         let draft = self.draft(at).to_owned();
-        (!draft.is_empty()).then_some(HandedIn { at, question, seed: sheet.seed, draft })
+        Some(HandedIn { at, question, seed: sheet.seed, draft })
     }
 
     pub(super) fn score_answer(&mut self, at: usize, mistakes: &[String], context: &Context<'_>) {

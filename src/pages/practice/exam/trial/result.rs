@@ -79,6 +79,11 @@ pub fn TrialResult() -> impl IntoView {
 fn AnswerResult(answer: HandedIn, sheet: Sheet) -> impl IntoView {
     let HandedIn { at, question, seed, draft } = answer;
     let is_solved = sheet.is_solved();
+    let result = match (is_solved, draft.is_empty()) {
+        (true, _) => "right",
+        (false, true) => "no answer",
+        (false, false) => "wrong",
+    };
     let is_unfolded = RwSignal::new(false);
     let toggle = move |event: web_sys::Event| {
         is_unfolded.set(event_target::<web_sys::Element>(&event).has_attribute("open"));
@@ -96,7 +101,7 @@ fn AnswerResult(answer: HandedIn, sheet: Sheet) -> impl IntoView {
                 <summary>
                     <span class="exam-number">{at + 1}</span>
                     <strong>{sheet.domain}</strong>
-                    <span class="quiet">{if is_solved { "right" } else { "wrong" }}</span>
+                    <span class="quiet">{result}</span>
                 </summary>
                 {review}
             </details>
