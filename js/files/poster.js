@@ -96,6 +96,9 @@ export async function introduce(part, place) {
     highlight(undefined);
   });
 
+  // A click elsewhere closes a popover, but the browser's Back button does not.
+  addEventListener('popstate', () => card.isConnected && card.hidePopover(), { once: true });
+
   if (part.closest('.poster')) followCluster(card);
   else card.classList.add('in-text');
 

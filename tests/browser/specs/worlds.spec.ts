@@ -34,13 +34,15 @@ test('another cluster is begun by keys alone, and the old one can be downloaded'
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
   await expect(button(page, 'Clusters')).toBeFocused();
-  await site.answers();
-  await site.leader(['etcd-0', 'etcd-1', 'etcd-2', 'etcd-3', 'etcd-4']);
-  expect(await site.outputOf('etcdctl get mine')).toEqual([]);
 
   const download = page.waitForEvent('download');
   await button(page, 'Download the old cluster').click();
   expect((await download).suggestedFilename()).toBe('kubarium-session.txt');
+
+  await site.answers();
+  await site.leader(['etcd-0', 'etcd-1', 'etcd-2', 'etcd-3', 'etcd-4']);
+  expect(await site.outputOf('etcdctl get mine')).toEqual([]);
+  await expect(button(page, 'Download the old cluster')).toBeHidden();
 });
 
 test('on a bare machine a downloaded etcd brings the first member', { tag: '@gate' }, async ({ site, page }) => {

@@ -40,6 +40,9 @@ impl<B: Browser> Cluster<'_, B> {
     /// Takes a line from the prompt. It waits for your earlier lines and for the command of a story, unless it
     /// `is_answer` to a question of the running program.
     pub fn enter(&mut self, line: String, is_answer: bool) {
+        // The old cluster stays in Your clusters, and on a phone the notice takes the picture's room.
+        self.state.notice.take_if(|notice| *notice == super::wording::started_fresh());
+
         let has_earlier_lines = self.queue.iter().any(|queued| queued.is_typed);
         let has_to_wait = has_earlier_lines || self.runs_story_command();
 
