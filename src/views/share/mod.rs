@@ -85,8 +85,8 @@ fn ShareDialog() -> impl IntoView {
         <Dialog class="search share" attr:aria-labelledby="share" on_close=move || dialogs.close()>
             <h2 id="share">"Share this cluster"</h2>
             <p class="quiet">
-                "The link and the file record what you typed and did. Anyone who opens them replays those \
-                inputs. After an update of the site, the results can differ: to \
+                "The link and the file record what you ran, saved and pressed, but no unsaved text in the editor. Anyone \
+                who opens them replays those inputs. After an update of the site, the results can differ: to \
                 keep your files and objects, export them in Your clusters."
             </p>
             <Show when=move || world.is_cut()>

@@ -93,7 +93,7 @@ test('a link restores the layout, the inside, its step and the pause', { tag: '@
   await expect(inside.locator('.player-caption')).toHaveText(caption);
   await expect(button(room, 'Play')).toBeVisible();
   await expect(room.getByRole('group', { name: 'Stories' })).toBeVisible();
-  await expect(room.getByText('Another cluster was opened')).toBeHidden();
+  await expect(room.getByText('You have opened your own copy')).toBeHidden();
 
   await inside.getByRole('button', { name: 'Present' }).click();
   await expect(button(room, 'Leave the presentation')).toBeVisible();

@@ -12,7 +12,7 @@ for (const name of NAMES) {
   test(`a link of an earlier release opens: ${name}`, { tag: '@gate' }, async ({ site, page }) => {
     const { fragment, see, seen } = JSON.parse(readFileSync(join(FOLDER, name), 'utf8'));
     await site.open(fragment);
-    await expect(page.getByRole('status', { name: 'About your cluster' })).toContainText('Another cluster was opened');
+    await expect(page.getByRole('status', { name: 'About your cluster' })).toContainText('You have opened your own copy');
     // A long session takes minutes to replay on a busy machine.
     await expect(site.input).toBeEditable({ timeout: 240_000 });
     await site.answers();

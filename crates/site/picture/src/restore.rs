@@ -58,7 +58,7 @@ pub fn verdict(chain: &RestoreChain) -> String {
     if chain.has_started_empty {
         format!("{etcd} found no data, and has started an empty cluster.")
     } else if chain.breaks.is_empty() {
-        format!("{etcd} serves the restored data.")
+        format!("{etcd} started with the data of your last restore.")
     } else {
         format!("{etcd} still runs with its old data.")
     }

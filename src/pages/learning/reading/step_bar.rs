@@ -155,7 +155,8 @@ fn use_examples(
     let example = |lesson::syllabus::Example { task, command, .. }| {
         view! {
             <p class="step-advice">
-                <strong>"Example: "</strong><Prose text=task />" "<code class="step-example" translate="no">{command}</code>
+                <strong>"Example: "</strong><Prose text=task.trim_end_matches('.').to_owned() />". "
+                <code class="step-example" translate="no">{command}</code>
             </p>
         }
     };

@@ -98,7 +98,7 @@ fn OutageClock(link: CaseLink) -> impl IntoView {
     let is_repaired = link.select(Case::is_repaired);
     view! {
         <p class="incident-clock" class:is-over=is_repaired role="timer" hidden=move || outage.get().is_none()>
-            {move || if is_repaired.get() { "Outage ended after " } else { "Outage " }}
+            {move || if is_repaired.get() { "Your check closed it after " } else { "Open for " }}
             <strong>{move || outage.get().map(|seconds| seconds_text(u64::from(seconds) * 1_000_000))}</strong>
         </p>
     }

@@ -19,7 +19,7 @@ pub fn date(days_ago: i32) -> u32 {
 /// The result of an incident, in a sentence that gives nothing away.
 pub fn result_text(Repair { outcome, named, has_seen_solution }: Repair<'_>) -> String {
     format!(
-        "Repaired in {} with {}{}, {named} of {} named.",
+        "Repaired and checked in {} with {}{}, {named} of {} named.",
         seconds_text(u64::from(outcome.seconds) * 1_000_000),
         count(outcome.commands, "command"),
         if has_seen_solution { " after a look at the solution" } else { "" },

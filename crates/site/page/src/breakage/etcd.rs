@@ -102,7 +102,7 @@ fn obstacle(story: EtcdStory, members: &[MemberView]) -> Option<Obstacle> {
     let (first, (state, cure)) = members.iter().find_map(|member| Some((member, ailment(member)?)))?;
     let alike = members.iter().filter(|member| ailment(member) == Some((state, cure)));
     let repair = Repair::Revive(alike.map(MemberView::part).collect(), cure);
-    Some(Obstacle::lasting(format!("{} {state}.", first.name)).with(repair))
+    Some(Obstacle::lasting(format!("This story begins with healthy members, but {} {state}.", first.name)).with(repair))
 }
 
 fn peer_url(member: usize) -> String {

@@ -86,7 +86,10 @@ pub(super) fn brought_back() -> Notice {
 }
 
 pub(super) fn opened(is_put_aside: bool) -> Notice {
-    with_aside("Another cluster was opened.", is_put_aside.then_some("Your previous one was put aside."))
+    with_aside(
+        "You have opened your own copy of this cluster.",
+        is_put_aside.then_some("Your previous one was put aside."),
+    )
 }
 
 pub(super) fn went_back(has_later_inputs: bool) -> Notice {

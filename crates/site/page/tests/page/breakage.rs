@@ -267,7 +267,7 @@ fn a_story_of_etcd_says_what_is_in_its_way() {
     for fault in [Fault::Kill, Fault::Pause, Fault::CutIncoming, Fault::SlowDisk, Fault::StopClock] {
         page.carry_out(Effect::Fault(Part::Member("etcd-2".into()), fault));
         let obstacle = refusal(page);
-        assert!(obstacle.reason.starts_with("etcd-2"), "{obstacle:?}");
+        assert!(obstacle.reason.contains("but etcd-2"), "{obstacle:?}");
 
         page.update_card(|card| card.repair = obstacle.repair);
         page.tell(Breakage::Etcd(EtcdStory::Write));
