@@ -14,6 +14,8 @@ use kube_types::{ContainerStateTerminated, ContainerStatus, Event, Typed};
 
 /// For this many seconds after a restart, a container that runs still counts as restarting.
 const SETTLING: u64 = 120;
+/// The reason for the end of a container that ran when its node went down. That is no fault of the container.
+const LOST_IN_REBOOT: &str = "Unknown";
 
 /// A container of a pod.
 #[derive(Clone)]
@@ -58,6 +60,7 @@ pub enum Pull {
 pub enum End {
     OutOfMemory,
     StartError,
+    Reboot,
     Probe(Probe),
     Success,
     Code(i64),
@@ -172,7 +175,7 @@ fn one(case: &mut Case, container: &Container) -> Fault {
         end(case, container, ended);
         if policy == "Never" { State::Failed } else { State::Restarting }.of(pod)
     } else if state.waiting().reason() == "CrashLoopBackOff"
-        || is_running && case.is_recent(last.finished_at(), SETTLING)
+        || is_running && case.is_recent(last.finished_at(), SETTLING) && last.reason() != LOST_IN_REBOOT
     {
         end(case, container, last);
         if status.restart_count() == 1 && is_running { State::Restarted } else { State::Restarting }.of(pod)
@@ -226,6 +229,8 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
         }
         container.blame_memory_limit(case);
         blame_program(case, container);
+    } else if end.reason() == LOST_IN_REBOOT {
+        case.about(container, Cause::Ended(End::Reboot));
     } else if end.reason() == "StartError" {
         case.about(container, Cause::Ended(End::StartError));
         case.about(container, Cause::RuntimeError(end.message().into()));

@@ -172,6 +172,8 @@ pub(super) struct Pull {
 pub(super) struct Runtime {
     /// By the pod's uid.
     pub(super) sandboxes: SortedMap<String, Sandbox>,
+    /// The last attempts before a reboot, by the pod's uid and their name, until a new sandbox takes them.
+    before_boot: SortedMap<(String, String), Container>,
     /// The number of sandboxes that it has created since the boot.
     sandboxes_made: u32,
     /// The pulled images, with their digests.
@@ -201,10 +203,29 @@ pub(super) struct Down {
 }
 
 impl Runtime {
-    /// Handles a reboot of the machine, after which only the images are left.
+    /// Handles a reboot of the machine. The disk has the images, the records of containers, and the last address.
     pub(super) fn reboot(&mut self) {
-        let images = std::mem::take(&mut self.images);
-        *self = Self { images, announced: self.announced.take(), ..Self::default() };
+        let Self { sandboxes, mut before_boot, images, announced, last_ip, .. } = std::mem::take(self);
+        for (uid, sandbox) in sandboxes {
+            for container in sandbox.containers {
+                before_boot.insert((uid.clone(), container.name.clone()), container);
+            }
+        }
+
+        *self = Self { before_boot, images, announced, last_ip, ..Self::default() };
+    }
+
+    /// Adds a container's attempt from before the reboot to its new sandbox. containerd cannot know how a running one
+    /// has ended (`internal/cri/server/restart.go`).
+    fn recall_attempt(&mut self, uid: &str, name: &str) {
+        let Some(sandbox) = self.sandboxes.get_mut(uid) else { return };
+        let Some(mut old) = self.before_boot.remove(&(uid.to_owned(), name.to_owned())) else { return };
+
+        if old.is_running(sandbox.made) {
+            old.end = Some((sandbox.made, 255));
+            old.reason = Some("Unknown");
+        }
+        sandbox.containers.push(Container { process: None, sockets: Vec::new(), sent: None, kill_at: None, ..old });
     }
 
     /// Whether it has been unavailable for longer than the kubelet tolerates (`pkg/kubelet/runtime.go`).
@@ -234,6 +255,13 @@ impl Runtime {
         self.sandboxes_made += 1;
         let sandbox = Sandbox { ip, is_ready: true, made: now, pid, pod: name, containers, allocated };
         self.sandboxes.insert(pod.uid().to_owned(), sandbox);
+
+        // Other pods begin again with their init containers, so each attempt only counts when the next one starts.
+        if pod.text("/spec/restartPolicy") == "Never" {
+            for spec in pod.list("/spec/initContainers").iter().chain(pod.list("/spec/containers")) {
+                self.recall_attempt(pod.uid(), spec["name"].text());
+            }
+        }
     }
 
     /// Addresses are assigned in turn, so that a released one is not reused immediately (`host-local`).
@@ -283,6 +311,7 @@ impl Runtime {
     /// Creates a container and starts it.
     pub(super) fn start(&mut self, now: Time, uid: &str, name: &str, image: &str, program: Program, chance: [u64; 4]) {
         let image_id = self.add_image(image);
+        self.recall_attempt(uid, name);
         let Some(sandbox) = self.sandboxes.get_mut(uid) else { return };
         let attempt = sandbox.last(name).map_or(0, |last| last.attempt + 1);
         let id: String = chance.iter().map(|part| format!("{part:016x}")).collect();

@@ -120,6 +120,7 @@ fn not_pulled(pull: &Pull, message: &str) -> String {
 fn ended(end: &End) -> String {
     match end {
         End::OutOfMemory => "was killed by the kernel, because it ran out of memory (OOMKilled)".into(),
+        End::Reboot => "ended when its node rebooted or lost power".into(),
         End::StartError => "cannot start its program".into(),
         End::Probe(probe) => format!("does not crash: the kubelet ends it, because its {probe} fails"),
         End::Success => "ends without an error, but the restartPolicy Always starts it again".into(),

@@ -291,6 +291,7 @@ impl Container<'_> {
         let subject = if self.is_init { "init container " } else { "" };
         match (end["reason"].text(), self.fatal_probe(end), end["exitCode"].as_i64()) {
             ("OOMKilled", ..) => because(CauseKind::OutOfMemory, format!("{subject}runs out of memory")),
+            ("Unknown", ..) => because(CauseKind::Exit, "its node rebooted"),
             ("StartError", ..) => because(CauseKind::Start, "its command cannot be started"),
             (_, Some(probe), _) => because(CauseKind::Liveness, format!("{probe} probe fails")),
             (_, None, Some(code)) => because(CauseKind::Exit, format!("{subject}exits with code {code}")),
@@ -302,6 +303,7 @@ impl Container<'_> {
         let end = self.status["lastState"].get("terminated")?;
         let words = match (end["reason"].text(), self.fatal_probe(end)) {
             ("OOMKilled", _) => "out of memory".into(),
+            ("Unknown", _) => "node rebooted".into(),
             (_, Some(probe)) => format!("{probe} probe failed"),
             (_, None) => format!("exit code {}", end["exitCode"]),
         };

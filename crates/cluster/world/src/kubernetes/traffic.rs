@@ -216,7 +216,7 @@ impl<'a> Request<'a> {
             (Fate::NoPod, _) => at_once(format!("No pod on {node} has the address {to}")),
             (Fate::Closed, _) => at_once(format!("No process listens on port {port} of {to}")),
             (_, Some((at, End::Refused))) => Some((at, Err(format!("{to} refuses the connection")))),
-            (Fate::Relayed(_), _) => silent(format!("The node with the address {to} does not answer")),
+            (Fate::Relayed(_), _) => silent(format!("The node that hosts {to} does not answer")),
             (Fate::Astray, _) => silent(format!("{node} has no rule and no route for {to}:{port}")),
             (_, Some((at, End::Timeout))) => Some((at, Err(format!("{to} does not answer in time")))),
             (Fate::Delivered(_) | Fate::Daemon | Fate::ApiServer, None) => None,
