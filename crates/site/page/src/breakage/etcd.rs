@@ -148,7 +148,10 @@ impl<T: Theater> Director<T> {
             return Err(Halt::Refused(obstacle));
         }
         if !self.members_reach(&are_in_sync).await? {
-            return Err(Halt::Refused(Obstacle::lasting("The members do not agree on a leader and a log.")));
+            // No member shows a cut between two of them, which a reload leaves behind in "Split the network".
+            let all = self.theater.members().iter().map(MemberView::part).collect();
+            let obstacle = Obstacle::lasting("The cluster does not agree on a leader and a log, and may be split.");
+            return Err(Halt::Refused(obstacle.with(Repair::Revive(all, Fault::Reconnect))));
         }
 
         let told = match story {
