@@ -247,6 +247,11 @@ impl Sheet {
         let command = self.typed.back()?.element.clone();
         let flow = self.root.closest(".flow").ok()??;
 
+        // Above a folded tip in a low console, the command would cover all of its output.
+        if tip.client_height() * 2 < flow.client_height() && command.client_height() * 3 > flow.client_height() {
+            return None;
+        }
+
         // A tall command would cover its tip.
         if command.client_height() * 2 > flow.client_height() {
             self.scroll_back_to(Some(&command));
