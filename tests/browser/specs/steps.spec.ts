@@ -186,3 +186,14 @@ test('you can pass a prediction, and the bar keeps the focus when its button goe
   await expect(get.locator('.verdict')).toBeEmpty();
   await expect(get.locator('.step-outcome')).toHaveJSProperty('open', false);
 });
+
+test('Do it for me first takes back a mistyped command that is in its way', async ({ site, page }) => {
+  await site.ready('notes/how-kubernetes-works');
+  await site.run('docker run -d --name hello -p 8080:80 gcr.io/google-samples/hello-app:1.0');
+  await expect(taskBar(page)).toContainText('has a typo');
+
+  await taskButton(page, 'Do it for me').click();
+  await expect(taskBar(page)).toHaveAttribute('data-state', 'done', { timeout: 60_000 });
+  await expect(site.log).not.toContainText('already in use');
+  await expect(site.input).toHaveValue('');
+});

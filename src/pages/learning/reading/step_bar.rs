@@ -17,6 +17,7 @@ use crate::views::hooks::{closest, in_next_frame};
 use crate::views::prose::{Prose, sentence_from};
 use crate::views::task_bar::TaskBar;
 use leptos::prelude::*;
+use page::cluster::Deed;
 use page::reading::{HelpStage, Judgment, Offer, Prediction, Steps};
 use page::task_bar::TaskState;
 use page::track::History;
@@ -84,6 +85,13 @@ pub fn StepBar(
                 read_on(step.place, layout, offer == Offer::ReadOn);
             }
             _ => {
+                if offer == Offer::Solve
+                    && let Some(deed) = world.latest_change()
+                    && step.place.element().text_content().is_some_and(|text| deed.is_in_the_way_of(&text))
+                {
+                    // Without its line, it does not return to the prompt.
+                    world.undo(Deed { line: None, ..deed });
+                }
                 if let Some(request) = offer.request(index) {
                     reading.ask(request);
                     layout.reveal_result();

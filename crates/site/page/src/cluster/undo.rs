@@ -27,6 +27,14 @@ impl Deed {
         Some(Self { input, label, line })
     }
 
+    /// Whether it creates what the text of a step creates, except for one word. The solution may then find its name or
+    /// its port taken. What you have made for yourself differs in more.
+    pub fn is_in_the_way_of(&self, step: &str) -> bool {
+        let Some(line) = &self.line else { return false };
+        let creates = matches!(line.split_whitespace().nth(1), Some("create" | "expose" | "install" | "run"));
+        creates && line.split_whitespace().filter(|word| !step.contains(word)).count() <= 1
+    }
+
     /// Whether it may have changed anything.
     pub fn is_change(&self) -> bool {
         !self.line.as_deref().is_some_and(only_looks)
