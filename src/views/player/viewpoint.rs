@@ -101,9 +101,19 @@ fn restore(linked: Viewpoint, is_restored: RwSignal<bool>) {
     let players = Players::from_context();
     let (playing, step) = (linked.playing, linked.step);
 
+    let router: Router = expect_context();
+    let page = router.route.get_untracked();
+
     let has_begun = RwSignal::new(false);
     Effect::new(move || {
-        if !has_begun.get_untracked() && world.phase.get() == Phase::Ready {
+        if is_restored.get_untracked() {
+            return;
+        }
+
+        // A story must not break the cluster of a page to which you have gone meanwhile.
+        if router.route.get() != page {
+            is_restored.set(true);
+        } else if !has_begun.get_untracked() && world.phase.get() == Phase::Ready {
             untrack(|| take_up(&linked, world, layout));
             has_begun.set(true);
             is_restored.set(step == 0);

@@ -78,3 +78,21 @@ test('on a phone, an inside tells what happens without it, with caption and pict
   await button(page, 'Look inside: scheduler').click();
   await expect(page.getByRole('region', { name: 'Inside the component' })).toContainText('stopped');
 });
+
+test('the story of an address stays behind if you leave before its cluster is ready', async ({ site, page }) => {
+  await site.ready('./');
+  await press(page, 'etcd');
+  await expect(page).toHaveURL(/\?/);
+
+  let release = () => {};
+  const hasLeft = new Promise<void>((resolve) => (release = resolve));
+  await page.context().route('**/kubarium-cluster-*.wasm', (route) => hasLeft.then(() => route.continue()));
+  await page.reload();
+  await expect(site.log).toBeAttached(SLOW);
+  await page.getByRole('link', { name: /Read the architecture/ }).first().click();
+  release();
+
+  await site.answers();
+  expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
+  await expect(card(page)).toBeHidden();
+});
