@@ -1,6 +1,6 @@
 //! Joins the stylesheets. They are separate files in `style/`, but the page cannot be painted before the last
 //! stylesheet has loaded, so the browser gets only one. Those for views that are opened later have `media="not all"`
-//! and form a second one, which does not block the page (`src/base/lazy.rs`).
+//! and form a second one, which does not block the page (`src/base/lazy.rs`). Nor does the one for printing.
 
 use anyhow::{Context, Result};
 use fnv1a::Fnv64;
@@ -10,7 +10,7 @@ use crate::build::fonts;
 use crate::build::minify::Minifier;
 use crate::build::postbuild::{read, write};
 
-/// The beginning of the second stylesheet's name.
+/// The beginning of the names of those that do not block the page.
 const LATER: &str = "style-later-";
 
 /// Joins the stylesheets that the page links to, in their order, into one file for each `media` in the folder `out`,
