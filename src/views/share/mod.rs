@@ -160,10 +160,7 @@ fn PutAside(
 ) -> impl IntoView {
     let world = ShareFacet::from_context();
     let dialogs = use_dialogs();
-    let size = match draft.entry.inputs {
-        1 => "It holds one input.".to_owned(),
-        count => format!("It holds {count} inputs."),
-    };
+    let size = format!("“{}” holds {}.", draft.entry.name, page::words::count(draft.entry.inputs, "input"));
 
     let draft = StoredValue::new_local(draft);
     let bring_back = move |_| match world.open_stored(draft.get_value()) {

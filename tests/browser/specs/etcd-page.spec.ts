@@ -9,7 +9,7 @@ test('the etcd playground tells a story without loading Kubernetes', { tag: '@ga
 
   await page.getByRole('button', { name: /^Kill the leader/ }).click();
   await playToEnd(player(page, 'Kill the leader'));
-  await expect(button(page, 'Start what is stopped')).toBeVisible({ timeout: 60_000 });
+  await expect(button(page, 'Start it again')).toBeVisible({ timeout: 60_000 });
   await expect(page.locator('#etcd-keys')).toContainText('new-leader');
   expect(await violations(page)).toEqual([]);
 

@@ -101,8 +101,10 @@ fn obstacle(story: EtcdStory, members: &[MemberView]) -> Option<Obstacle> {
 
     let (first, (state, cure)) = members.iter().find_map(|member| Some((member, ailment(member)?)))?;
     let alike = members.iter().filter(|member| ailment(member) == Some((state, cure)));
-    let repair = Repair::Revive(alike.map(MemberView::part).collect(), cure);
-    Some(Obstacle::lasting(format!("This story begins with healthy members, but {} {state}.", first.name)).with(repair))
+    let parts: Vec<Part> = alike.map(MemberView::part).collect();
+    let others = if parts.len() > 1 { format!(", like {} more", parts.len() - 1) } else { String::new() };
+    let reason = format!("This story begins with healthy members, but {} {state}{others}.", first.name);
+    Some(Obstacle::lasting(reason).with(Repair::Revive(parts, cure)))
 }
 
 fn peer_url(member: usize) -> String {

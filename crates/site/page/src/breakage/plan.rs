@@ -73,7 +73,8 @@ impl Repair {
             Self::Revive(_, Fault::Resume) => "Resume it",
             Self::Revive(_, Fault::Reconnect) => "Reconnect it",
             Self::Revive(_, Fault::NormalDisk) => "Repair the disk",
-            Self::Revive(..) | Self::StartProxies => "Start what is stopped",
+            Self::Revive(parts, _) if parts.len() > 1 => "Start them again",
+            Self::Revive(..) | Self::StartProxies => "Start it again",
             Self::ScaleDns(_) => "Start CoreDNS again",
         }
     }

@@ -69,7 +69,7 @@ fn ConsoleTask(began_at: u64, sheet: Sheet, at: usize, session: String) -> impl 
     Either::Right(view! {
         <Wording task seed=sheet.seed />
         <p class="quiet">
-            "A repair can take a minute to show, and a cluster stands still while you work on another task."
+            "A repair can take a minute to show, and a cluster stands still while you work in another one."
         </p>
         <OpenCluster began_at at session />
         {has_host.then(Help)}
