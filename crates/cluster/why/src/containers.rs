@@ -160,7 +160,13 @@ fn of(pod: &Object) -> Vec<Container> {
 
 /// The first fault among the containers of a pod.
 pub fn all(case: &mut Case, pod: &Object) -> Fault {
-    of(pod).iter().find_map(|container| one(case, container))
+    // What a working container complains about must not hide that its neighbor crashes.
+    let mut containers = of(pod);
+    containers.sort_by_key(|container| {
+        let status = container.status();
+        status.ready() && !case.is_recent(status.last_state().terminated().finished_at(), SETTLING)
+    });
+    containers.iter().find_map(|container| one(case, container))
 }
 
 fn one(case: &mut Case, container: &Container) -> Fault {
