@@ -10,7 +10,8 @@ use protocol::objects::{App, Card, Health, ObjectsView, PodGroup, Space, Workloa
 
 const ONLY_ETCD: &str =
     "This cluster has no Kubernetes, so it has no objects. Start a new cluster with Kubernetes to see them.";
-const NO_OBJECTS: &str = "There are no objects yet. They appear here as soon as an API server stores them in etcd.";
+const NO_OBJECTS: &str = "This view reads the objects from etcd, which is either stopped or has none yet. \
+    If it is stopped, its disk still has them: select etcd in the diagram to start it.";
 const STALE: &str = "etcd is not running. These are the objects that it had last.";
 
 /// The chain that an application is part of.

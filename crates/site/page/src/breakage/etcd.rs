@@ -313,7 +313,12 @@ impl<T: Theater> Director<T> {
         let (survivors, lost) = all.split_at(all.len() - majority(all.len()));
         let at = self.break_members(lost.to_vec(), Fault::Kill, Fault::Restart).await?;
         let title = format!("You lose {} of {} members", lost.len(), all.len());
-        self.say(at, title, "Just before, you stored too-late. Suppose that their disks are gone, too.", lost.to_vec());
+        self.say(
+            at,
+            title,
+            "Just before, you stored “too-late”. Suppose that their disks are gone, too.",
+            lost.to_vec(),
+        );
 
         self.read().await?;
         let at = self.enter(self.command(&format!("put {STORY_KEY} anyone --command-timeout 2s"), 0)).await?;
@@ -428,8 +433,10 @@ impl<T: Theater> Director<T> {
         let (at, ()) = elected.ok_or_else(|| Halt::Strayed("No other member has become the leader.".into()))?;
 
         let new = self.leader()?;
-        let text =
-            format!("A majority has voted for it. Term {} begins, and its first entry is an empty one.", new.term);
+        let text = format!(
+            "It began term {} as a candidate, and a majority voted for it. Its first entry is empty.",
+            new.term
+        );
         self.say(at, format!("{} wins the election", new.name), text, vec![new.part()]);
         self.read().await
     }

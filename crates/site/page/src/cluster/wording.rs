@@ -60,7 +60,7 @@ fn with_aside(change: &str, aside: Option<&str>) -> Notice {
 }
 
 pub(super) fn started_fresh() -> Notice {
-    with_aside("A new cluster was started.", Some("What you did in the one before was put aside."))
+    with_aside("A new cluster was started.", Some("The one before is in Your clusters."))
 }
 
 pub(super) fn own_cluster_of_page() -> Notice {
