@@ -216,6 +216,15 @@ test.describe('with a service worker', () => {
     await page.getByRole('radio', { name: /^keep its data/ }).check();
     await button(page, 'Check the answer').click();
 
+    // A quiz alone finishes a note in release 0.5, and later only marks it as seen. The length of a track can change.
+    const standing = async (at: typeof page) => {
+      const text = await at.getByText(/^\d+ of \d+ .*done/).first().innerText();
+      return { done: Number.parseInt(text), seen: Number(/(\d+) only seen/.exec(text)?.[1] ?? 0) };
+    };
+    await site.open('tracks/etcd');
+    const before = await standing(page);
+    expect(before.done + before.seen).toBe(1);
+
     await site.ready(`${ESSAY}#one-page`);
     await page.locator('.note-step').nth(16).getByRole('button', { name: 'Skip to here' }).click();
     await expect.poll(doneSteps, { timeout: 180_000 }).toHaveLength(16);
@@ -230,7 +239,7 @@ test.describe('with a service worker', () => {
     const later = new Site(await context.newPage());
     await later.open('tracks/etcd');
     await expectBuild(later.page, 'NEW');
-    await expect(later.page.getByText(/^1 of \d+ .*done/)).toBeVisible();
+    expect(await standing(later.page)).toEqual(before);
     await expectWork(site, 'OLD');
 
     await page.reload();
