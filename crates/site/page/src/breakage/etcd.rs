@@ -99,12 +99,11 @@ fn obstacle(story: EtcdStory, members: &[MemberView]) -> Option<Obstacle> {
         return Some(Obstacle::lasting("This story needs at least three members."));
     }
 
-    let (first, (state, cure)) = members.iter().find_map(|member| Some((member, ailment(member)?)))?;
+    let (state, cure) = members.iter().find_map(ailment)?;
     let alike = members.iter().filter(|member| ailment(member) == Some((state, cure)));
-    let parts: Vec<Part> = alike.map(MemberView::part).collect();
-    let others = if parts.len() > 1 { format!(", like {} more", parts.len() - 1) } else { String::new() };
-    let reason = format!("This story begins with healthy members, but {} {state}{others}.", first.name);
-    Some(Obstacle::lasting(reason).with(Repair::Revive(parts, cure)))
+    let findings: Vec<String> = alike.clone().map(|member| format!("{} {state}", member.name)).collect();
+    let reason = format!("This story begins with healthy members, but {}.", findings.join(" and "));
+    Some(Obstacle::lasting(reason).with(Repair::Revive(alike.map(MemberView::part).collect(), cure)))
 }
 
 fn peer_url(member: usize) -> String {
@@ -299,7 +298,7 @@ impl<T: Theater> Director<T> {
 
     async fn lose_majority(&self) -> Result<(), Halt> {
         self.began.set(self.put("saved").await?);
-        self.run_line(format!("rm -rf {RESTORED}; mkdir {RESTORED} && cd {RESTORED}")).await?;
+        self.run_line(format!("mkdir -p {RESTORED} && cd {RESTORED} && rm -rf etcd-?.etcd")).await?;
         self.etcdctl(&format!("snapshot save {SNAPSHOT} 2> /dev/null")).await?;
         let saved_revision = self.leader()?.revision;
         let text = format!("The file has the whole store, as it is at revision {saved_revision}.");
@@ -333,7 +332,7 @@ impl<T: Theater> Director<T> {
         self.read().await?;
         self.set_repair(Some(Repair::Revive(all.clone(), Fault::Restart)));
         self.press(survivors, Fault::Kill).await?;
-        let at = self.run_line(format!("rm -r {DATA}/etcd-*.etcd && mv {RESTORED}/*.etcd {DATA}")).await?;
+        let at = self.run_line(format!("rm -r {DATA}/etcd-*.etcd && mv {RESTORED}/etcd-?.etcd {DATA}")).await?;
         let text =
             "You stop what is left of the old cluster, and put the new directories where the members look for them.";
         self.say(at, "You replace the data", text, all);
