@@ -149,6 +149,18 @@ impl WorldLink {
         }
     }
 
+    pub fn story_mark(self, began: u64) -> Option<String> {
+        self.core().story_mark(began)
+    }
+
+    pub fn undo_story(self, mark: &str) -> bool {
+        self.act(|core| core.undo_story(mark))
+    }
+
+    pub fn deed_in_the_way_of(self, step: &str) -> Option<Deed> {
+        self.core().deed_in_the_way_of(step)
+    }
+
     pub fn latest_deed(self) -> Option<Deed> {
         self.core().latest_deed()
     }

@@ -2,17 +2,22 @@
 
 use super::{PlayerLink, Players};
 use crate::base::{
+    dom,
     flow::FlowLink,
     layout::{ClusterView, Layout, Pane, Purpose},
     route::Route,
     router::{HistoryEntry, Router},
 };
+use crate::link::store;
 use crate::link::world_link::{Phase, PlayerFacet};
 use crate::views::hooks::in_next_frame;
-use leptos::prelude::*;
+use leptos::{ev, prelude::*};
 use page::player::Event;
 use page::viewpoint::{DIAGRAM, Playing, Viewpoint};
 use protocol::ClockControl;
+
+/// Where a tab keeps the beginning of its story over a reload.
+const STORY_MARK: &str = "kubarium.story";
 
 /// The player whose step is in a link. An inside can be open over a story.
 fn linked_player(players: Players, playing: Option<Playing>) -> Option<PlayerLink> {
@@ -67,6 +72,12 @@ pub(super) fn follow_address() {
         return;
     }
 
+    dom::listen(window(), ev::pagehide, move |_| {
+        if let Some(began) = world.playback.told_since.get_untracked() {
+            store::set_scratch(STORY_MARK, &world.story_mark(began).unwrap_or_default());
+        }
+    });
+
     let read = reader();
     let addressed = Memo::new(move |_| {
         let viewpoint = read();
@@ -114,6 +125,13 @@ fn restore(linked: Viewpoint, is_restored: RwSignal<bool>) {
         if router.route.get() != page {
             is_restored.set(true);
         } else if !has_begun.get_untracked() && world.phase.get() == Phase::Ready {
+            // The story is told again, so it needs the cluster as it found it. That gets ready once more.
+            let mark = store::scratch(STORY_MARK);
+            store::set_scratch(STORY_MARK, "");
+            if matches!(playing, Some(Playing::Story(_))) && untrack(|| world.undo_story(&mark)) {
+                return;
+            }
+
             untrack(|| take_up(&linked, world, layout));
             has_begun.set(true);
             is_restored.set(step == 0);

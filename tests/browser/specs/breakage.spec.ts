@@ -96,3 +96,17 @@ test('the story of an address stays behind if you leave before its cluster is re
   expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
   await expect(card(page)).toBeHidden();
 });
+
+for (const [path, name] of [['./', 'Kill a pod'], ['./', 'Stop etcd'], ['etcd', 'Lose the majority']] as const) {
+  test(`a reload returns to the step of “${name}”, and breaks nothing twice`, async ({ site, page }) => {
+    const story = player(page, new RegExp(`^${name}$`));
+    await site.ready(path);
+    await button(page, name).click();
+    await next(story);
+    await expect(page).toHaveURL(/step=2/, SLOW);
+
+    await page.reload();
+    await expect(story).toContainText(/A controller notices|no answer|their disks are gone/, SLOW);
+    await expect(site.log).not.toContainText(/delete pod.*delete pod/s);
+  });
+}

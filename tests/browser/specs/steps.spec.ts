@@ -191,6 +191,8 @@ test('Do it for me first takes back a mistyped command that is in its way', asyn
   await site.ready('notes/how-kubernetes-works');
   await site.run('docker run -d --name hello -p 8080:80 gcr.io/google-samples/hello-app:1.0');
   await expect(taskBar(page)).toContainText('has a typo');
+  await site.run('curl controlplane:8080');
+  await expect(site.log).toContainText('Empty reply');
 
   await taskButton(page, 'Do it for me').click();
   await expect(taskBar(page)).toHaveAttribute('data-state', 'done', { timeout: 60_000 });

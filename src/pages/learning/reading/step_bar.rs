@@ -86,8 +86,8 @@ pub fn StepBar(
             }
             _ => {
                 if offer == Offer::Solve
-                    && let Some(deed) = world.latest_change()
-                    && step.place.element().text_content().is_some_and(|text| deed.is_in_the_way_of(&text))
+                    && let Some(text) = step.place.element().text_content()
+                    && let Some(deed) = world.deed_in_the_way_of(&text)
                 {
                     // Without its line, it does not return to the prompt.
                     world.undo(Deed { line: None, ..deed });

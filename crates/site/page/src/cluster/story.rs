@@ -1,6 +1,6 @@
 //! Tells the commands of a story from yours.
 
-use super::Cluster;
+use super::{Cluster, is_automatic};
 use crate::store::Browser;
 use protocol::{Input, PromptState, TerminalId};
 
@@ -16,6 +16,36 @@ impl<B: Browser> Cluster<'_, B> {
     /// Whether any of so many latest lines is yours.
     pub fn has_typed(&self, latest: usize) -> bool {
         self.latest_lines().take(latest).any(|(_, line)| !self.story_lines.contains(line))
+    }
+
+    /// A text with which [`Self::undo_story`] finds a story that has begun at this world time, also after a reload.
+    /// `None` if you have typed or saved anything since.
+    pub fn story_mark(&self, began: u64) -> Option<String> {
+        let log = &self.session().log;
+        let first = log.partition_point(|logged| logged.at < began);
+        let is_yours = |input: &Input| match input {
+            Input::Submit { text, .. } => !self.story_lines.contains(text),
+            other => matches!(other, Input::Keys { .. } | Input::Files(_)),
+        };
+
+        let has_your_work = log[first..].iter().any(|logged| is_yours(&logged.input));
+        (!has_your_work).then(|| self.mark_at(first))
+    }
+
+    /// Goes back to before a story, if the session is still as it was marked. Returns whether it does.
+    pub fn undo_story(&mut self, mark: &str) -> bool {
+        let first = mark.split(' ').next().and_then(|index| index.parse().ok());
+        let fits = |first: &usize| *first < self.session().log.len() && self.mark_at(*first) == mark;
+        let Some(first) = first.filter(fits) else { return false };
+
+        self.undo(first);
+        true
+    }
+
+    fn mark_at(&self, first: usize) -> String {
+        let session = self.session();
+        let inputs = session.log.iter().filter(|logged| !is_automatic(&logged.input)).count();
+        format!("{first} {inputs} {}", session.seed)
     }
 
     /// A story can hold the clock halfway through its command, which would swallow your line.

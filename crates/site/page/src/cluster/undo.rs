@@ -29,7 +29,7 @@ impl Deed {
 
     /// Whether it creates what the text of a step creates, except for one word. The solution may then find its name or
     /// its port taken. What you have made for yourself differs in more.
-    pub fn is_in_the_way_of(&self, step: &str) -> bool {
+    fn is_in_the_way_of(&self, step: &str) -> bool {
         let Some(line) = &self.line else { return false };
         let creates = matches!(line.split_whitespace().nth(1), Some("create" | "expose" | "install" | "run"));
         creates && line.split_whitespace().filter(|word| !step.contains(word)).count() <= 1
@@ -50,6 +50,12 @@ impl<B: Browser> Cluster<'_, B> {
     /// The same, without the commands with which you have only looked around.
     pub fn latest_change(&self) -> Option<Deed> {
         self.latest_deeds().find(Deed::is_change)
+    }
+
+    /// Your first try at what the text of a step creates, if you have only tried again or tested it since.
+    pub fn deed_in_the_way_of(&self, step: &str) -> Option<Deed> {
+        let changes = self.latest_deeds().filter(|deed| deed.is_change() && !deed.label.starts_with("curl "));
+        changes.take_while(|deed| deed.is_in_the_way_of(step)).last()
     }
 
     fn latest_deeds(&self) -> impl Iterator<Item = Deed> {
