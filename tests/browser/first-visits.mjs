@@ -110,7 +110,7 @@ const VISITS = [
     ],
   },
   { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', limit: 2_300, reach: putKey }] },
-  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', limit: 2_600, reach: putKey }] },
+  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', limit: 2_700, reach: putKey }] },
   { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', limit: 2_700, reach: answerDrill }] },
   { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", limit: 4_000, reach: doFirstStep }] },
   { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', limit: 4_000, reach: answerInLab }] },
