@@ -159,7 +159,7 @@ fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
     let is_followed = Memo::new(move |_| playback.story.with(Option::is_some));
     let moment = Memo::new(move |_| (player.at.get(), player.flow().with(|player| card.read().moment(player))));
     let spotlight = Memo::new(move |_| card.read().captions.get(player.at.get()).map(Caption::spotlight));
-    let began = Memo::new(move |_| card.read().captions.first().map(|first| first.at));
+    let began = Memo::new(move |_| card.with(|card| card.captions.first().and(card.began_at)));
     Effect::new(move || playback.told_since.set(began.get()));
 
     Effect::new(move || {

@@ -97,7 +97,7 @@ test('the story of an address stays behind if you leave before its cluster is re
   await expect(card(page)).toBeHidden();
 });
 
-for (const [path, name] of [['./', 'Kill a pod'], ['./', 'Stop etcd'], ['etcd', 'Lose the majority']] as const) {
+for (const [path, name] of [['./', 'Kill a pod'], ['./', 'Stop etcd'], ['etcd', 'Lose the majority'], ['etcd', 'Split the network']] as const) {
   test(`a reload returns to the step of “${name}”, and breaks nothing twice`, async ({ site, page }) => {
     const story = player(page, new RegExp(`^${name}$`));
     await site.ready(path);
@@ -106,7 +106,7 @@ for (const [path, name] of [['./', 'Kill a pod'], ['./', 'Stop etcd'], ['etcd', 
     await expect(page).toHaveURL(/step=2/, SLOW);
 
     await page.reload();
-    await expect(story).toContainText(/A controller notices|no answer|their disks are gone/, SLOW);
+    await expect(story).toContainText(/A controller notices|no answer|their disks are gone|cannot copy it/, SLOW);
     await expect(site.log).not.toContainText(/delete pod.*delete pod/s);
   });
 }

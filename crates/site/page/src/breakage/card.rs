@@ -65,6 +65,8 @@ pub struct Card {
     pub captions: Vec<Caption>,
     /// How many captions it will have, if that depends on the cluster.
     pub planned_captions: Option<usize>,
+    /// The world time just before its first input, in microseconds. Its first caption can be about a later moment.
+    pub began_at: Option<u64>,
     pub ending: Ending,
     /// What the last story has left broken.
     pub repair: Option<Repair>,
@@ -74,7 +76,14 @@ pub struct Card {
 
 impl Default for Card {
     fn default() -> Self {
-        Self { captions: Vec::new(), planned_captions: None, ending: Ending::Busy(""), repair: None, has_world: false }
+        Self {
+            captions: Vec::new(),
+            planned_captions: None,
+            began_at: None,
+            ending: Ending::Busy(""),
+            repair: None,
+            has_world: false,
+        }
     }
 }
 

@@ -95,7 +95,13 @@ impl<T: Theater> Director<T> {
         // Traffic ends by itself after a while. The timeline gets a little of it from before the fault.
         self.theater.carry_out(Effect::SendVisitors);
         self.skip(SECOND).await?;
+        self.note_beginning();
         self.tell(plan).await.map(Ending::Told)
+    }
+
+    pub(super) fn note_beginning(&self) {
+        let now = self.now();
+        self.theater.update_card(|card| card.began_at = Some(now));
     }
 
     /// Ends what a story has asked of the world.

@@ -149,12 +149,13 @@ impl<T: Theater> Director<T> {
             return Err(Halt::Refused(obstacle));
         }
         if !self.members_reach(&are_in_sync).await? {
-            // No member shows a cut between two of them, which a reload leaves behind in "Split the network".
+            // No member shows a cut between two of them, which "Split the network" can leave behind.
             let all = self.theater.members().iter().map(MemberView::part).collect();
             let obstacle = Obstacle::lasting("The cluster does not agree on a leader and a log, and may be split.");
             return Err(Halt::Refused(obstacle.with(Repair::Revive(all, Fault::Reconnect))));
         }
 
+        self.note_beginning();
         let told = match story {
             EtcdStory::Write => self.write_key().await,
             EtcdStory::KillLeader => self.kill_leader().await,
