@@ -68,7 +68,7 @@ impl Picture {
     fn standby() -> Self {
         Self::idle(
             "Standing by",
-            "It does not hold the leader's Lease, so it decides nothing. It takes over when that Lease expires.",
+            "It does not hold the leader's Lease, so it decides nothing. To get it, it needs a working API.",
         )
     }
 }
