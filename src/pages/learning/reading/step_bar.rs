@@ -17,7 +17,7 @@ use crate::views::hooks::{closest, in_next_frame};
 use crate::views::prose::{Prose, sentence_from};
 use crate::views::task_bar::TaskBar;
 use leptos::prelude::*;
-use page::cluster::Deed;
+use page::cluster::{Deed, Notice};
 use page::reading::{HelpStage, Judgment, Offer, Prediction, Steps};
 use page::task_bar::TaskState;
 use page::track::History;
@@ -89,8 +89,10 @@ pub fn StepBar(
                     && let Some(text) = step.place.element().text_content()
                     && let Some(deed) = world.deed_in_the_way_of(&text)
                 {
+                    let words = format!("The cluster went back to before your command: {}", deed.label);
                     // Without its line, it does not return to the prompt.
                     world.undo(Deed { line: None, ..deed });
+                    world.notify(Some(Notice::plain(words)));
                 }
                 if let Some(request) = offer.request(index) {
                     reading.ask(request);
