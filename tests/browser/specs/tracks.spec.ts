@@ -55,7 +55,7 @@ test('Learn begins with the essay, and its parts light up with what you have don
     localStorage.setItem('kubarium.levels', 'alone notes/kubelet\nhelped notes/kube-scheduler\n');
   });
   await page.reload();
-  await expect(parts.getByRole('link', { name: /: seen or skipped$/ })).toHaveCount(6);
+  await expect(parts.getByRole('link', { name: /: begun or skipped$/ })).toHaveCount(6);
   await expect(parts.getByRole('link', { name: 'scheduler: done with help' })).toBeVisible();
   await expect(page.locator('.checklist [aria-current]')).toContainText('Store keys and values');
   await expect(page.getByText(/^2 of \d+ done, 1 of them alone$/).first()).toBeVisible();

@@ -194,7 +194,8 @@ impl<'a> History<'a> {
 
         match TrackProgress::new(track, self).current(self) {
             Some(item) if track.slug == ESSENTIALS && *item == track.items[0] && !self.is_under_way(&item.id) => {
-                self.lead_to(track, item, "Start here")
+                let title = self.chapter(&item.id).map_or(&track.title, |(note, _)| &note.title);
+                self.lead_to(track, item, &format!("Start “{title}”"))
             }
             Some(item) => self.lead_to(track, item, &format!("Continue “{}”", track.title)),
             None => self.after_track(track),

@@ -69,7 +69,8 @@ fn emblem(track: &Track) -> Emblem {
 pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String {
     let base = context.base;
     let standings = [Standing::Alone, Standing::Helped, Standing::Seen, Standing::New];
-    let legend = standings.map(|it| format!("<li class=\"standing {}\">{}</li>", it.class(), it.words())).concat();
+    let legend =
+        standings.map(|it| format!("<li class=\"standing {}\">{}</li>", it.class(), it.words_for_part())).concat();
     let resume = resume(context);
     let cluster = format!(
         "<figure class=\"mastery\"><div{}>{}</div><figcaption><ul \

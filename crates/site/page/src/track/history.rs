@@ -59,6 +59,11 @@ impl Standing {
         }
     }
 
+    /// Its words for a component, which stays at `Seen` while most of the steps about it still lie ahead.
+    pub fn words_for_part(self) -> &'static str {
+        if self == Self::Seen { "begun or skipped" } else { self.words() }
+    }
+
     /// The CSS class of its mark.
     pub fn class(self) -> &'static str {
         match self {
@@ -183,7 +188,7 @@ impl<'a> History<'a> {
         }
     }
 
-    fn chapter(&self, id: &str) -> Option<(&'a NoteEntry, &'a Chapter)> {
+    pub(super) fn chapter(&self, id: &str) -> Option<(&'a NoteEntry, &'a Chapter)> {
         self.course.syllabus.chapter(id.strip_prefix("notes/")?)
     }
 
@@ -195,7 +200,10 @@ impl<'a> History<'a> {
         }
 
         let steps = &note.steps[chapter.steps.clone()];
-        let best = if steps.iter().any(|step| step.is_asked) { Standing::Alone } else { Standing::Done };
+        let is_own_work = |step: &StepEntry| self.learning.levels.of_step(&note.slug, &step.id) >= Some(Level::Helped);
+        let can_be_alone = steps.iter().any(|step| step.is_asked) && steps.iter().all(is_own_work);
+
+        let best = if can_be_alone { Standing::Alone } else { Standing::Done };
         best.min(self.borne_out(note, steps))
     }
 
@@ -228,7 +236,9 @@ impl<'a> History<'a> {
             part.questions.iter().filter_map(|question| levels.of(&format!("questions/{question}"))).collect();
 
         let count = |levels: &[Level], least: Level| levels.iter().filter(|level| **level >= least).count();
-        if count(&steps, Level::Alone) + count(&questions, Level::Alone) >= PROOFS_OF_A_PART {
+        let steps_alone = if steps.contains(&Level::Seen) { 0 } else { count(&steps, Level::Alone) };
+
+        if steps_alone + count(&questions, Level::Alone) >= PROOFS_OF_A_PART {
             Standing::Alone
         } else if 2 * count(&steps, Level::Helped) > part.steps.len() || count(&questions, Level::Helped) > 0 {
             Standing::Done

@@ -265,16 +265,30 @@ fn a_step_or_a_question_only_lights_up_its_own_components() {
     let lit = |levels: &str| {
         let standings = with_history(&COURSE, &records("", levels), |it| COMPONENTS.map(|(part, _)| it.of_part(part)));
         let parts = COMPONENTS.iter().zip(standings).filter(|(_, standing)| *standing != Standing::New);
-        Vec::from_iter(parts.map(|((_, name), standing)| format!("{name}: {}", standing.words()))).join(", ")
+        Vec::from_iter(parts.map(|((_, name), standing)| format!("{name}: {}", standing.words_for_part()))).join(", ")
     };
 
-    assert_eq!(lit(&format!("helped {ESSAY}#call-by-name")), "coredns: seen or skipped");
+    assert_eq!(lit(&format!("helped {ESSAY}#call-by-name")), "coredns: begun or skipped");
     assert_eq!(lit(&format!("alone {ESSAY}#start-scheduler")), "scheduler: done");
     assert_eq!(lit("alone questions/find-on-node"), "kubelet: done, runtime: done, kube-proxy: done");
     assert_eq!(
         lit(&format!("alone questions/find-on-node\nalone {ESSAY}#start-kube-proxy")),
         "kubelet: done, runtime: done, kube-proxy: done alone"
     );
+}
+
+#[test]
+fn a_chapter_with_a_skipped_step_is_not_done_alone() {
+    let (note, chapter) = COURSE.syllabus.chapter("key-value-store#chapter-store-keys-and-values-in-etcd").unwrap();
+
+    for (first, expected) in [(Level::Alone, Standing::Alone), (Level::Seen, Standing::Done)] {
+        with_history(&COURSE, &[], |mut history| {
+            for (index, step) in note.steps[chapter.steps.clone()].iter().enumerate() {
+                history.learning.levels.reach_step(&note.slug, &step.id, if index == 0 { first } else { Level::Alone });
+            }
+            assert_eq!(history.of_part(Component::Etcd), expected);
+        });
+    }
 }
 
 #[test]
@@ -361,6 +375,6 @@ fn what_an_earlier_release_has_finished_stays_finished() {
 #[test]
 fn a_look_at_the_overview_still_leads_to_the_essentials() {
     with_history(&COURSE, &records("last notes/cluster-architecture Cluster architecture", ""), |history| {
-        assert_eq!(history.continuation().reason, "Start here");
+        assert_eq!(history.continuation().reason, "Start “How Kubernetes works”");
     });
 }

@@ -13,7 +13,7 @@ pub fn markup(base: &str, standing: impl Fn(Component) -> Standing) -> String {
     let link = |place: Place| {
         let Some(component) = place.component() else { return map.shape(place).with("aria-hidden", "true") };
         let standing = standing(component);
-        let name = format!("{}: {}", profile(component).short_name, standing.words());
+        let name = format!("{}: {}", profile(component).short_name, standing.words_for_part());
 
         let link = el("a", "").with("href", &format!("{base}notes/{}", note_of(component))).with("aria-label", &name);
         link.kid(el("title", "").text(&name))
