@@ -61,6 +61,8 @@ pub(super) struct Standing {
     pub levels: Vec<Option<Level>>,
     /// The index of the step where the reader is, whatever has become of their cluster.
     pub place: Option<usize>,
+    /// Whether a cluster has been at that step since the page was opened.
+    is_place_confirmed: bool,
 }
 
 impl Standing {
@@ -74,6 +76,7 @@ impl Standing {
         Self {
             levels: tasks.iter().map(|task| record.levels.of_step(note?, &task.id)).collect(),
             place: note.and_then(|note| record.levels.place(note)).and_then(index_of),
+            is_place_confirmed: false,
         }
     }
 
@@ -204,14 +207,17 @@ impl Steps {
         if Tries::read(session).unwrap_or_default() != self.tries {
             effects.push(Effect::StoreTries(self.tries.clone()));
         }
-        // A new cluster says nothing about where the reader was.
-        if self.current > 0 && !self.is_catching_up() && !self.is_visiting {
+
+        // A new cluster says nothing about where the reader was, but an attempt that they have returned to does.
+        let shows_place = self.current > 0 || self.standing.is_place_confirmed && cluster.is_touched();
+        if shows_place && !self.is_catching_up() && !self.is_visiting {
             self.store_place(self.current, effects);
         }
     }
 
     fn store_place(&mut self, index: usize, effects: &mut Vec<Effect>) {
         let Some(task) = self.tasks.get(index).or(self.tasks.last()) else { return };
+        self.standing.is_place_confirmed = true;
         if self.standing.place.replace(index) != Some(index) {
             let place = Place { step: task.id.clone(), number: index + 1, total: self.tasks.len() };
             self.learn(Learned::Place(place), effects);

@@ -222,6 +222,18 @@ fn your_place_and_your_levels_outlast_the_cluster() {
 }
 
 #[test]
+fn your_place_follows_you_back_to_the_first_step() {
+    let mut reader = reader();
+    reader.enter("ls");
+    reader.enter("etcdctl put color blue");
+    assert_eq!(reader.status().place, Some(1));
+
+    reader.tab.act(|core| core.rewind(1));
+    reader.pause(1);
+    assert_eq!(reader.record().levels.place("sample").map(|place| place.number), Some(1));
+}
+
+#[test]
 fn a_visit_leaves_the_record_alone_until_you_do_a_step() {
     let mut reader = reader();
     let place = |reader: &Reader| reader.tab.core().learning().levels.place(&reader.note.slug).map(|it| it.number);
