@@ -205,14 +205,14 @@ fn kubectl_drill() -> Drawing {
 
 fn lab() -> Drawing {
     let shapes = vec![
-        zone((0.0, 0.0), (180.0, 94.0), "You get"),
-        zone((216.0, 0.0), (144.0, 94.0), "The goal"),
+        zone((0.0, 0.0), (180.0, 94.0), "An example lab"),
+        zone((216.0, 0.0), (144.0, 94.0), "Its goal"),
         arrow(Tone::Acting, (180.0, 47.0), (216.0, 47.0)),
         pod(Tone::Bad, (10.0, 16.0), 160.0, "web", "ImagePullBackOff"),
         pod(Tone::Good, (228.0, 16.0), 120.0, "web", "Running"),
         console(106.0, "kubectl describe pod web", "… Failed to pull image \"ngnix\""),
     ];
-    ("You get a pod that cannot pull its image, and use the console to make it run.".into(), shapes)
+    ("In one of the labs, you get a pod that cannot pull its image, and use the console to make it run.".into(), shapes)
 }
 
 fn playground() -> Drawing {
