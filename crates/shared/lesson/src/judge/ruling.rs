@@ -126,7 +126,7 @@ impl Rehearsed<'_> {
             return (AnswerKind::Help, shortfall);
         }
 
-        let slip = self.right.iter().find_map(|right| describe_slip(&typed, &split_words(right)));
+        let slip = self.right.iter().find_map(|right| describe_slip(&typed, &split_words(right), outcome));
         if let Some(slip) = slip {
             return (AnswerKind::Slip, slip);
         }
@@ -190,11 +190,15 @@ fn has_words_of_mistake(line: &str, mistake: &str, model: &str, is_telling: bool
 }
 
 /// A sentence about the one slip that separates the typed words from a right answer.
-fn describe_slip(typed: &[&str], right: &[&str]) -> Option<String> {
+fn describe_slip(typed: &[&str], right: &[&str], outcome: &Outcome) -> Option<String> {
     match (&difference(typed, right)[..], &difference(right, typed)[..]) {
         ([], [program]) if is_tool(program) => Some(format!("A command begins with its program, here `{program}`.")),
         // With its space, a command of three letters is long enough for a slip.
         ([word], [intended]) if is_slip(&format!("{word} "), &format!("{intended} ")) => {
+            // A word that works can be the correct name of something else.
+            if outcome.end == Some(End::Running) || !printed(outcome, Stream::Out).is_empty() {
+                return Some(format!("The task needs something other than `{word}`."));
+            }
             Some(format!("Check the spelling of `{word}`."))
         }
         _ => None,

@@ -123,6 +123,7 @@ fn looking_around_and_typos_are_no_miss() {
         ("get /{{app}}/port", "here `etcdctl`"),
         ("etcdctl gte /{{app}}/port", "spelling of `gte`"),
         ("etcdctl get /{{app}}/prot", "spelling"),
+        ("etcdctl get /{{app}}/host", "something other than"),
         ("etcdctl get '/{{app}}/port", "incomplete"),
     ] {
         learner.enter(line);
