@@ -175,7 +175,9 @@ impl Engine {
         for (outside, inside) in record.ports.clone() {
             let Some(port) = self.net.publish(outside) else {
                 record.open.clear();
-                return Err(format!("rootlessport listen tcp 0.0.0.0:{outside}: bind: address already in use"));
+                return Err(format!(
+                    "cannot listen on the TCP port: listen tcp4 :{outside}: bind: address already in use"
+                ));
             };
             record.open.push((inside, port));
         }
