@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use page::console::operations::{LINE_LIMIT, Op, clipped, ops};
 use page::console::prose::{is_explanation, is_prose, pieces};
 use page::console::text::{LastColumn, cells, is_echo_of, is_interrupt, is_progress, is_ruled};
+use page::help::{Span, spans};
 use page::time::duration;
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;
@@ -375,7 +376,12 @@ impl Sheet {
     fn add_notice(&mut self, text: &str) {
         let notice = el("div", "console-notice").with("role", "note").with("aria-label", "Not simulated");
         let Some(notice) = notice.add_to(&self.root) else { return };
-        add_words(&notice, text);
+        for span in spans(text) {
+            match span {
+                Span::Prose(words) => add_words(&notice, words),
+                Span::Code(code) => _ = el("code", "").with("translate", "no").text(code).add_to(&notice),
+            }
+        }
 
         // Its text is in the styles, so that it is not copied with the log.
         let report = el("button", "report").with("type", "button").with("aria-label", "Report this message");
