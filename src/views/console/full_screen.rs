@@ -2,6 +2,7 @@
 
 use super::preview::{Page, Preview};
 use crate::base::{
+    dom,
     lazy::{LazyView, wasm_split},
     paint::{Create, el},
     screen_output::ScreenOutput,
@@ -70,6 +71,14 @@ fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
         });
         if !is_pending.get_untracked() {
             tell_soon(());
+        }
+    });
+
+    // After a reload, the program is back without a key or a click that would have given it the focus.
+    Effect::new(move || {
+        let is_shown = drawn.is_on.get() && world.terminals.active.get_untracked() == drawn.terminal;
+        if is_shown && document().has_focus() == Ok(true) && dom::nobody_has_focus() {
+            super::type_on();
         }
     });
 
