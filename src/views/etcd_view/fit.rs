@@ -8,6 +8,8 @@ use web_sys::Element;
 const MARKED: &str = ":is(tr, ol)[data-mark], tr.is-bound, .store-mark";
 /// The attribute with which rows are as low as they can be.
 const TIGHT: &str = "data-tight";
+/// The attribute that moves the footnotes below the edge.
+const CUTS_NOTES: &str = "data-cuts-notes";
 
 /// Paints the tables with as many rows as fit, and returns how they are folded.
 pub fn fit(tables: &Element, foldings: Vec<Folding>, paint: impl Fn(Option<Folding>)) -> Option<Folding> {
@@ -15,6 +17,7 @@ pub fn fit(tables: &Element, foldings: Vec<Folding>, paint: impl Fn(Option<Foldi
     paint(None);
     tables.set_scroll_top(0);
     if has_room_for_keys(tables) {
+        keep_notes_whole(tables);
         return None;
     }
 
@@ -44,6 +47,16 @@ pub fn scroll_to_marks(tables: &Element) {
     if let Some((top, bottom)) = extent(tables, MARKED) {
         let frame = dom::area(tables);
         tables.set_scroll_top((bottom - frame.bottom()).ceil().min(top - frame.y) as i32);
+    }
+    keep_notes_whole(tables);
+}
+
+/// Shows the footnotes either completely or only after scrolling.
+fn keep_notes_whole(tables: &Element) {
+    _ = tables.remove_attribute(CUTS_NOTES);
+    let edge = dom::area(tables).bottom();
+    if extent(tables, ".store-notes").is_some_and(|(top, bottom)| top < edge && edge < bottom) {
+        dom::set(tables, CUTS_NOTES, "");
     }
 }
 
