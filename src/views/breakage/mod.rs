@@ -28,8 +28,6 @@ use protocol::ClockControl;
 use std::sync::{Arc, Weak};
 use theater::PageTheater;
 
-const STARTED_ETCD: &str = "When you left the story, etcd was started again, because kubectl needs it.";
-
 #[wasm_split(stories, preload(preload_story), fallible)]
 pub(crate) fn lazy_story() -> LazyView {
     Ok(ViewFn::from(Story))
@@ -56,7 +54,7 @@ fn Story() -> impl IntoView {
     show_captions(card, player);
     report_course(card);
 
-    if BannerFacet::from_context().notice.get_untracked() == Some(Notice::plain(STARTED_ETCD)) {
+    if BannerFacet::from_context().notice.get_untracked().is_some_and(|notice| notice.is_about_story()) {
         world.notify(None);
     }
 
@@ -101,7 +99,14 @@ fn Story() -> impl IntoView {
         set_presented(world.playback, false);
         layout.pressed.set(None);
     };
+    // Unlike the button at the end, the player's Close does not say that it repairs.
+    let is_dismissed = RwSignal::new(false);
     Effect::new(move |_| {
+        let repaired = card.with(|card| card.repaired.clone().filter(|_| card.ending == Ending::Closed));
+        if let Some(repair) = repaired.filter(|_| is_dismissed.get_untracked()) {
+            world.notify(Some(Notice::left_story(&repair.outcome())));
+        }
+
         let is_ready = world.phase.get() == Phase::Ready;
         if card.with(|card| card.ending == Ending::Closed || card.has_world && !is_ready) {
             close();
@@ -115,8 +120,8 @@ fn Story() -> impl IntoView {
             let is_front = untrack(|| layout.is_front());
             if is_front != began_on_front {
                 let director = director(Weak::new());
-                if director.has_stopped_etcd() {
-                    world.notify(Some(Notice::plain(STARTED_ETCD)));
+                if let Some(repair) = director.needed_repair() {
+                    world.notify(Some(Notice::left_story(&repair.outcome())));
                 }
                 director.leave();
             } else if !is_front && layout.purpose.get_untracked() != Purpose::Teach {
@@ -135,9 +140,9 @@ fn Story() -> impl IntoView {
     let repair = Memo::new(move |_| {
         let card = card.read();
         let is_over = matches!(card.ending, Ending::Told(_)) && world.history.looked_at.get().is_none();
-        card.repair
-            .clone()
-            .filter(|repair| !is_over || !repair.is_done(&world.members.read(), &world.kubernetes.read()))
+        card.repair.clone().filter(|repair| {
+            !is_over || !repair.is_done(&world.members.read(), &world.kubernetes.read(), report.read().survey.as_ref())
+        })
     });
 
     let asked = RwSignal::new(None);
@@ -160,13 +165,17 @@ fn Story() -> impl IntoView {
             layout.pressed.notify();
         }
     });
+    let dismiss = move || {
+        is_dismissed.set(true);
+        on_choice.run(Choice::End);
+    };
     let is_at_end = player.select(Player::is_at_end);
 
     view! {
         // A followed command has the player meanwhile.
         <Show when=move || world.playback.story.with(Option::is_none)>
             <Seat>
-                <PlayerBar player on_close=move || on_choice.run(Choice::End)>
+                <PlayerBar player on_close=dismiss>
                     <Show when=move || is_at_end.get()>
                         <Choices card=card.read_only() breakage repair on_choice />
                     </Show>

@@ -127,7 +127,9 @@ fn linked_session(world: ShareFacet, viewpoint: &Viewpoint) -> protocol::Session
 fn Link(viewpoint: Viewpoint, fragment: String, said: RwSignal<String>) -> impl IntoView {
     let router: Router = expect_context();
     let explanation = match viewpoint.playing {
-        Some(Playing::Story(_)) => "The link tells this story again, up to the step that you see.",
+        Some(Playing::Story(_)) => {
+            "The link tells this story again, up to the step that you see. Names, times and counts may differ."
+        }
         None if ShareFacet::from_context().playback.has_diverged.get_untracked() => {
             "The link opens your cluster with everything that has happened in it, and does not tell the story again."
         }

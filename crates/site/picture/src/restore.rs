@@ -20,7 +20,7 @@ pub fn stations(chain: &RestoreChain) -> Vec<Station> {
 
     if let Some(restored) = &chain.restored {
         all.push(station("Snapshot", &format!("revision {}", restored.revision), "a file"));
-        all.push(station("Restored to", &restored.path, "on the node"));
+        all.push(station("Restored data", &restored.path, "on the node"));
     }
 
     if let Some(volume) = &chain.volume {
@@ -110,7 +110,7 @@ mod tests {
             RestoreChain { volume: None, is_pod: false, ..chain(vec![RestoreBreak::OtherDirectory("/new".into())]) };
         let names: Vec<_> = stations(&plain).into_iter().map(|station| station.name).collect();
 
-        assert_eq!(names, ["Snapshot", "Restored to", "--data-dir"]);
+        assert_eq!(names, ["Snapshot", "Restored data", "--data-dir"]);
         assert_eq!(verdict(&plain), "controlplane still runs with its old data.");
     }
 }

@@ -76,6 +76,8 @@ pub struct Card {
     pub ending: Ending,
     /// What the last story has left broken.
     pub repair: Option<Repair>,
+    /// What was repaired before this story, or before the card closed.
+    pub repaired: Option<Repair>,
     /// Whether the card is about the current world, and so ends with it.
     pub has_world: bool,
 }
@@ -90,6 +92,7 @@ impl Default for Card {
             is_abandoned: false,
             ending: Ending::Busy(""),
             repair: None,
+            repaired: None,
             has_world: false,
         }
     }
@@ -112,7 +115,10 @@ impl Card {
             actor: caption.actor.clone(),
             ..Step::default()
         };
-        let script = Script::complete(breakage.title(), self.captions.iter().map(step).collect());
+        let mut script = Script::complete(breakage.title(), self.captions.iter().map(step).collect());
+        if let (Some(first), Some(repair)) = (script.steps.first_mut(), &self.repaired) {
+            first.remark = format!("after {}", repair.outcome());
+        }
 
         match &self.ending {
             Ending::Busy(waiting_words) => {

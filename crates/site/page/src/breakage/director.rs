@@ -93,11 +93,17 @@ impl<T: Theater> Director<T> {
         };
 
         self.release();
+        // Only the survey shows whether you replace the image yourself.
+        if matches!(self.theater.card().repair, Some(Repair::RollBack(_))) {
+            self.request(TimelineRequest::Survey(true));
+        }
         self.set_ending(ending);
     }
 
     async fn perform(&self, breakage: Option<Breakage>) -> Result<Ending, Halt> {
         self.wake().await?;
+        let repaired = self.needed_repair();
+        self.theater.update_card(|card| card.repaired = repaired);
 
         // A world is ready before it has reported its components. By now, it has.
         if self.theater.kubernetes().components.is_empty() || self.members().is_empty() {
@@ -404,7 +410,7 @@ impl<T: Theater> Director<T> {
     /// Takes the way back of the last story, if that is still to do, and hurries until the cluster has recovered.
     pub(super) async fn repair(&self) -> Result<(), Halt> {
         let Some(repair) = self.theater.card().repair else { return Ok(()) };
-        let web = self.survey().await?.web;
+        let survey = self.survey().await?;
         self.set_repair(None);
         self.set_ending(Ending::Busy(match repair {
             Repair::RollBack(_) => "Rolling back…",
@@ -414,7 +420,7 @@ impl<T: Theater> Director<T> {
         }));
         match &repair {
             // You have replaced the image yourself.
-            Repair::RollBack(_) if web.is_none_or(|web| web.image != plan::BAD_IMAGE) => {}
+            Repair::RollBack(_) if !plan::has_bad_image(&survey) => {}
             Repair::RollBack(image) => {
                 // After a change of yours, the previous revision has the bad image as well.
                 let arguments = match image.as_ref().filter(|_| self.has_typed(1)) {
@@ -434,9 +440,12 @@ impl<T: Theater> Director<T> {
         self.settle(RECOVERY).await
     }
 
-    /// Whether [`Self::leave`] would start etcd.
-    pub fn has_stopped_etcd(&self) -> bool {
-        self.theater.card().repair == Some(Repair::StartEtcd) && !self.has_etcd()
+    /// The way back of the last story, unless you have taken it yourself.
+    pub fn needed_repair(&self) -> Option<Repair> {
+        let repair = self.theater.card().repair?;
+        let (members, cluster) = (self.theater.members(), self.theater.kubernetes());
+        let is_done = self.theater.with_report(|report| repair.is_done(&members, &cluster, report.survey.as_ref()));
+        (!is_done).then_some(repair)
     }
 
     /// Begins the way back without waiting for it, because the next page expects a cluster that works.
@@ -445,6 +454,10 @@ impl<T: Theater> Director<T> {
         match repair {
             Repair::RollBack(_) if !self.has_typed(1) => {
                 let line = format!("kubectl rollout undo deployment/{DEPLOYMENT} -n {NAMESPACE}");
+                self.theater.carry_out(Effect::Enqueue(line));
+            }
+            Repair::RollBack(Some(image)) if self.needed_repair().is_some() => {
+                let line = format!("kubectl set image deployment/{DEPLOYMENT} {image} -n {NAMESPACE}");
                 self.theater.carry_out(Effect::Enqueue(line));
             }
             Repair::RollBack(_) => {}

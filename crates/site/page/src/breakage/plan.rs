@@ -4,7 +4,7 @@ use super::Breakage;
 use crate::cluster::Known;
 use protocol::decisions::Component;
 use protocol::timeline::{DEPLOYMENT, Survey, Web, Worker};
-use protocol::{Fault, MemberView, Part, Power, Program};
+use protocol::{Fault, MemberView, Part, PodState, Power, Program};
 
 /// A tag that no registry has.
 pub const BAD_IMAGE: &str = "nginx:no-such-tag";
@@ -64,8 +64,8 @@ impl Obstacle {
 }
 
 impl Repair {
-    /// Whether all that it would start already runs. `false` for other kinds of repair.
-    pub fn is_done(&self, members: &[MemberView], cluster: &Known) -> bool {
+    /// Whether it has nothing left to do. `false` if these facts cannot show that.
+    pub fn is_done(&self, members: &[MemberView], cluster: &Known, survey: Option<&Survey>) -> bool {
         let runs = |part: &Part| {
             members.iter().any(|member| member.part() == *part && member.power == Power::Running)
                 || cluster.components.iter().any(|view| view.part == *part && view.power == Power::Running)
@@ -75,7 +75,27 @@ impl Repair {
             Self::PlugIn(node) => !cluster.unpowered.contains(node),
             Self::StartEtcd => members.iter().all(|member| member.power == Power::Running),
             Self::Revive(parts, Fault::Restart | Fault::Resume) => parts.iter().all(runs),
+            Self::RollBack(_) => survey.is_some_and(|survey| !has_bad_image(survey)),
+            Self::ScaleDns(_) => {
+                cluster.pods.iter().any(|pod| pod.workload == "coredns" && pod.state == PodState::Ready)
+            }
             _ => false,
+        }
+    }
+
+    /// What it has done, as a clause that fits a line on a phone.
+    pub fn outcome(&self) -> String {
+        match self {
+            Self::RollBack(_) => format!("{DEPLOYMENT} was rolled back"),
+            Self::PlugIn(node) => format!("{node} was plugged back in"),
+            Self::StartEtcd => "etcd was started again".into(),
+            Self::Revive(_, Fault::Reconnect) => "the network was repaired".into(),
+            Self::Revive(parts, Fault::Restart) if matches!(parts[..], [Part::Member(_)]) => {
+                format!("{} was started again", parts[0])
+            }
+            Self::Revive(..) => "the last fault was repaired".into(),
+            Self::ScaleDns(_) => "CoreDNS was started again".into(),
+            Self::StartProxies => "kube-proxy was started again".into(),
         }
     }
 
@@ -93,6 +113,10 @@ impl Repair {
             Self::ScaleDns(_) => "Start CoreDNS again",
         }
     }
+}
+
+pub fn has_bad_image(survey: &Survey) -> bool {
+    survey.web.as_ref().is_some_and(|web| web.image == BAD_IMAGE)
 }
 
 /// The command that sets the number of pods of CoreDNS.
@@ -213,8 +237,18 @@ mod tests {
     #[test]
     fn a_node_that_has_power_again_needs_no_repair() {
         let repair = Repair::PlugIn("a".into());
-        assert!(repair.is_done(&[], &Known::default()));
-        assert!(!repair.is_done(&[], &Known { unpowered: ["a".to_owned()].into(), ..Known::default() }));
+        assert!(repair.is_done(&[], &Known::default(), None));
+        assert!(!repair.is_done(&[], &Known { unpowered: ["a".to_owned()].into(), ..Known::default() }, None));
+    }
+
+    #[test]
+    fn an_image_that_you_have_replaced_needs_no_rollback() {
+        let is_done = |survey: Option<&Survey>| Repair::RollBack(None).is_done(&[], &Known::default(), survey);
+        let mut survey = survey();
+        assert!(is_done(Some(&survey)) && !is_done(None));
+
+        survey.web.as_mut().unwrap().image = BAD_IMAGE.into();
+        assert!(!is_done(Some(&survey)));
     }
 
     #[test]

@@ -170,8 +170,7 @@ impl<T: Theater> Director<T> {
         self.set_repair(Some(Repair::PlugIn(node.into())));
         let began = self.press(&part, Fault::Stop).await?;
         self.began.set(began);
-        let text =
-            format!("It takes {} of {DEPLOYMENT} with it, and Kubernetes does not know yet.", count(pods, "pod"));
+        let text = format!("All its pods stop, including {pods} of {DEPLOYMENT}, and Kubernetes does not know yet.");
         self.say(began, format!("{node} loses power"), text, [part.clone(), website()].concat());
 
         let lost_at = self.not_ready(node).await?;
@@ -252,7 +251,8 @@ impl<T: Theater> Director<T> {
                 self.say_by(Program::Kubelet.on(node), at, "A new pod is ready", text, about);
             }
             (PodChange::Ready, _, many) => {
-                let text = format!("The ReplicaSet replaced the lost pods by itself.{}", self.requests());
+                let text =
+                    format!("The ReplicaSet of {DEPLOYMENT} replaced its lost pods by itself.{}", self.requests());
                 self.say(at, format!("{many} new pods are ready"), text, website());
             }
             _ => self.say_stuck(at, &new, &self.requests()),

@@ -180,9 +180,14 @@ impl<B: Browser> Cluster<'_, B> {
         if let Some(keeper) = self.better_cluster().filter(|keeper| keeper.entry.id != self.entry().id) {
             let leaves_lookalike =
                 self.page.need == Need::Architecture && self.setup() == keeper.setup() && self.is_touched();
+            let of_story = self.state.notice.take_if(|notice| notice.is_about_story());
             self.switch(keeper);
             if leaves_lookalike {
-                self.state.notice = Some(wording::own_cluster_of_page());
+                let mut notice = wording::own_cluster_of_page();
+                if let Some(earlier) = of_story {
+                    notice.text = [earlier.text.as_str(), " ", &notice.text].concat();
+                }
+                self.state.notice = Some(notice);
             }
         } else if self.page.need == Need::Architecture && self.is_touched() {
             // After a reload, the log that shows it to be intact arrives too late.

@@ -1,8 +1,21 @@
 //! Tells the commands of a story from yours.
 
-use super::{Cluster, is_automatic};
+use super::{Cluster, Notice, is_automatic};
 use crate::store::Browser;
 use protocol::{Input, PromptState, TerminalId};
+
+const LEFT_STORY: &str = "When you left the story, ";
+
+impl Notice {
+    /// Says in a clause what has become of a story's fault.
+    pub fn left_story(outcome: &str) -> Self {
+        Self::plain([LEFT_STORY, outcome, "."].concat())
+    }
+
+    pub fn is_about_story(&self) -> bool {
+        self.text.starts_with(LEFT_STORY)
+    }
+}
 
 impl<B: Browser> Cluster<'_, B> {
     /// Enters a line for a story.

@@ -417,9 +417,11 @@ fn the_architecture_only_continues_an_intact_cluster() {
         let tab = browser.load(Route::Front, None);
         tab.enter(line);
         let front = id(&tab);
+        tab.act(|core| core.notify(Some(page::cluster::Notice::left_story("etcd was started again"))));
 
         tab.read("architecture", Need::Architecture);
         assert_eq!(id(&tab) == front, is_continued, "{line}");
+        assert!(tab.notice().contains("etcd was started again"), "{line}");
         assert_eq!(tab.notice().contains("its own cluster"), !is_continued, "{line}");
 
         tab.close();

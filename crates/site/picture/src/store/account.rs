@@ -203,7 +203,7 @@ fn tell_silence(command: &LastCommand, account: &mut Account) {
         None => account.say(Tone::Plain, "Your command has not sent a request yet"),
         Some(0) => account.say(Tone::Plain, "Your command sent no request to etcd"),
         Some(_) => {
-            account.say(Tone::Failure, "Your command failed, and no request reached etcd");
+            account.say(Tone::Failure, "The last etcd command failed, and no request reached etcd");
             account.add("The console has the reason.");
         }
     }
