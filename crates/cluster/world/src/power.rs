@@ -1,6 +1,7 @@
 //! The power of a node. Without it, all its processes end at once, and nobody is told.
 
 use crate::{World, cluster::Cluster};
+use machine_api::node::{ActiveState, Request, Response, Service};
 use protocol::{Fault, Nodes, Part, Program};
 
 /// The processes of a node besides its control plane, each named after the node. Their supervisor comes first.
@@ -11,6 +12,13 @@ impl Cluster {
     /// Whether a node is not switched off.
     pub fn has_power(&self, node: &str) -> bool {
         self.node(&format!("machine {node}")).is_none_or(|machine| self.sim.power(machine) != Some(sim::Power::Off))
+    }
+
+    /// Whether a node has power, and its systemd is waiting to start the kubelet for the first time.
+    pub(crate) fn is_booting(&self, node: &str) -> bool {
+        let answer = self.answer(&format!("systemd {node}"), &Request::Status(Service::Kubelet));
+        let Some(Response::Status(unit)) = answer else { return false };
+        self.has_power(node) && matches!(unit.state, ActiveState::Activating) && unit.since == 0
     }
 
     /// The node that a button switches on or off: Stop and Restart of the node, and Restart of a process that cannot run

@@ -46,9 +46,9 @@ impl Deletions {
         self.ending.retain(|(at, _)| at + ANSWERING > now);
     }
 
-    /// The pods that were deleted shortly before a time.
-    pub fn before(&self, time: u64) -> Vec<PodView> {
-        let recent = self.yours.iter().rev().filter(|(at, _)| is_recent(*at, time));
+    /// The pods that were deleted shortly before a time, and not before `earliest`.
+    pub fn between(&self, earliest: u64, time: u64) -> Vec<PodView> {
+        let recent = self.yours.iter().rev().filter(|(at, _)| *at >= earliest && is_recent(*at, time));
         recent.take(SHOWN_MAX).map(|(_, pod)| pod.clone()).collect()
     }
 }

@@ -176,7 +176,11 @@ impl Observer {
             self.deletions.note(&world.cluster, prepared_at..=world.now(), ending);
         }
 
-        news.deleted = self.deletions.before(self.past.unwrap_or(world.now()));
+        // A later fault changes the subject.
+        let time = self.past.unwrap_or(world.now());
+        let mut marks = world.history.iter().flat_map(|history| &history.marks);
+        let fault = marks.rfind(|mark| mark.at <= time && mark.event.is_input());
+        news.deleted = self.deletions.between(fault.map_or(0, |fault| fault.at), time);
         std::mem::replace(&mut self.deleted, news.deleted.clone()) != self.deleted
     }
 
@@ -212,7 +216,8 @@ impl Observer {
         let silent: Vec<&str> = machines.filter(|node| is_present && is_silent(node)).collect();
 
         if !silent.is_empty() || !self.corrections.is_empty() {
-            let next = Corrections::find(cluster, sim::Time(world.now()), &self.registry, &silent);
+            let is_listed = |node: &str| has_api && self.components.contains_key(&Program::Kubelet.on(node));
+            let next = Corrections::find(cluster, sim::Time(world.now()), &self.registry, &silent, &is_listed);
             self.corrections.replace(next, &self.registry, news);
         }
     }

@@ -25,20 +25,31 @@ impl Corrections {
         self.pods.is_empty()
     }
 
-    /// Compares the stored pods of some nodes with their sandboxes.
-    pub fn find(cluster: &Cluster, now: Time, registry: &Registry, nodes: &[&str]) -> Self {
+    /// Compares the stored pods of some nodes with their sandboxes. The pods of a node that `is_listed` stay without
+    /// one, because `kubectl` shows them.
+    pub fn find(
+        cluster: &Cluster,
+        now: Time,
+        registry: &Registry,
+        nodes: &[&str],
+        is_listed: &dyn Fn(&str) -> bool,
+    ) -> Self {
         let mut corrections = SortedMap::default();
         let mut addresses = Vec::new();
 
         for node in nodes {
             let Some(mut sandboxes) = sandboxes(cluster, now, node) else { continue };
+            let is_booting = cluster.is_booting(node);
             for stored in registry.pods_on(node) {
                 let is_own = |sandbox: &SandboxState| {
                     sandbox.pod.name == stored.name && sandbox.pod.namespace == stored.namespace
                 };
+                let with_cause = |kind, words: &str| PodView { cause: Some(because(kind, words)), ..stored.clone() };
                 let actual = match sandboxes.iter().rfind(|sandbox| is_own(sandbox)) {
                     Some(sandbox) => Some(corrected(stored.clone(), sandbox)),
-                    None => (stored.phase != PodPhase::Running).then(|| stored.clone()),
+                    None if stored.phase != PodPhase::Running => Some(stored.clone()),
+                    None if is_booting => Some(with_cause(CauseKind::Unclaimed, "its node is booting")),
+                    None => is_listed(node).then(|| with_cause(CauseKind::NodeLost, "has no containers")),
                 };
                 sandboxes.retain(|sandbox| !is_own(sandbox));
                 if actual.as_ref() != Some(&stored) {

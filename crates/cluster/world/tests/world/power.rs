@@ -2,7 +2,7 @@
 
 use crate::stored::Page;
 use calendar::micros::SECOND;
-use protocol::{CommandState, Fault, FromWorld, Input, Nodes, Part, Power, Session, Setup};
+use protocol::{CauseKind, CommandState, Fault, FromWorld, Input, Nodes, Part, Power, Session, Setup};
 
 fn switch(page: &mut Page, node: &str, fault: Fault) {
     page.give(Input::Fault { component: Part::Node(node.into()).to_string(), fault });
@@ -63,4 +63,36 @@ fn a_plain_machine_boots_with_its_enabled_units_only() {
 
     switch(&mut page, "b", Fault::Restart);
     assert_eq!(page.lines_of(0, states), ["active", "inactive"]);
+}
+
+#[test]
+fn a_booting_node_keeps_the_pods_that_kubectl_lists() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    let unclaimed = |page: &Page| {
+        let causes = page.pods.values().filter_map(|pod| pod.cause.as_ref());
+        causes.filter(|cause| cause.kind == CauseKind::Unclaimed).count()
+    };
+
+    for seconds_off in [1, 60, 400] {
+        switch(&mut page, "worker1", Fault::Stop);
+        page.wait(seconds_off * SECOND);
+        assert_eq!(unclaimed(&page), 0);
+
+        switch(&mut page, "worker1", Fault::Restart);
+        let listed = page.lines_of(0, "kubectl get pods -A -o name --field-selector spec.nodeName=worker1");
+        assert_eq!(unclaimed(&page), listed.len(), "after {seconds_off} s");
+
+        page.wait(60 * SECOND);
+        assert_eq!(unclaimed(&page), 0);
+    }
+}
+
+#[test]
+fn a_fault_ends_the_trace_of_a_deleted_pod() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    page.run("kubectl delete $(kubectl get pods -o name | head -1)");
+    assert_eq!(page.deleted.len(), 1);
+
+    switch(&mut page, "worker1", Fault::Stop);
+    assert_eq!(page.deleted, []);
 }
