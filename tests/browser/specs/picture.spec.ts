@@ -5,7 +5,7 @@ test('the poster shows the first cluster, and the traffic follows its pods', { t
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.ready('');
   const visitors = page.getByRole('img', { name: /^Visitors of website/ });
-  await expect(visitors).toHaveAccessibleName(/no errors/);
+  await expect(visitors).toHaveAccessibleName(/all OK now/);
   await expect(page.locator('.packets .k-visit').first()).toBeAttached();
 
   const [poster, live] = await page.evaluate((html) => {

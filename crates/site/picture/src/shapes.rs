@@ -6,7 +6,7 @@
 use super::{
     labels::{LARGE, SMALL, STRONG, first_fitting, fit, width},
     layout::{Look, Placed, Point, Rect, TWO_LINES, tenths},
-    state::{State, hindrance, role_word},
+    state::{State, hindrance, is_booting, role_word},
 };
 use crate::{
     component::{Family, title},
@@ -140,16 +140,18 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
     let has_api = scene.known.components.iter().any(|it| it.part.program() == Some(Program::ApiServer));
     let view = name.node().and_then(|node| scene.known.node(node));
     let is_off = scene.known.is_off(name);
+    let boots = !is_off && name.node().is_some_and(|node| is_booting(node, scene));
+    let outage = if boots { Some("booting") } else { is_off.then_some("no power") };
     // For a while, the API server still takes a node without power for ready.
-    let status = view.map(|view| match (is_off, view.is_ready()) {
-        (true, true) => format!("no power, still {}", view.status()),
-        (true, false) => format!("no power, {}", view.status()),
-        (false, _) => view.status(),
+    let status = view.map(|view| match (outage, view.is_ready()) {
+        (Some(outage), true) => format!("{outage}, still {}", view.status()),
+        (Some(outage), false) => format!("{outage}, {}", view.status()),
+        (None, _) => view.status(),
     });
-    let status = status.as_deref().or(is_off.then_some("no power"));
+    let status = status.as_deref().or(outage);
     let about = format!("node, {}", status.unwrap_or("not part of a cluster"));
     let health = match view {
-        _ if is_off => "is-not-ready",
+        _ if outage.is_some() => "is-not-ready",
         None => "absent",
         Some(view) if !view.is_ready() => "is-not-ready",
         Some(view) if view.is_cordoned => "is-cordoned",
@@ -183,6 +185,7 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         let short: [&str; 2] = match health {
             "is-ready" => ["", ""],
             "is-cordoned" => ["cordoned", "⊘"],
+            _ if boots => ["booting", "✕"],
             _ if view.is_none_or(|view| view.is_ready()) => ["no power", "off"],
             _ => ["NotReady", "✕"],
         };

@@ -1,7 +1,7 @@
 //! The state of a component, as the diagram shows it.
 
 use page::cluster::Scene;
-use protocol::{MemberView, Part, Power, Program, Role};
+use protocol::{CauseKind, MemberView, Part, PodPhase, Power, Program, Role};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
@@ -59,9 +59,16 @@ impl State {
     }
 }
 
+/// Whether a node is booting. Only then does a pod that has already run wait for its kubelet.
+pub fn is_booting(node: &str, scene: &Scene) -> bool {
+    let started = scene.known.pods.iter().filter(|pod| pod.node == node && pod.phase == PodPhase::Running);
+    State::of(&Program::Kubelet.on(node), scene) == State::Stopped
+        && started.filter_map(|pod| pod.cause.as_ref()).any(|cause| cause.kind == CauseKind::Unclaimed)
+}
+
 /// What a running process of the control plane lacks to do its job, in a long and a short wording.
 pub fn hindrance(part: &Part, scene: &Scene) -> Option<[&'static str; 2]> {
-    let leads = |member: &MemberView| member.power == Power::Running && member.role == Role::Leader;
+    let leads = |member: &MemberView| member.power == Power::Running && !member.cut_off && member.role == Role::Leader;
     // The members arrive with the first frame.
     let has_etcd = scene.members.is_empty() || scene.members.iter().any(leads);
     let has_api = || {
@@ -99,6 +106,15 @@ mod tests {
 
     fn check(power: Power, cut_off: bool, role: Role, expected: &str) {
         assert_eq!(role_word(&MemberView { power, cut_off, role, ..healthy_member() }), expected);
+    }
+
+    #[test]
+    fn a_leader_that_is_cut_off_does_not_serve_the_api_server() {
+        let (mut scene, _) = crate::poster::first_scene();
+        assert!(hindrance(&Program::ApiServer.all(), &scene).is_none());
+
+        scene.members[0].cut_off = true;
+        assert!(hindrance(&Program::ApiServer.all(), &scene).is_some());
     }
 
     #[test]

@@ -153,6 +153,21 @@ fn a_pod_in_trouble_keeps_its_cause_in_any_pane_and_among_many() {
 }
 
 #[test]
+fn a_booting_node_says_so_and_shows_its_terminating_pod() {
+    let mut cluster = Cluster::first();
+    for agent in cluster.scene.known.components.iter_mut().filter(|it| it.part.node() == Some("worker1")) {
+        Arc::make_mut(agent).power = protocol::Power::Stopped;
+    }
+    assert!(!cluster.words(FRONT).contains("booting"));
+
+    let cause = Some(PodCause { kind: CauseKind::Unclaimed, words: "its node is booting".into() });
+    let pod = PodView { phase: protocol::PodPhase::Running, ..running_pod("default", "web-2", "worker1") };
+    cluster.put(PodView { cause, state: PodState::Terminating, status: "Terminating".into(), ..pod });
+    let words = cluster.words(FRONT);
+    assert!(words.contains("booting, still Ready") && words.contains("Terminating"), "{words}");
+}
+
+#[test]
 fn an_exercise_shows_that_a_pod_fails_but_not_why() {
     let mut cluster = Cluster::first();
     cluster

@@ -62,11 +62,11 @@ pub fn name_server_part() -> Part {
     Part::Other("coredns".into())
 }
 
-/// How the visitors fare.
+/// How the visitors have fared in the last seconds. A caption beside it may count earlier failures.
 pub fn verdict(flow: &Flow) -> &'static str {
     match (flow.answered, flow.failed) {
         (0, 0) => "no requests",
-        (_, 0) => "no errors",
+        (_, 0) => "all OK now",
         (0, _) => "only errors",
         _ => "some errors",
     }

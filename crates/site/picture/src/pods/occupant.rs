@@ -73,6 +73,10 @@ fn are_siblings(one: &PodView, other: &PodView) -> bool {
     one.workload == other.workload && one.namespace == other.namespace
 }
 
+fn waits_for_node(pod: &PodView) -> bool {
+    pod.cause.as_ref().is_some_and(|cause| matches!(cause.kind, CauseKind::Unclaimed | CauseKind::NodeLost))
+}
+
 impl<'a> Census<'a> {
     pub fn of(sight: &'a Sight<'a>, lead: Option<&'a ServiceView>) -> Self {
         let (mut workloads, mut rolling): (Vec<&PodView>, Vec<&PodView>) = Default::default();
@@ -116,8 +120,9 @@ impl<'a> Census<'a> {
         let has_notes = shown.len() <= NOTED_MAX;
         let mut occupants: Vec<Occupant> = shown.into_iter().map(|pod| self.occupant(pod, has_notes)).collect();
 
-        // A story's room does not grow, and the trace from an earlier story must not cost a failing pod its tile.
-        let is_full = self.sight.is_step && occupants.iter().any(|occupant| occupant.mark == Mark::Failing);
+        // A story's room does not grow, and the trace from an earlier story must not cost a new or failing pod its tile.
+        let has_failing = occupants.iter().any(|occupant| occupant.mark == Mark::Failing);
+        let is_full = self.sight.is_step && (has_failing || !self.rolling.is_empty());
         // A trace keeps the place that its pod had.
         let is_trace = |pod: &&PodView| pod.node == room.node && known.pod(&pod.namespace, &pod.name).is_none();
         for pod in known.deleted.iter().filter(is_trace).filter(|_| has_notes && !is_full) {
@@ -137,7 +142,7 @@ impl<'a> Census<'a> {
         let is_off = self.sight.scene.known.unpowered.contains(&pod.node);
         let mark = match pod.state {
             _ if self.is_deleted(&pod) => Mark::Leaving,
-            PodState::Ready if is_off => Mark::Unready,
+            PodState::Ready if is_off || waits_for_node(&pod) => Mark::Unready,
             _ => Mark::of_pod(&pod),
         };
         let latest = self.workloads.iter().find(|other| are_siblings(other, &pod)).map_or(0, |latest| latest.revision);
@@ -183,6 +188,11 @@ impl<'a> Census<'a> {
         }
         if self.is_deleted(pod) {
             return Some((DELETED.into(), Health::Bad));
+        }
+
+        // An alarm would replace the word `Terminating`, and the node shows its own trouble.
+        if pod.state == PodState::Terminating && waits_for_node(pod) {
+            return None;
         }
 
         let cause = pod.cause.as_ref().filter(|_| self.sight.tells_causes)?;

@@ -251,8 +251,8 @@ mod tests {
     #[test]
     fn members_that_are_killed_together_share_a_label() {
         let events = [(5, killed("etcd-1")), (5, killed("etcd-2"))];
-        assert_eq!(labels_of(&events, 600.0), ["etcd-1, etcd-2: killed"]);
-        assert_eq!(labels_of(&events, 200.0), ["2 members: killed"]);
+        assert_eq!(labels_of(&events, 600.0), ["killed etcd-1, etcd-2"]);
+        assert_eq!(labels_of(&events, 200.0), ["killed 2 members"]);
     }
 
     #[test]
@@ -260,7 +260,7 @@ mod tests {
         let events = [(2, Event::Leader(None)), (5, Event::Leader(Some("etcd-0".into()))), (5, killed("etcd-1"))];
         assert_eq!(labels_of(&events[..2], 600.0), ["etcd-0 leads", "no leader"]);
         assert_eq!(labels_of(&events[..2], 70.0), ["leader"]);
-        assert_eq!(labels_of(&events, 600.0), ["etcd-1: killed"]);
+        assert_eq!(labels_of(&events, 600.0), ["killed etcd-1"]);
     }
 
     #[test]

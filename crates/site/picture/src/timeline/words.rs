@@ -13,7 +13,7 @@ pub fn followed(event: &Event) -> Option<&CommandView> {
     }
 }
 
-/// The label of a mark, and a shorter one.
+/// The label of a mark, and a shorter one. It stays after the state has changed, so it tells what happened.
 pub fn labels(event: &Event) -> [String; 2] {
     let (long, short) = match event {
         Event::Command(command) => {
@@ -30,21 +30,27 @@ pub fn labels(event: &Event) -> [String; 2] {
             return [cut(&words[..end], 26), cut(&words[program..end], 17)];
         }
         Event::Fault { component, fault } => {
-            return [title, short_title].map(|name| format!("{}: {}", name(component), verbs(*fault).1));
+            return [title, short_title].map(|name| format!("{} {}", verbs(*fault).1, name(component)));
         }
         Event::Power { node, is_on: true } => (format!("{node} plugged in"), "power on"),
         Event::Power { node, is_on: false } => (format!("{node} unplugged"), "power off"),
         Event::Message { is_dropped: true } => ("message dropped".into(), "dropped"),
         Event::Message { is_dropped: false } => ("message delayed".into(), "delayed"),
         Event::Pods(Pods { change: PodChange::Failing(status), .. }) => (status.clone(), "failing"),
+        // Without a noun, these would seem to be about a node.
+        Event::Pods(pods @ Pods { change: PodChange::Ready | PodChange::Unready, .. }) => {
+            let noun = if pods.count == 1 { "pod" } else { "pods" };
+            let short = format!("{noun} {}", state(&pods.change));
+            return [format!("{} {short}", pods.count), short];
+        }
         Event::Pods(pods) => (format!("{} {}", count(pods.count, "pod"), state(&pods.change)), state(&pods.change)),
         Event::Node { name, is_ready: true } => (format!("{name} Ready"), "Ready"),
         Event::Node { name, is_ready: false } => (format!("{name} NotReady"), "NotReady"),
         Event::Process { process, runs: true } => {
-            return [format!("{} starts", title(process)), format!("{} up", short_title(process))];
+            return [format!("{} starts", title(process)), format!("{} starts", short_title(process))];
         }
         Event::Process { process, runs: false } => {
-            return [format!("{} exits", title(process)), format!("{} down", short_title(process))];
+            return [format!("{} exits", title(process)), format!("{} exits", short_title(process))];
         }
         Event::Leader(Some(name)) => (format!("{name} leads"), "leader"),
         Event::Leader(None) => ("no leader".into(), "no leader"),
@@ -54,8 +60,8 @@ pub fn labels(event: &Event) -> [String; 2] {
 
 /// The same for a fault of several members of etcd.
 pub(super) fn shared_labels(members: &[&str], fault: Fault) -> [String; 2] {
-    let result = verbs(fault).1;
-    [format!("{}: {result}", members.join(", ")), format!("{} members: {result}", members.len())]
+    let deed = verbs(fault).1;
+    [format!("{deed} {}", members.join(", ")), format!("{deed} {} members", members.len())]
 }
 
 /// An event in full, without a full stop.
@@ -135,7 +141,7 @@ pub fn input(input: &Input) -> Option<String> {
     })
 }
 
-/// A fault as a deed and as a result.
+/// A fault as a deed that is under way, and as one that is done.
 fn verbs(fault: Fault) -> (&'static str, &'static str) {
     match fault {
         Fault::Kill => ("killing", "killed"),
@@ -145,12 +151,12 @@ fn verbs(fault: Fault) -> (&'static str, &'static str) {
         Fault::Resume => ("resuming", "resumed"),
         Fault::CutOff => ("cutting off", "cut off"),
         Fault::Reconnect => ("reconnecting", "reconnected"),
-        Fault::SlowDisk => ("slowing the disk of", "slow disk"),
-        Fault::NormalDisk => ("fixing the disk of", "normal disk"),
-        Fault::StopClock => ("stopping the clock of", "clock stopped"),
-        Fault::StartClock => ("starting the clock of", "clock started"),
-        Fault::CutOutgoing => ("cutting what is sent by", "outgoing cut"),
-        Fault::CutIncoming => ("cutting what is sent to", "incoming cut"),
+        Fault::SlowDisk => ("slowing the disk of", "slowed disk of"),
+        Fault::NormalDisk => ("fixing the disk of", "fixed disk of"),
+        Fault::StopClock => ("stopping the clock of", "stopped clock of"),
+        Fault::StartClock => ("starting the clock of", "started clock of"),
+        Fault::CutOutgoing => ("cutting what is sent by", "cut traffic from"),
+        Fault::CutIncoming => ("cutting what is sent to", "cut traffic to"),
     }
 }
 
