@@ -98,7 +98,7 @@ fn look_back(chapter: &Chapter, status: &StepsStatus) -> (TaskState, &'static st
         }
         false => (
             Open,
-            "The picture is ahead of this text, because the page has done steps for you. Redo the chapter to follow along.",
+            "The picture is ahead of this text, because your cluster is past these steps. Redo the chapter to follow along.",
         ),
     }
 }

@@ -122,7 +122,8 @@ impl Situation {
     /// Whether the reader can enter a command for the step.
     pub fn is_readers_turn(&self) -> bool {
         let is_open = matches!(self.state, StepState::Current(Progress::Open(_) | Progress::Wrong(_)));
-        (is_open || matches!(self.state, StepState::Troubled(_))) && !self.is_predicting() && self.obstacle.is_none()
+        let has_failed = self.may_be_stuck && matches!(self.state, StepState::Current(Progress::Waiting(_)));
+        (is_open || has_failed || self.is_troubled()) && !self.is_predicting() && self.obstacle.is_none()
     }
 
     /// The task bar for this step. `can_undo` says whether a command has been entered for it.
@@ -165,7 +166,7 @@ impl Situation {
                 true => format!("step {}", self.number(tried)),
                 false => "a later chapter".to_owned(),
             };
-            return (Wrong, format!("That command belongs to {later}, which builds on this one."));
+            return (Wrong, format!("That command belongs to {later}. Do this step first."));
         }
         match &self.state {
             StepState::Done => (Done, self.when_done()),
@@ -233,13 +234,13 @@ impl Situation {
                  stays in Your clusters."
             }
             StepState::Done => self.how_done(),
-            StepState::Skipped => "Skipped. You can still run its command, but its output may have changed.",
+            StepState::Skipped => "Skipped. Its command still counts, unless later steps have changed its output.",
             StepState::Later if self.is_place => {
                 "You were here. Your cluster lacks the earlier steps, so the page does them for you."
             }
             // Readers try the closing task first, and wonder why it does not tick.
             StepState::Later if self.has_values => "Do or skip the earlier steps first.",
-            StepState::TooEarly => "This step builds on an earlier one that is not done yet.",
+            StepState::TooEarly => "An earlier step is not done yet.",
             _ => "",
         }
     }
@@ -325,6 +326,13 @@ mod tests {
     }
 
     #[test]
+    fn a_failed_command_keeps_the_hint() {
+        let mut situation = second_of_three(StepState::Current(Progress::Waiting(String::new())));
+        situation.may_be_stuck = true;
+        assert_eq!(drawn(&situation).1, ["Hint", "Redo this in a new cluster"]);
+    }
+
+    #[test]
     fn an_unknown_step_has_no_number_and_no_buttons() {
         let mut situation = second_of_three(StepState::Current(Progress::Open(String::new())));
         situation.obstacle = Some((TaskState::Waiting, "Starting the cluster…"));
@@ -348,7 +356,7 @@ mod tests {
         situation.too_early = Some(2);
 
         let bar = situation.bar(String::new(), true);
-        assert_eq!(bar.reply, "That command belongs to step 3, which builds on this one.");
+        assert_eq!(bar.reply, "That command belongs to step 3. Do this step first.");
         assert_eq!(bar.help[0].action, Offer::Undo);
     }
 }

@@ -1,12 +1,13 @@
 //! Follows a reader who types ahead: while the cluster is still at work, or past steps that only look.
 
-use super::attempt::{has_typed, is_part_of};
+use super::attempt::{has_typed, is_line_of, is_part_of, is_same_command};
 use super::{Effect, Steps, Turn};
 use crate::cluster::Cluster;
 use crate::reading::transcript::Entry;
 use crate::store::Browser;
+use lesson::Move;
 use lesson::step::Task;
-use protocol::Session;
+use protocol::{Input, Session};
 
 impl Steps {
     /// Whether the solution of the current step may clash with the reader's own try, which a visit must not take back.
@@ -32,19 +33,34 @@ impl Steps {
         let Some(tried) = (self.current + 1..self.tasks.len()).find(|index| is_tried(&self.tasks[*index])) else {
             return;
         };
-        if !self.tasks[self.current..tried].iter().all(is_look) {
+
+        let is_taken = |task: &Task| entries.iter().any(|entry| shows(task, entry));
+        let can_be_passed = |task: &Task| is_look(task) && (is_taken(task) || !spoils(&self.tasks[tried], task));
+        if !self.tasks[self.current..tried].iter().all(can_be_passed) {
             self.turn.too_early = is_part_of(&self.tasks[tried], entry).then_some(tried);
             return;
         }
 
         // A look that the reader has taken on the way gets its tick first.
-        let is_taken = |task: &Task| entries.iter().any(|entry| shows(task, entry));
         let next = (self.current..tried).find(|index| is_taken(&self.tasks[*index])).unwrap_or(tried);
         if next > self.current {
             self.current = next;
             self.turn = Turn { has_work: true, ..Turn::default() };
             self.give_cue();
         }
+    }
+
+    /// Whether the reader has entered the command of the current step before its turn.
+    pub(super) fn was_typed_early(&self, session: &Session) -> bool {
+        let task = &self.tasks[self.current];
+        let [Move::Commands(script)] = &task.solution[..] else { return false };
+        let is_its_command =
+            |input: &Input| matches!(input, Input::Submit { text, .. } if is_same_command(text, script));
+
+        // The page may have typed it, for this step or for an earlier one.
+        let is_repeated = self.tasks[..self.current].iter().any(|earlier| is_line_of(earlier, script));
+        let is_own = self.tries.help(task).is_none() && !is_repeated;
+        is_own && session.log.iter().any(|logged| is_its_command(&logged.input))
     }
 
     /// Ticks a look that the reader has passed over, and takes now.
@@ -84,7 +100,9 @@ impl Steps {
             entry.ended_at.is_some() && task.is_some_and(|task| is_look(task) && task.mismatch(&entry.output).is_some())
         };
         let is_next_change = |entry: &Entry| {
-            is_only_later(entry) && later.first().is_some_and(|next| !is_look(next) && is_part_of(next, entry))
+            // If the look has succeeded after all, the reader has put back what they had deleted.
+            let next = later.first().filter(|next| !is_look(next) && !spoils(next, finished));
+            is_only_later(entry) && next.is_some_and(|next| is_part_of(next, entry))
         };
 
         let mut indexes = 0..;
@@ -98,6 +116,12 @@ impl Steps {
 /// Whether a step only looks at something. Its command is in place at any time.
 pub fn is_look(task: &Task) -> bool {
     task.check.is_none() && task.reads_output()
+}
+
+/// Whether a step deletes a key that a look has to show, so that the look cannot be made up for.
+fn spoils(change: &Task, look: &Task) -> bool {
+    let mut keys = change.scripts().flat_map(str::lines).filter_map(|line| line.strip_prefix("etcdctl del "));
+    keys.any(|key| look.expected.iter().any(|piece| piece.contains(key)))
 }
 
 /// Whether an entry has printed what a look asks for. Only its own command shows that something is absent.

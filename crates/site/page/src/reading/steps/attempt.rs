@@ -39,6 +39,7 @@ pub enum Progress {
 pub(super) struct Step<'a> {
     pub index: usize,
     pub task: &'a Task,
+    pub earlier: &'a [Task],
     pub text: &'a Text,
 }
 
@@ -243,7 +244,7 @@ impl Attempt {
                 if has_news && self.lacks_output(task, text) {
                     for entries in stages(task, &transcript.entries) {
                         if !self.is_output_accepted {
-                            self.compare_output(task, entries, transcript.now);
+                            self.compare_output(step, entries, transcript.now);
                         }
                     }
                 }
@@ -373,9 +374,11 @@ impl Attempt {
         }
     }
 
-    fn compare_output(&mut self, task: &Task, entries: &[Entry], now: u64) {
+    fn compare_output(&mut self, step: Step<'_>, entries: &[Entry], now: u64) {
+        let task = step.task;
         let mismatch = |entries: &[Entry]| {
-            let output: String = entries.iter().flat_map(|entry| [&*entry.output, &*entry.other_output]).collect();
+            let own = entries.iter().filter(|entry| !is_earlier_visit(step, entry));
+            let output: String = own.flat_map(|entry| [&*entry.output, &*entry.other_output]).collect();
             task.mismatch(&output)
         };
 
@@ -431,6 +434,16 @@ impl Attempt {
             }
         }
     }
+}
+
+/// Whether an entry repeats the `curl` of an earlier step, while this step visits another address. The same page often
+/// answers at both.
+fn is_earlier_visit(step: Step<'_>, entry: &Entry) -> bool {
+    let Some(address) = entry.script.split_whitespace().next_back() else { return false };
+    let has = |text: &str| step.task.scripts().any(|script| script.contains(text));
+
+    let is_elsewhere = entry.script.contains("curl ") && has("curl ") && !has(address);
+    is_elsewhere && !is_part_of(step.task, entry) && step.earlier.iter().any(|task| is_part_of(task, entry))
 }
 
 /// The entries as they were after each one of a step, and as they are now. A quick reader has already gone on.

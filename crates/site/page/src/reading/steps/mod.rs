@@ -6,6 +6,7 @@
 mod ahead;
 mod attempt;
 mod credit;
+mod repair;
 mod status;
 mod text;
 mod tries;
@@ -21,7 +22,7 @@ pub use tries::Tries;
 use super::fast_forward::FastForward;
 use super::flow::{Effect, Event, Flow, Order};
 use super::transcript::{News, Transcript};
-use super::trouble::{Cause, Outage, Repair, Trouble};
+use super::trouble::{Cause, Outage, Trouble};
 use crate::cluster::Cluster;
 use crate::store::Browser;
 use attempt::{Attempt, Step, obeys};
@@ -282,7 +283,7 @@ impl Steps {
 
     fn tell_attempt(&mut self, event: attempt::Event<'_>, cluster: &Cluster<impl Browser>) -> Vec<Effect> {
         let Some(task) = self.tasks.get(self.current) else { return Vec::new() };
-        let step = Step { index: self.current, task, text: &self.text };
+        let step = Step { index: self.current, task, earlier: &self.tasks[..self.current], text: &self.text };
         self.turn.attempt.handle(event, step, &self.transcript, cluster)
     }
 
@@ -345,38 +346,6 @@ impl Steps {
             self.current = index;
         }
         effects.extend(self.fast_forward.stop());
-    }
-
-    fn repair(&mut self, cluster: &Cluster<impl Browser>, plan: Plan, effects: &mut Vec<Effect>) {
-        if self.turn.trouble.is_none() && !self.may_be_stuck() {
-            return;
-        }
-
-        // The page enters the solution again.
-        self.add_help(self.current, Help::Advice);
-        let Some(trouble) = self.turn.trouble.take().filter(|trouble| trouble.repair == Repair::InPlace) else {
-            return self.restart(cluster.session(), plan, effects);
-        };
-
-        effects.extend(trouble.remedies(cluster));
-        self.changed_at = self.transcript.now + trouble.recovery_time(cluster);
-        self.plan = Some(plan);
-        self.turn.was_repaired = true;
-        self.play_from(self.changed_at);
-    }
-
-    fn restart(&mut self, session: &Session, plan: Plan, effects: &mut Vec<Effect>) {
-        if let Some(setup) = self.text.setup(session) {
-            self.plan = Some(Plan { may_restart: false, ..plan });
-            self.replaced_seed = Some(session.seed);
-            self.tries.leave_cluster();
-
-            // The files of an earlier draw would solve the last step when its values return.
-            let draws = self.last_template.iter().flat_map(|last| (0..last.draws.len()).map(|draw| last.drawn(draw)));
-            let tasks: Vec<Task> = self.tasks.iter().cloned().chain(draws).collect();
-            let scripts = tasks.iter().flat_map(Task::scripts).map(str::to_owned).collect();
-            effects.push(Effect::StartOver(setup, scripts));
-        }
     }
 
     fn play_from(&mut self, time: u64) {
@@ -515,6 +484,7 @@ impl Steps {
         }
 
         if !self.is_done(session, self.current) {
+            self.turn.has_work |= self.was_typed_early(session);
             self.credit(self.current, effects);
         }
         self.turn.trouble = None;

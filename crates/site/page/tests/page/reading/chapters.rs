@@ -2,6 +2,7 @@
 
 use super::*;
 use page::reading::chapters::{Action, Reach, bar, is_ticked, reach, starts_by_itself};
+use page::store::kinds::learning::Level;
 
 /// Three chapters with two steps each.
 fn reader() -> Reader {
@@ -80,4 +81,24 @@ fn enter_leads_from_the_last_verdict_through_the_ending_to_the_next_chapter() {
     assert_eq!(way_on(0, Reach::Past, false), Some(Action::ReadOn));
     assert_eq!(way_on(0, Reach::Past, true), Some(Action::NextChapter));
     assert_eq!(way_on(2, Reach::Before, true), None, "Enter skips no steps");
+}
+
+#[test]
+fn the_end_of_a_chapter_only_claims_the_steps_that_you_have_done() {
+    let mut reader = reader();
+    reader.request(Request::GoTo(3));
+    let mut chapters = reader.note.chapters.clone();
+    chapters[0].steps = 0..3;
+
+    let (own, seen) = (Some(Level::Helped), Some(Level::Seen));
+    for (levels, reply) in [
+        ([own, own, own], "You have done the steps"),
+        ([own, None, own], "You have done most steps"),
+        ([own, seen, own], "You have done most steps"),
+        ([None, seen, own], "You are past these steps"),
+    ] {
+        let mut status = reader.status();
+        status.levels[..3].copy_from_slice(&levels);
+        assert!(bar(&chapters, 0, &status, Reach::Past, true).reply.starts_with(reply), "{levels:?}");
+    }
 }

@@ -131,7 +131,11 @@ impl SloppyReader<'_> {
             };
             let trouble = verdict(&mut self.reader);
             self.repair(trouble, |reader| {
-                reader.click(Request::Repair);
+                reader.request(Request::Repair);
+                // A new cluster leaves the step to a reader who has typed it.
+                if matches!(reader.states()[index], StepState::Current(Progress::Open(_))) {
+                    reader.click(Request::Solve);
+                }
                 verdict(reader)
             });
         }

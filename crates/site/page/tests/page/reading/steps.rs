@@ -2,6 +2,7 @@
 
 use super::*;
 use StepState::{Current, Done, Later, OtherCluster, Skipped, TooEarly, Troubled};
+use page::store::kinds::learning::Level;
 
 const NOTE: &str = "```step put
 Store a key
@@ -191,4 +192,56 @@ fn the_first_commands_of_the_essay_count_if_you_type_them_while_it_starts() {
     reader.until(|reader| reader.tab.core().queued() == 0);
     reader.pause(10);
     assert_eq!(reader.status().done[..4], [true; 4], "{}", reader.situation());
+}
+
+#[test]
+fn a_new_cluster_leaves_the_step_to_a_reader_who_has_typed_it() {
+    let mut reader = reader();
+    for line in ["etcdctl put color blue", "etcdctl del color", "etcdctl get color"] {
+        reader.enter(line);
+    }
+    reader.wait_for_steps();
+
+    reader.request(Request::Repair);
+    reader.pause(2);
+    assert!(matches!(reader.states()[..], [Done, Current(Progress::Open(_)), Later]));
+    reader.enter("etcdctl get color");
+    assert_eq!(reader.states()[1], Done);
+}
+
+#[test]
+fn the_page_of_an_earlier_address_does_not_tick_a_visit() {
+    let step =
+        |port| format!("```step at-{port}\nVisit\n--- do\ncurl localhost:{port}/health\n--- output\ntrue\n```\n");
+    let mut reader = Reader::arrive(Browser::start(), &parse(&[2379, 22379].map(step).concat()));
+    reader.request(Request::Solve);
+
+    reader.enter("curl localhost:2379/health");
+    assert_eq!(reader.status().done, [true, false]);
+    reader.enter("curl -s 127.0.0.1:22379/health");
+    assert_eq!(reader.status().done, [true, true]);
+}
+
+#[test]
+fn the_first_note_on_etcd_follows_you_out_of_order() {
+    let text = std::fs::read_to_string("../../../content/notes/81-key-value-store.md").unwrap();
+    let mut reader = Reader::arrive(Browser::start(), &lesson::parse_note("sample.md", &text).unwrap());
+    for line in ["etcdctl put fruit/banana yellow", "etcdctl put people/ben 19", "etcdctl get people/anna"] {
+        reader.enter(line);
+    }
+    assert_eq!(reader.status().levels[2], Some(Level::Alone), "nobody else has stored the banana");
+
+    for (index, look) in [(3, "etcdctl get fruit/ --prefix"), (4, "etcdctl get fruit/apple fruit/cherry --keys-only")] {
+        reader.enter("etcdctl del fruit/apple");
+        assert_eq!((reader.status().current, &reader.states()[5]), (index, &TooEarly));
+
+        reader.enter(look);
+        reader.pause(10);
+        assert!(matches!(reader.states()[index], Troubled(_)), "{}", reader.situation());
+
+        reader.enter("etcdctl put fruit/apple red");
+        reader.enter(look);
+        assert_eq!(reader.states()[index], Done);
+    }
+    assert!(matches!(reader.states()[5], Current(Progress::Open(_))), "{}", reader.situation());
 }
