@@ -141,10 +141,11 @@ impl WorldLink {
         self.act(|core| core.rewind(input));
     }
 
-    /// Takes the cluster back, and leaves the command at the prompt for you to correct.
+    /// Takes the cluster back, and leaves the command at the prompt for you to correct or type over.
     pub fn undo(self, deed: Deed) {
         self.act(|core| core.undo(deed.input));
         if deed.line.is_some() {
+            self.selects_draft.set(true);
             self.draft.set(deed.line);
         }
     }

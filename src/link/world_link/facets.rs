@@ -155,6 +155,7 @@ facets! {
         name: Signal<String>,
         fetching: Signal<bool>,
         draft: RwSignal<Option<String>>,
+        selects_draft: RwSignal<bool>,
         help: RwSignal<Vec<Packed<Answer>>>,
     }
 

@@ -148,6 +148,8 @@ pub struct Shared {
     has_common_code: RwSignal<bool>,
     /// Text to insert into the console's input line.
     draft: RwSignal<Option<String>>,
+    /// Whether that text arrives selected, so that typing replaces it.
+    selects_draft: RwSignal<bool>,
     /// News that the tab Files has not taken yet.
     file_news: RwSignal<Vec<protocol::objects::Packed<protocol::files::FileNews>>>,
     /// Tips and explanations that the console has not taken yet.
@@ -199,6 +201,7 @@ impl WorldLink {
             can_answer: RwSignal::new(false),
             has_common_code: RwSignal::new(false),
             draft: RwSignal::new(None),
+            selects_draft: RwSignal::new(false),
             file_news: RwSignal::default(),
             help: RwSignal::default(),
             frame_listeners: Listeners::new(),

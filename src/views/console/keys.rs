@@ -114,6 +114,13 @@ impl Keys {
                 self.run(Command::Abort);
                 self.show(&Line::at_end(text));
                 dom::focus(PROMPT);
+                if world.selects_draft.get_untracked()
+                    && let Some(area) = self.area.get_untracked()
+                {
+                    _ = area.set_selection_start(Some(0));
+                }
+
+                world.selects_draft.set(false);
                 world.draft.set(None);
             }
         });
@@ -307,6 +314,11 @@ impl Keys {
     /// Lets readline change the line; `false` if it leaves the key to the browser.
     fn edit(self, change: &dyn Fn(&mut Readline, &mut Line) -> Outcome) -> bool {
         let mut line = self.line();
+        // Ctrl-U and Ctrl-W also work on a line that is selected as a whole, as after Undo.
+        if self.area.get_untracked().and_then(|area| field::selected(&area)).is_some_and(|text| text == line.text) {
+            line.cursor = line.text.len();
+        }
+
         let Some(outcome) = self.readline.try_update_value(|readline| change(readline, &mut line)) else {
             return false;
         };

@@ -133,7 +133,7 @@ fn draw(
             <button
                 type="button"
                 class="button task-next"
-                class:primary=move || state.get() == TaskState::Done
+                class:primary=move || bar.read().is_next_due()
                 on:click=move |_| on_press.run(pressed.clone())
             >
                 {label}
@@ -173,7 +173,7 @@ fn draw(
 #[component]
 fn AnswerButton(bar: Memo<Bar<()>>) -> impl IntoView {
     let layout: Layout = expect_context();
-    let is_needed = move || layout.has_tabs() && !layout.shows(Pane::Console) && bar.read().state != TaskState::Done;
+    let is_needed = move || layout.has_tabs() && !layout.shows(Pane::Console) && !bar.read().is_next_due();
     let answer = move |_| {
         layout.reveal(Pane::Console);
         // Safari only opens its keyboard during the tap, and the pane is visible after this task's effects.

@@ -284,6 +284,8 @@ test('Undo in a lab passes over a look, and leaves the mistake at the prompt', a
   await button(page, 'Undo').click();
   await expect(site.input).toHaveValue('etcdctl put pay/currency EUR');
   await labIsReady(page);
+  await page.keyboard.type('ls');
+  await expect(site.input).toHaveValue('ls');
   await expect(button(page, 'Undo')).toBeHidden();
   expect(await site.outputOf('etcdctl get pay/currency')).toEqual([]);
 });

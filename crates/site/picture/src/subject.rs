@@ -142,6 +142,8 @@ fn name_of(target: &Target) -> String {
                 (None, _) => format!("the {kind}s"),
             }
         }
+        // The shell may run on a node that is named beside it.
+        Target::Part(Part::Learner) => "your shell".to_owned(),
         Target::Part(Part::Pods(None)) => "the pods".to_owned(),
         Target::Part(Part::Process(Program::Kubelet, None)) => "the kubelets".to_owned(),
         Target::Part(Part::Process(program, Some(node))) => format!("{} on {node}", program.name()),
@@ -208,5 +210,6 @@ mod tests {
 
         assert_eq!(describe(&targets[..3]), "kubelet on worker1 and the pods");
         assert_eq!(describe(&targets), "kubelet on worker1, the pods, CoreDNS and 2 more");
+        assert_eq!(describe(&[Target::Part(Part::Learner)]), "your shell");
     }
 }

@@ -1,7 +1,7 @@
 //! Shows a note one chapter at a time. The build has written them all (`xtask/src/build/pages/chapters.rs`).
 
 use crate::base::island::{Mount, Place, Text};
-use crate::base::layout::{Layout, Pane};
+use crate::base::layout::{Layout, Pane, Purpose};
 use crate::base::{dom, router::Router};
 use crate::link::{reading::FlowHandle, store};
 use crate::pages::learning::{course::use_course, links::Signpost};
@@ -203,7 +203,11 @@ fn ChapterBar(
     });
 
     let on_press = move |action| {
-        layout.reveal(Pane::Notes);
+        // A class follows the task bar, so a chapter starts without its text.
+        if !matches!(action, Action::Start) || !untrack(|| layout.is_for(Purpose::Teach)) {
+            layout.reveal(Pane::Notes);
+        }
+
         match action {
             Action::Start => {
                 place.element().scroll_into_view();

@@ -65,6 +65,7 @@ pub fn bar(chapters: &[Chapter], open: usize, status: &StepsStatus, reach: Reach
         bar.reply = "Your cluster is in an earlier chapter. If you start here, the page does the steps between.".into();
         bar.help.push(Button::new("Back to your step", Action::BackToStep));
         bar.next = Some(Button::new("Start here", Action::Start));
+        bar.needs_start = true;
     } else {
         // The next chapter of a track can be in another note.
         bar.position = "End of the chapter".into();

@@ -487,7 +487,18 @@ pub(super) fn has_typed(task: &Task, entries: &[Entry]) -> bool {
     let inputs: Vec<String> = entries.iter().map(Entry::input).collect();
 
     let is_only_commands = !scripts.is_empty() && scripts.len() == task.solution.len();
-    is_only_commands && without_comments(&inputs.join("\n")).ends_with(&without_comments(&scripts.join("\n")))
+    is_only_commands && ends_with_commands(&inputs.join("\n"), &scripts.join("\n"))
+}
+
+/// Whether an input ends with a script, whose first word is not an argument of another command there.
+fn ends_with_commands(input: &str, script: &str) -> bool {
+    let (typed, wanted) = (without_comments(input), without_comments(script));
+    let Some(before) = typed.strip_suffix(&wanted) else { return false };
+    if before.is_empty() || [";", "&&", "sudo", "time"].iter().any(|lead| before.trim_end().ends_with(lead)) {
+        return true;
+    }
+
+    input.rmatch_indices('\n').any(|(at, _)| without_comments(&input[at + 1..]) == wanted)
 }
 
 /// Commands as a reader would copy them by hand. This is only for comparisons, so a `#` in quotes does no harm.

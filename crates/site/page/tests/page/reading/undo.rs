@@ -41,6 +41,19 @@ fn undo_takes_back_a_mistake_but_no_finished_step() {
 }
 
 #[test]
+fn a_solution_at_the_end_of_another_command_leaves_the_turn_with_the_reader() {
+    for start in ["etcdctl del color --prefix", "etcdctl del color "] {
+        let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
+        reader.enter(&format!("{start}etcdctl put color blue"));
+        reader.pause(2);
+        assert!(matches!(reader.states()[0], StepState::Current(Progress::Open(_) | Progress::Wrong(_))), "{start}");
+
+        reader.enter("etcdctl put color blue");
+        reader.until(|reader| reader.status().current == 1);
+    }
+}
+
+#[test]
 fn a_guess_outlasts_a_reload() {
     let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
     reader.enter("etcdctl put color blue");
