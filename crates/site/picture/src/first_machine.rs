@@ -55,6 +55,14 @@ mod tests {
     use crate::layout::tests::{ROOMS, check};
 
     #[test]
+    fn no_message_travels_to_an_api_server_that_is_not_there() {
+        let (picture, kubelet) = (picture(NATURAL, true), Program::Kubelet.on(Nodes::FIRST));
+        assert_eq!(picture.way(&kubelet, &Program::ApiServer.all()), None);
+        assert_eq!(picture.way(&kubelet, &Program::ApiServer.on(Nodes::FIRST)), None);
+        assert!(picture.way(&kubelet, &Program::Runtime.on(Nodes::FIRST)).is_some());
+    }
+
+    #[test]
     fn the_kubelet_arrives_without_moving_anything() {
         for size in ROOMS {
             let (before, after) = (picture(size, false), picture(size, true));

@@ -255,6 +255,12 @@ impl Picture {
         };
         let back = || forward(to, from).map(|way| way.into_iter().rev().collect());
         forward(from, to).or_else(back).or_else(|| {
+            // A kubelet calls the API server even before there is one, and the node cannot stand in for that.
+            let is_absent = |part: &Part| part.program() == Some(Program::ApiServer) && self.find(part).is_none();
+            if is_absent(from) || is_absent(to) {
+                return None;
+            }
+
             let (from, to) = (self.stands(from)?.rect, self.stands(to)?.rect);
             (from != to).then(|| vec![from.exit(to.center()), to.exit(from.center())])
         })

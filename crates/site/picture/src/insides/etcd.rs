@@ -143,7 +143,7 @@ fn finished(store: &Revisions, write: &KeyWrite, stage: usize) -> (Vec<String>, 
 
     let writer =
         span(&format!("in-swatch {}", color(write)), &write.writer.as_ref().map_or("a client".into(), client_name));
-    let way = is_object(write).then(|| span("in-note in-wide", "through the API server"));
+    let way = is_object(write).then(|| span("in-note", "through the API server"));
     let revision = el("b", "").text(&format!("Revision {}", write.revision));
     let stations = vec![
         Station::new(ASK, Verdict::Passed, [writer].into_iter().chain(way).collect()),

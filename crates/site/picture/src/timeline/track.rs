@@ -14,6 +14,9 @@ const PITCH: usize = 5;
 /// The estimated width of a letter, and the least room between two labels.
 const LETTER: f64 = 6.3;
 const GAP: f64 = 8.0;
+/// The extra width of a label that is a button, and of one in bold type.
+const BUTTON: f64 = 26.0;
+const BOLD: f64 = 10.0;
 /// Faults that are closer than this have no room for a label each.
 const NEAR: f64 = 100.0;
 
@@ -140,6 +143,12 @@ fn ends(event: &Event, trouble: &Event) -> bool {
     }
 }
 
+/// Whether the label of an effect, centered at `x`, would seem to name another mark.
+fn is_astray(mark: &Mark, x: f64, marks: &[&Mark], axis: &Axis) -> bool {
+    let distance = |mark: &Mark| (axis.x(mark.at) - x).abs();
+    !mark.event.is_input() && marks.iter().any(|other| distance(other) < distance(mark))
+}
+
 /// The labels. That of a command with messages is a button that follows it, and that of `latest` is a Tab stop.
 pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64) -> Vec<Node> {
     let marks = visible(timeline, axis);
@@ -169,13 +178,19 @@ pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64)
         };
 
         let followed = words::followed(&mark.event);
+        let extra = match &mark.event {
+            Event::Command(_) => followed.map_or(0.0, |_| BUTTON),
+            event if event.is_input() => BOLD,
+            _ => 0.0,
+        };
         let place = |text: String| {
-            let length = (text.chars().count() as f64 * LETTER + followed.map_or(0.0, |_| 26.0)).max(24.0);
+            let length = (text.chars().count() as f64 * LETTER + extra).max(24.0);
             // Centred if possible, but at least with an end below its mark.
             let lefts = [0.5, 0.4, 0.6, 0.3, 0.7, 0.15, 0.85]
                 .map(|share| (axis.x(mark.at) - share * length).min(width + GAP - length).max(-GAP));
             let is_free = |left: &f64| taken.iter().all(|(from, to)| left + length + GAP <= *from || to + GAP <= *left);
-            Some((text, lefts.into_iter().find(is_free)?, length))
+            let fits = |left: &f64| is_free(left) && !is_astray(mark, left + length / 2.0, &marks, axis);
+            Some((text, lefts.into_iter().find(fits)?, length))
         };
         let is_narrow = width < 130.0 * marks.len() as f64;
         let Some((text, left, length)) = texts.into_iter().skip(is_narrow.into()).find_map(place) else {
@@ -261,6 +276,14 @@ mod tests {
         assert_eq!(labels_of(&events[..2], 600.0), ["etcd-0 leads", "no leader"]);
         assert_eq!(labels_of(&events[..2], 70.0), ["leader"]);
         assert_eq!(labels_of(&events, 600.0), ["killed etcd-1"]);
+    }
+
+    #[test]
+    fn the_label_of_an_effect_stays_nearest_to_its_own_mark() {
+        let [first, second] = [2, 5].map(|at| Mark { at, event: Event::Leader(None) });
+        let axis = Axis::new((0, 10), &[2, 5], None, 600.0);
+        assert!(is_astray(&second, axis.x(2) + 5.0, &[&first, &second], &axis));
+        assert!(!is_astray(&second, axis.x(5) - 5.0, &[&first, &second], &axis));
     }
 
     #[test]
