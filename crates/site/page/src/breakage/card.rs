@@ -28,9 +28,9 @@ impl Caption {
     pub fn elapsed(&self) -> String {
         match self.after / SECOND {
             0 if self.after <= SECOND / 4 => "at once".to_owned(),
-            0 => "within 1 s".to_owned(),
-            seconds @ 1..60 => format!("after {seconds} s"),
-            seconds => format!("after {}:{:02}", seconds / 60, seconds % 60),
+            0 => "(under 1 s in)".to_owned(),
+            seconds @ 1..60 => format!("({seconds} s in)"),
+            seconds => format!("({}:{:02} in)", seconds / 60, seconds % 60),
         }
     }
 

@@ -16,7 +16,7 @@ pub struct Step {
     /// A step needs only one of the title and the text.
     pub title: String,
     pub text: String,
-    /// A quiet remark beside the title, such as "after 50 s".
+    /// A quiet remark beside the title, such as "(50 s in)".
     pub remark: String,
     /// A command line beside the title.
     pub command: String,
