@@ -120,10 +120,13 @@ fn Story() -> impl IntoView {
             let is_front = untrack(|| layout.is_front());
             if is_front != began_on_front {
                 let director = director(Weak::new());
-                if let Some(repair) = director.needed_repair() {
+                let repair = director.needed_repair();
+                director.leave();
+
+                // A command that waits for the prompt has not repaired anything yet.
+                if let Some(repair) = repair.filter(|_| world.queued.get_untracked() == 0) {
                     world.notify(Some(Notice::left_story(&repair.outcome())));
                 }
-                director.leave();
             } else if !is_front && layout.purpose.get_untracked() != Purpose::Teach {
                 world.send_visitors(false);
             }

@@ -56,16 +56,7 @@ impl<B: Browser> Cluster<'_, B> {
         self.run.unconfirmed.pop_front();
         self.run.moves.retain(|input| *input != logged.input);
         self.run.confirmed += 1;
-
-        if self.session().log.is_empty() {
-            self.keeper.record.write_section(&Provenance::current(self.store.browser().build()));
-        }
-        if let Some(record) = &mut self.keeper.before_recovery {
-            record.add(logged.clone());
-        }
-        if self.keeper.record.add(logged.clone()) {
-            self.state.notice = Some(wording::limit_reached());
-        }
+        self.add_to_log(logged);
 
         // It was under way when another tab took over.
         let is_late = !self.keeper.may_write() && !is_automatic(&logged.input);
@@ -76,6 +67,18 @@ impl<B: Browser> Cluster<'_, B> {
         // A new tab opens the session with the latest input.
         self.write_heads();
         self.store_soon();
+    }
+
+    pub(super) fn add_to_log(&mut self, logged: &Logged) {
+        if self.session().log.is_empty() {
+            self.keeper.record.write_section(&Provenance::current(self.store.browser().build()));
+        }
+        if let Some(record) = &mut self.keeper.before_recovery {
+            record.add(logged.clone());
+        }
+        if self.keeper.record.add(logged.clone()) {
+            self.state.notice = Some(wording::limit_reached());
+        }
     }
 
     fn advance(&mut self, frame: &Frame) {

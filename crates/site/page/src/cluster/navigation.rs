@@ -317,6 +317,8 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Keeps what has not reached the open cluster yet.
     pub(super) fn park(&mut self) {
+        self.log_repairs();
+
         // Another tab may do a step before the learner returns.
         let unconfirmed =
             self.run.unconfirmed.drain(..).filter(|input| !self.run.moves.contains(input)).map(Held::Input);

@@ -28,12 +28,13 @@ impl<B: Browser> Cluster<'_, B> {
     /// Runs a script from the page: at once if the prompt is free, otherwise after the running program.
     pub fn run(&mut self, script: String) {
         if self.has_prompt() {
-            self.enqueue(script);
+            self.add_to_queue(Queued { text: script, is_typed: false });
         }
     }
 
-    /// Like [`Self::run`], whichever page is shown. With it, a page that the learner leaves undoes what it has done.
+    /// Like [`Self::run`], whichever page is shown. With it, a story that the learner leaves undoes what it has done.
     pub fn enqueue(&mut self, script: String) {
+        self.story_lines.push(script.clone());
         self.add_to_queue(Queued { text: script, is_typed: false });
     }
 

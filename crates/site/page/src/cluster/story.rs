@@ -2,7 +2,7 @@
 
 use super::{Cluster, Notice, is_automatic};
 use crate::store::Browser;
-use protocol::{Input, PromptState, TerminalId};
+use protocol::{Input, Logged, PromptState, TerminalId};
 
 const LEFT_STORY: &str = "When you left the story, ";
 
@@ -62,6 +62,30 @@ impl<B: Browser> Cluster<'_, B> {
         self.keeper.replace(earlier);
         self.restart();
         true
+    }
+
+    /// Adds the faults and story commands that are under way to a session that is about to close. The page has announced
+    /// them, so they have to outlast a reload. Your own lines wait, because the world records the generated names in them.
+    pub(super) fn log_repairs(&mut self) {
+        // A session without inputs has no head yet, so no page would find it again.
+        if !self.keeper.may_write() || self.is_catching_up() || !self.is_touched() {
+            return;
+        }
+
+        self.run.unconfirmed.retain(|input| !is_automatic(input));
+        while let Some(input) = self.run.unconfirmed.front() {
+            let is_repair = match input {
+                Input::Submit { text, .. } => self.story_lines.contains(text),
+                other => matches!(other, Input::Fault { .. }),
+            };
+            if !is_repair || self.run.moves.contains(input) {
+                return;
+            }
+
+            let logged = Logged { at: self.session().now, input: input.clone() };
+            self.run.unconfirmed.pop_front();
+            self.add_to_log(&logged);
+        }
     }
 
     fn mark_at(&self, first: usize) -> String {

@@ -6,7 +6,7 @@ use page::route::{Route, asks_for_tour};
 use page::session::{EMPTY, TOUR};
 use page::store::kinds::exams::{self, Exam, Sheet};
 use page::store::{Kind, Records, Store};
-use protocol::{EtcdRelease, Input, LabSetup, Nodes, Session, Setup, TerminalId};
+use protocol::{EtcdRelease, Fault, Input, LabSetup, Nodes, Session, Setup, TerminalId};
 
 fn id(tab: &Tab) -> String {
     tab.core().entry().id.clone()
@@ -201,6 +201,26 @@ fn commands_that_are_under_way_wait_for_the_return_to_their_cluster() {
     tab.settle();
     assert_eq!(tab.lines(), ["echo sent", "echo queued"]);
     assert_eq!(tab.seen.borrow().workers, [Module::Etcd], "the worker is used again");
+}
+
+#[test]
+fn the_repair_of_a_story_is_stored_when_another_cluster_opens_at_once() {
+    let browser = Browser::start();
+    let tab = browser.ready_tab();
+    tab.enter("echo before");
+
+    let restart = Input::Fault { component: "etcd-0".into(), fault: Fault::Restart };
+    tab.act(|core| core.input(restart.clone()));
+    tab.act(|core| core.enqueue("echo repaired".into()));
+    tab.visit(lab_page("one"));
+    tab.start_lab("one");
+    tab.settle();
+    tab.close();
+
+    let reloaded = browser.load(note("etcd"), Some(Need::Etcd));
+    reloaded.settle();
+    assert_eq!(reloaded.lines(), ["echo before", "echo repaired"]);
+    assert_eq!(reloaded.core().session().log[1].input, restart);
 }
 
 #[test]
