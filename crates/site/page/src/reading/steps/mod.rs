@@ -314,6 +314,7 @@ impl Steps {
             Request::Solve => {
                 self.add_help(self.current, Help::Delegated);
                 self.plan = self.plan.or(Some(solving));
+                self.take_back_wrong_deletion(session, effects);
             }
             Request::GoTo(target) if target <= self.current => self.go_back(session, target, effects),
             Request::Visit(_) if self.has_try_in_the_way(cluster) => {}

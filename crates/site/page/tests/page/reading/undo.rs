@@ -107,3 +107,26 @@ fn the_step_of_a_returning_reader_is_unknown_until_the_cluster_is_ready() {
     let steps = Steps::new(Text::Note(own_cluster(&text).unwrap()), tasks, &tab.core());
     assert!(steps.status(&tab.core()).is_step_unknown());
 }
+
+#[test]
+fn the_page_takes_back_a_wrong_deletion_before_it_does_the_step() {
+    let text =
+        parse(include_str!("../../../../../../content/notes/81-key-value-store.md").splitn(3, "---\n").last().unwrap());
+    for reloads in [false, true] {
+        let mut reader = Reader::arrive(Browser::start(), &text);
+        reader.request(Request::GoTo(5));
+        reader.enter("etcdctl del fruit/ --prefix");
+        if reloads {
+            reader.reload();
+            reader.pause(1);
+        }
+
+        reader.click(Request::Solve);
+        reader.until(|reader| reader.status().current == 6);
+        assert_eq!(reader.status().done[..6], [true; 6]);
+
+        reader.console.clear();
+        reader.enter("etcdctl get fruit/ --prefix");
+        assert_eq!(["apple", "banana", "cherry"].map(|fruit| reader.console.contains(fruit)), [false, true, true]);
+    }
+}
