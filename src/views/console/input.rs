@@ -32,6 +32,7 @@ pub fn InputLine() -> impl IntoView {
     });
     let failed = Memo::new(move |_| matches!(world.phase.get(), Phase::Failed { .. }));
     let waiting = Memo::new(move |_| [world.typed_ahead.get(), keys.early_lines.get().unwrap_or_default()].concat());
+    super::waiting::keep_over_reload(waiting);
     let has_early_input = move || !waiting.read().is_empty();
     let placeholder = move || match (ready.get(), world.prompt.get().map(|prompt| prompt.state)) {
         (false, _) if failed.get() => "The cluster is not running",

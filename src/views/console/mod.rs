@@ -11,6 +11,7 @@ mod preview;
 pub mod selection;
 mod split;
 mod tabs;
+mod waiting;
 pub mod waterfall;
 
 use crate::base::{

@@ -58,6 +58,19 @@ test('a command that you type during a story waits in sight, and then runs', asy
   await expect(page.locator('.typed-ahead')).toHaveText('');
 });
 
+test('a line that waits for a story is at the prompt after a reload', async ({ site, page }) => {
+  await site.ready('etcd');
+  await page.getByRole('button', { name: /^Write a key/ }).click();
+  const newest = page.getByRole('list', { name: 'The newest log entries' });
+  await expect(newest).toContainText('on no disk yet', { timeout: 60_000 });
+  await site.run('etcdctl put mine 1');
+  await expect(page.locator('.typed-ahead')).toContainText('etcdctl put mine 1');
+
+  await page.reload();
+  await expect(newest).toContainText('on no disk yet', { timeout: 60_000 });
+  await expect(site.input).toHaveValue('etcdctl put mine 1');
+});
+
 test('in a lab with only etcd, Follow shows the members, and then the keys again', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
