@@ -12,7 +12,8 @@ const ONLY_ETCD: &str =
     "This cluster has no Kubernetes, so it has no objects. Start a new cluster with Kubernetes to see them.";
 const NO_OBJECTS: &str = "This view reads the objects from etcd, which is either stopped or has none yet. \
     If it is stopped, its disk still has them: select etcd in the diagram to start it.";
-const STALE: &str = "etcd is not running. These are the objects that it had last.";
+const STALE: &str =
+    "etcd is not running. These are the objects that it had last. Select etcd in the diagram to start it.";
 
 /// The chain that an application is part of.
 pub(super) fn chain_of(app: &App) -> Option<u64> {

@@ -117,7 +117,7 @@ impl Card {
         };
         let mut script = Script::complete(breakage.title(), self.captions.iter().map(step).collect());
         if let (Some(first), Some(repair)) = (script.steps.first_mut(), &self.repaired) {
-            first.remark = format!("after {}", repair.outcome());
+            first.remark = format!("(first, {})", repair.outcome());
         }
 
         match &self.ending {

@@ -183,7 +183,7 @@ fn a_story_names_the_repair_before_it_unless_that_was_yours() {
         page.tell(Breakage::BadImage);
         page.card().script(Breakage::BadImage).steps[0].remark.clone()
     };
-    assert_eq!([remark(), remark()], ["", "after web was rolled back"]);
+    assert_eq!([remark(), remark()], ["", "(first, web was rolled back)"]);
 
     page.enter("kubectl rollout undo deployment/web; sleep 3");
     assert_eq!(Director::new(page).needed_repair(), None);
