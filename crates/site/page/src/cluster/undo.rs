@@ -84,7 +84,13 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Takes that try back, so that the step's solution can run, and says so.
     pub fn make_way_for(&mut self, step: &str) {
-        let Some(deed) = self.deed_in_the_way_of(step) else { return };
+        if let Some(deed) = self.deed_in_the_way_of(step) {
+            self.take_back(&deed);
+        }
+    }
+
+    /// Goes back to before a deed, and says so.
+    pub fn take_back(&mut self, deed: &Deed) {
         let notice = wording::took_back(&deed.label, self.has_work_after(deed.input));
 
         self.undo(deed.input);

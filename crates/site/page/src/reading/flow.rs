@@ -2,7 +2,7 @@
 
 use super::steps::{Learned, Tries};
 use super::trouble::Outage;
-use crate::cluster::{Cluster, Deed, NoteCluster, Notice, Offer};
+use crate::cluster::{Cluster, Deed, NoteCluster};
 use crate::store::Browser;
 use protocol::{ClockControl, Fault, Frame, Input, LabSetup, Setup, Verdict, help::Tip};
 
@@ -98,7 +98,7 @@ impl Effect {
         match self {
             Self::OpenNote(note) => cluster.open_note(&note),
             Self::StartOver(setup, scripts) => cluster.restart_steps(setup, scripts),
-            Self::TakeBack(deed) => take_back(&deed, cluster),
+            Self::TakeBack(deed) => cluster.take_back(&deed),
             Self::StartFresh(setup) => {
                 cluster.leave_lab();
                 cluster.start_fresh(setup);
@@ -122,17 +122,4 @@ impl Effect {
         }
         None
     }
-}
-
-fn take_back(deed: &Deed, cluster: &mut Cluster<impl Browser>) {
-    let has_later_change = cluster.latest_change().is_some_and(|latest| latest.input > deed.input);
-    cluster.undo(deed.input);
-
-    let mut notice =
-        Notice { text: format!("The cluster went back to before your command “{}”.", deed.label), offer: None };
-    if has_later_change && cluster.aside().is_some() {
-        notice.text.push_str(" A copy has your later changes.");
-        notice.offer = Some(Offer::Aside);
-    }
-    cluster.notify(Some(notice));
 }
