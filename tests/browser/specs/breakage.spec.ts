@@ -13,7 +13,7 @@ test('each button tells its story, answers Why? and has a way back', { tag: '@ga
   for (const [name, told, cause, back] of [
     ['pod', /A controller notices.*picks a node.*A new pod is ready/s, 'you deleted the pod web-', 'Done'],
     ['image', /cannot start.*keeps 3 old pods/s, 'to nginx:no-such-tag', 'Roll back'],
-    ['plug', /is NotReady.*evicted after 5:\d\d.*\d+ of \d+ requests failed/s, 'has no power', 'Plug it back in'],
+    ['plug', /is NotReady.*evicted \(5:\d\d in\).*\d+ of \d+ requests failed/s, 'has no power', 'Plug it back in'],
     ['etcd', /no answer.*The website is still up/s, 'you stopped', 'Start etcd again'],
   ] as const) {
     await press(page, name);
