@@ -1,4 +1,5 @@
-//! The default keys of bash, as `bind -p` lists them (readline: `emacs_keymap.c`). `docs/manual.md` names the missing ones.
+//! The default keys of bash, as `bind -p` lists them (readline: `emacs_keymap.c`).
+//! `docs/internals/console.md` names the missing ones.
 
 use super::keyboard::{Chord, KeyEvent};
 
