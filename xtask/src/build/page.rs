@@ -17,7 +17,7 @@ const START: &str = "start.js";
 /// The variable with the scheme and host of the site. Previews and search engines need absolute addresses.
 const ORIGIN: &str = "KUBARIUM_ORIGIN";
 
-/// The variable with the address of the repository whose issues take reports of mistakes.
+/// The variable with the address of the repository that has the source, and whose issues take reports of mistakes.
 const REPOSITORY: &str = "KUBARIUM_REPOSITORY";
 
 /// Files that keep their names, by their paths in the project.
@@ -46,13 +46,13 @@ pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<()> {
         Some(address) => with_image(&page, out, &address)?,
         None => page,
     };
-    let page = match std::env::var(REPOSITORY) {
-        Ok(address) if address.starts_with("https://") => {
+    let page = match repository() {
+        Some(address) if address.starts_with("https://") => {
             let meta = format!("<meta name=\"kubarium-repository\" content=\"{}\">", lesson::html::escape(&address));
             replace(&page, "</head>", &(meta + "</head>"))?
         }
-        Ok(address) if !address.is_empty() => bail!("{REPOSITORY} has to begin with https://"),
-        _ => page,
+        Some(_) => bail!("{REPOSITORY} has to begin with https://"),
+        None => page,
     };
     let start = script(START)?;
     let name = format!("start-{:016x}.js", Fnv64::of(start.as_bytes()));
@@ -65,6 +65,11 @@ pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<()> {
 pub fn public_address(base: &str) -> Option<String> {
     let origin = std::env::var(ORIGIN).ok().filter(|origin| !origin.is_empty() && base.starts_with('/'))?;
     Some(format!("{}{base}", origin.trim_end_matches('/')))
+}
+
+/// The address of the site's source; `None` if it is not known. [`lay_out`] refuses an invalid one.
+pub fn repository() -> Option<String> {
+    std::env::var(REPOSITORY).ok().filter(|address| !address.is_empty())
 }
 
 /// Adds the README's screenshot as the preview of links to a site with this address.

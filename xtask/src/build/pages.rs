@@ -34,6 +34,8 @@ use picture::emblem::Emblem;
 
 /// The placeholder for the parts of a page that need its script (`src/pages/practice`).
 const CONTROLS: &str = "<!--controls-->";
+/// The path of the note that says how far you can trust the simulation.
+const WHAT_IS_SIMULATED: &str = "notes/what-is-simulated";
 /// Opens the dialog of `src/views/report.rs`.
 const REPORT: &str = "<button type=\"button\" class=\"report\" data-report>Report a mistake</button>";
 /// Pages with fewer headings have no table of contents.
@@ -167,7 +169,7 @@ fn signpost(address: &str, above: &str, title: &str) -> String {
 fn footer(base: &str) -> String {
     let links = [
         ("docs/manual", "Manual"),
-        ("notes/what-is-simulated", "What is simulated"),
+        (WHAT_IS_SIMULATED, "What is simulated"),
         ("docs/kubectl-cheat-sheet", "kubectl cheat sheet"),
         ("docs/etcdctl-cheat-sheet", "etcdctl cheat sheet"),
         ("docs/embed", "Embed it in your page"),
@@ -176,7 +178,10 @@ fn footer(base: &str) -> String {
         ("write", "Write a lab"),
         ("docs/program", "The program for your terminal"),
     ];
-    let links = links.map(|(path, title)| format!("<a href=\"{base}{path}\">{title}</a>")).concat();
+    let mut links = links.map(|(path, title)| format!("<a href=\"{base}{path}\">{title}</a>")).concat();
+    if let Some(address) = crate::build::page::repository() {
+        let _ = write!(links, "<a href=\"{}\">Source code</a>", escape(&address));
+    }
     format!("<nav class=\"site-footer\" aria-label=\"About Kubarium\">{links}{REPORT}</nav>")
 }
 

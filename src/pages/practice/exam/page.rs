@@ -79,7 +79,7 @@ fn Rules() -> impl IntoView {
         <div class="opening">
             <div>
                 <h1>"Mock exam"</h1>
-                <p class="summary">"Find out whether you are ready for the CKA or the CKAD."</p>
+                <p class="summary">"Rehearse the CKA or the CKAD with an unofficial exam."</p>
                 <div class="exam-offer card-surface"><Start choice /></div>
             </div>
             <div inner_html=move || Emblem::Exam(choice.get()).markup()></div>
@@ -106,6 +106,7 @@ fn Rules() -> impl IntoView {
             </li>
         </ul>
         <p class="prose">
+            "Neither the CNCF nor the Linux Foundation endorses this exam, and nobody has compared its scores with real ones. "
             "The clusters simulate Kubernetes "{protocol::release::KUBERNETES_MINOR}". The real exam may use a later release."
         </p>
         <Preparation />

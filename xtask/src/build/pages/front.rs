@@ -6,7 +6,7 @@ use lesson::html::Context;
 use lesson::site::{ARCHITECTURE, ESSAY, ETCD, FRONT};
 use picture::emblem::Emblem;
 
-use super::{CONTROLS, footer, pictured_card, tracks::essay_duration};
+use super::{CONTROLS, WHAT_IS_SIMULATED, footer, pictured_card, tracks::essay_duration};
 
 /// For each button: its name for the site's code, its label, the line below it, and the path of its icon.
 pub type Buttons = [(&'static str, &'static str, &'static str, &'static str); 4];
@@ -66,6 +66,11 @@ pub fn starters(commands: [(&str, &str); 3]) -> String {
     format!("<div class=\"front-starters\"><p>Type a command, such as</p><dl>{}</dl></div>", rows.concat())
 }
 
+/// The sentence beside the title. Its link answers a visitor's first question: how real is this?
+fn summary(base: &str) -> String {
+    FRONT.summary.replacen("simulated", &format!("<a href=\"{base}{WHAT_IS_SIMULATED}\">simulated</a>"), 1)
+}
+
 pub fn page(context: &Context<'_>, content: &Content) -> String {
     let base = context.base;
     let hint = hint(&uses(base, content), "Or explore: click any part of this cluster, or break it.");
@@ -85,7 +90,7 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
          aria-label=\"Break the cluster\">{}</div>{suggestion}{starters}{CONTROLS}<div class=\"front-more\"><h2>Learn it, then \
          practice</h2><div class=\"resume-place\"{}></div><ul class=\"tiles pictured\">{}</ul>{}</div>",
         FRONT.title,
-        FRONT.summary,
+        summary(base),
         buttons(BUTTONS),
         context.island(Island::Resume),
         doors(base, content),
@@ -147,4 +152,12 @@ fn doors(base: &str, content: &Content) -> String {
     ];
     let card = |(path, emblem, title, about)| pictured_card("", &emblem, &format!("{base}{path}"), title, about, "");
     doors.map(card).concat()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_summary_links_to_what_is_simulated() {
+        assert!(super::summary("/x/").contains("<a href=\"/x/notes/what-is-simulated\">simulated</a>"));
+    }
 }

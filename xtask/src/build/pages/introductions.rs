@@ -44,7 +44,8 @@ fn exam(content: &Content) -> String {
     };
 
     format!(
-        "<p>Each attempt draws from {} hands-on tasks, with new values. The state of the cluster decides your score.</p>\
+        "<p>This is not an official exam. Each attempt draws from {} hands-on tasks, with new values, and the state of \
+         the cluster decides your score.</p>\
          <p>Certified Kubernetes Administrator: {}.</p><p>Certified Kubernetes Application Developer: {}.</p>",
         content.pool.tasks.len(),
         domains("CKA"),
