@@ -1,14 +1,9 @@
 //! The hints of a lab or an incident: the latest in the task bar, and the earlier ones in the text.
 
-use crate::link::world_link::ConsoleFacet;
 use crate::pages::notes::Body;
 use leptos::prelude::*;
 use lesson::HintLadder;
-use page::cluster::Phase;
-use page::exercise::{HintOffer, Hints, asks_for_hint, hint_reply, opens_hint};
-use protocol::TerminalId;
-use protocol::help::{Answer, LineTips, Tip};
-use protocol::objects::Packed;
+use page::exercise::{HintOffer, Hints};
 
 /// A remark of the task bar, which you can fold.
 #[component]
@@ -17,11 +12,8 @@ pub fn LatestHint(
     #[prop(into)]
     ladders: Signal<Vec<HintLadder>>,
     hints: Memo<Hints>,
-    #[prop(into)] offer: Signal<HintOffer>,
-    #[prop(into)] on_hint: Callback<()>,
+    typed: TypedHint,
 ) -> impl IntoView {
-    answer_in_console(ladders, Signal::derive(move || hints.read().shown()), offer, on_hint);
-
     let latest = Memo::new(move |_| {
         let (ladder, hint) = hints.read().latest()?;
         let ladder = ladders.read().get(ladder)?.clone();
@@ -30,7 +22,10 @@ pub fn LatestHint(
     let draw = |(title, html): (String, String)| {
         view! { <details open><summary>{title}</summary><Body html class="hint prose" /></details> }
     };
-    view! { <div class="latest-hint">{move || latest.get().map(draw)}</div> }
+    view! {
+        <div class="latest-hint">{move || latest.get().map(draw)}</div>
+        {move || typed.refusal.get().map(|refusal| view! { <p class="hint-refusal">{refusal}</p> })}
+    }
 }
 
 /// The content of the section `.hints`, which is empty until a second hint has replaced the first.
@@ -59,41 +54,30 @@ pub fn EarlierHints(#[prop(into)] ladders: Signal<Vec<HintLadder>>, hints: Memo<
     }
 }
 
-/// Lets the command `hint` do what the button does, and repeats the hint below that command.
-fn answer_in_console(
-    ladders: Signal<Vec<HintLadder>>,
-    shown: Signal<Vec<usize>>,
-    offer: Signal<HintOffer>,
-    on_hint: Callback<()>,
-) {
-    let world = ConsoleFacet::from_context();
-    let typed_at = RwSignal::new(None::<TerminalId>);
-    // The terminal that waits for a reply, and the numbers of visible hints before.
-    let waiting = RwSignal::new(None::<(TerminalId, Vec<usize>)>);
+/// Lets the line `hint` do what the button does.
+#[derive(Clone, Copy)]
+pub struct TypedHint {
+    /// For the task bar.
+    pub on_line: Callback<String, bool>,
+    refusal: RwSignal<Option<&'static str>>,
+}
 
-    world.on_frame(move |frame| {
-        let asking = frame.console.iter().rfind(|chunk| asks_for_hint(chunk, || world.past_lines(chunk.terminal)));
-        if let Some(chunk) = asking.filter(|_| world.phase.get_untracked() == Phase::Ready) {
-            typed_at.set(Some(chunk.terminal));
-        }
-    });
+impl TypedHint {
+    pub fn new(offer: Memo<HintOffer>, open_hint: impl Fn() + Send + Sync + 'static) -> Self {
+        let refusal = RwSignal::new(None);
+        Effect::watch(move || offer.get(), move |_, _, _| refusal.set(None), false);
 
-    Effect::new(move |_| {
-        let Some(terminal) = typed_at.get() else { return };
-        let before = shown.get_untracked();
-        if opens_hint(offer.get_untracked()) {
-            untrack(|| on_hint.run(()));
-        }
-        waiting.set(Some((terminal, before)));
-    });
+        let on_line = Callback::new(move |line: String| {
+            if line != "hint" {
+                return false;
+            }
 
-    Effect::new(move |_| {
-        let Some((terminal, before)) = waiting.get() else { return };
-        let Some(text) = hint_reply(&ladders.read(), &before, &shown.read(), offer.get()) else { return };
-        waiting.update_untracked(|waiting| *waiting = None);
-
-        let tips = vec![Tip { text, ..Tip::default() }];
-        let reply = Answer::Tips(LineTips { terminal, repeats: 0, line: "hint".to_owned(), tips });
-        world.help.update(|answers| answers.push(Packed::of(&reply)));
-    });
+            match offer.get_untracked().refusal() {
+                Some(reason) => refusal.set(Some(reason)),
+                None => open_hint(),
+            }
+            true
+        });
+        Self { on_line, refusal }
+    }
 }

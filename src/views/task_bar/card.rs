@@ -58,6 +58,7 @@ impl Card {
     pub fn take_line(self, line: &str) -> bool {
         let is_taken = self.on_line.is_some_and(|on_line| on_line.run(line.to_owned()));
         if is_taken {
+            self.note_use();
             self.wanted.notify();
         }
         is_taken

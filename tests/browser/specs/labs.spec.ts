@@ -1,44 +1,16 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
 import { labIsReady, reply, taskBar } from '../support/task';
+import { isSolved, runDraft, solve } from '../support/lab-solution';
 import { drawnValue, putSetting } from '../support/lab-values';
 import { isSampled } from '../support/sample.mjs';
-import { button, clock, excess, expect, newCluster, newMark, practice, setSpeed, Site, test, violations } from '../support/site';
+import { button, clock, excess, expect, newCluster, practice, setSpeed, Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
 async function check(page: Page, expected: RegExp) {
   await button(page, 'Check').click();
   await expect(reply(page)).toHaveText(expected);
-}
-
-/** A lab checks itself, with pauses that grow on a slow machine. */
-async function isSolved(page: Page) {
-  await expect(reply(page)).toHaveText(/^Solved\./, { timeout: 60_000 });
-}
-
-/** Submits the text in the console's input, and waits until it has run. */
-async function runDraft(site: Site) {
-  const mark = newMark();
-  await site.input.fill(`${await site.input.inputValue()}\necho e''${mark}`);
-  await site.input.press('Enter');
-  await expect(site.log).toContainText(`e${mark}`, { timeout: 60_000 });
-}
-
-/** Follows the steps of the page's solution. */
-async function solve(site: Site, page: Page) {
-  const solution = page.locator('details.solution');
-  await solution.locator('summary').click();
-  for (const step of await solution.locator('.typed, .pressed').all()) {
-    const pressed = await step.locator('strong').allTextContents();
-    if (pressed.length > 0) {
-      const [, action, component] = /^(Kill|Stop|Restart|Pause|Resume|Cut off|Reconnect) (.*)$/.exec(pressed[0]) ?? [];
-      await site.act(component, action);
-    } else {
-      await step.getByRole('button', { name: 'Put into the console' }).click();
-      await runDraft(site);
-    }
-  }
 }
 
 /** The titles of the labs whose files have this line in their header. */
@@ -254,7 +226,7 @@ test('hints skip what is done and rise to the commands, and the solution is put 
   expect(await violations(page)).toEqual([]);
 });
 
-test('the command hint shows the next hint in the console, but not the commands', async ({ site, page }) => {
+test('the command hint shows the next hint in the card, but not the commands', async ({ site, page }) => {
   await site.open('labs/first-steps');
   await labIsReady(page);
   await site.answers();
@@ -264,8 +236,9 @@ test('the command hint shows the next hint in the console, but not the commands'
   await site.outputOf(await putSetting(page, 'currency'));
   for (const reply of [/What is stored/, /must match exactly/, /gives the answer away/]) {
     await site.run('hint');
-    await expect(tips.last()).toContainText(reply);
+    await expect(taskBar(page)).toContainText(reply);
   }
+  await expect(tips).toHaveCount(0);
   await expect(hints).toHaveCount(2);
   await expect(site.input).toBeFocused();
 });

@@ -19,7 +19,7 @@ pub static TOOLS: &[Tool] = &[Tool::instant(&["hint"], hint), Tool::new(&["man"]
 /// The page of an exercise has the hints, and shows one when you enter this command.
 fn hint(process: &Process) -> i32 {
     read_options!(process, NO_OPTIONS, 2);
-    process.stdout.put("Labs and incidents show their next hint here.\n");
+    process.stdout.put("A task shows its hints in its card.\n");
     0
 }
 

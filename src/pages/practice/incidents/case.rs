@@ -17,7 +17,7 @@ use crate::base::{
 use crate::pages::notes::Body;
 use crate::pages::practice::{
     controls::Controls,
-    hints::{EarlierHints, LatestHint},
+    hints::{EarlierHints, LatestHint, TypedHint},
     ticks::Ticks,
 };
 use crate::views::task_bar::TaskBar;
@@ -120,21 +120,21 @@ fn Goal(link: CaseLink, html: String) -> impl IntoView {
 #[component]
 fn CaseBar(link: CaseLink, goal: String) -> impl IntoView {
     let stage = link.select(Case::stage);
+    let typed = TypedHint::new(link.select(Case::hint_offer), move || link.send(Event::Hint));
     let remarks = move || {
         view! {
             <Show when=move || stage.get() == Stage::Repairing>
                 <LatestHint
                     ladders=link.peek(|case| case.incident().hint_ladders())
                     hints=link.select(|case| case.hints().clone())
-                    offer=link.select(Case::hint_offer)
-                    on_hint=move || link.send(Event::Hint)
+                    typed
                 />
             </Show>
         }
     };
 
     view! {
-        <TaskBar bar=link.select(Case::bar) on_press={move |event: Event| link.send(event)} remarks>
+        <TaskBar bar=link.select(Case::bar) on_press={move |event: Event| link.send(event)} on_line=typed.on_line remarks>
             <Show when=move || matches!(stage.get(), Stage::Repairing | Stage::GivenUp)>
                 <Goal link html=goal.clone() />
             </Show>

@@ -4,7 +4,8 @@ mod debrief;
 mod link;
 mod text;
 
-use super::{controls::Controls, exam::of_labs::Bar, hints::LatestHint};
+use super::hints::{LatestHint, TypedHint};
+use super::{controls::Controls, exam::of_labs::Bar};
 use crate::base::{
     flow::FlowLink,
     island::{Moved, Place},
@@ -48,20 +49,24 @@ fn LabBar(link: LabLink, goal: Option<Place>) -> impl IntoView {
     let debrief = link.debrief();
 
     let explanation = move || link.version.read_untracked().values.fill(&link.data.read_value().explanation);
+    let typed = TypedHint::new(link.select(Lab::hint_offer), move || link.send(Event::Hint));
     let remarks = move || {
         view! {
             <LatestHint
                 ladders=link.ladders()
                 hints=link.select(|lab| lab.hints().clone())
-                offer=link.select(Lab::hint_offer)
-                on_hint=move || link.send(Event::Hint)
+                typed
             />
             <Show when=move || is_solved.get()><Body html=explanation() class="lab-part" /></Show>
             {move || debrief.get().map(|debrief| view! { <CommandsDebrief debrief /> })}
         }
     };
 
-    view! { <TaskBar bar on_press={move |event: Event| link.send(event)} remarks><Moved part=goal /></TaskBar> }
+    view! {
+        <TaskBar bar on_press={move |event: Event| link.send(event)} on_line=typed.on_line remarks>
+            <Moved part=goal />
+        </TaskBar>
+    }
 }
 
 /// The rare actions, and where the lab leads.

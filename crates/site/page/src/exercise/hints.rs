@@ -36,6 +36,19 @@ pub enum HintOffer {
     DeadEnd,
 }
 
+impl HintOffer {
+    /// Why typing `hint` opens none. The one with the commands counts as the solution, so it needs its button.
+    pub fn refusal(self) -> Option<&'static str> {
+        match self {
+            Self::First | Self::Another | Self::Checking => None,
+            Self::Commands => Some("The next hint gives the answer away. To see it, select Show the commands."),
+            Self::Exhausted => Some("You have seen all hints."),
+            Self::Done => Some("No hint is needed now."),
+            Self::DeadEnd => Some("Undo your mistake to get more hints."),
+        }
+    }
+}
+
 /// The buttons of the task bar that ask for a hint, while there is one, and for Why.
 pub(crate) fn help_buttons<Action>(offer: HintOffer, hint: Action, why: Action) -> Vec<Button<Action>> {
     let why = Button::new("Ask Why?", why);

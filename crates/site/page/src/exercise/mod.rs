@@ -4,11 +4,9 @@
 //! site sends an event whenever the snapshot changes. It passes on only the verdict of the latest check.
 
 mod hints;
-mod typed_hint;
 
 pub(crate) use hints::help_buttons;
 pub use hints::{HintOffer, Hints, Ladder};
-pub use typed_hint::{asks_for_hint, hint_reply, opens_hint};
 
 use crate::cluster::{Deed, Phase};
 use crate::task_bar::{Bar, Button, TaskState};
