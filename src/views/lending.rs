@@ -247,9 +247,6 @@ pub fn Lent(
     pane: Pane,
     /// Whose cluster the pane shows.
     title: &'static str,
-    /// A class for the page, which says how the panes share the height.
-    #[prop(default = "lends")]
-    mark: &'static str,
     children: ChildrenFn,
 ) -> impl IntoView {
     let slot = LentPanes::slot(pane);
@@ -260,7 +257,7 @@ pub fn Lent(
         let at = Place::new(slot?.get().filter(|_| borrower.is_at.get())?.into());
         let children = children.clone();
         let give_back = move |_| borrower.lender.change(Lending::leave);
-        mark_page(mark);
+        mark_page("lends");
 
         let lent = move || {
             view! {
@@ -271,9 +268,10 @@ pub fn Lent(
                         on:pointerdown=move |_| borrower.keep()
                         on:keydown=move |_| borrower.keep()
                     >
-                        <div class="pane-bar">
+                        // The picture needs all of its pane.
+                        <div class=if pane == Pane::Console { "pane-bar" } else { "visually-hidden" }>
                             <h2 class="pane-title">{title}</h2>
-                            {(pane == Pane::Cluster).then(|| view! {
+                            {(pane == Pane::Console).then(|| view! {
                                 <button type="button" class="button small" on:click=give_back>"Back to your cluster"</button>
                             })}
                         </div>

@@ -119,15 +119,14 @@ impl ClusterView {
     }
 }
 
-/// The tab and the inside that make up a view.
-fn parts_of(view: &View) -> (ClusterView, Option<&protocol::decisions::Target>) {
+/// The tab that has a view.
+fn tab_of(view: &View) -> ClusterView {
     match view {
-        View::Diagram | View::Mechanism(_) => (ClusterView::Diagram, None),
-        View::Objects => (ClusterView::Objects, None),
-        View::Raft => (ClusterView::Raft, None),
-        View::Keys => (ClusterView::Keys, None),
-        View::Files => (ClusterView::Files, None),
-        View::Inside(target) => (ClusterView::Diagram, Some(target)),
+        View::Diagram | View::Mechanism(_) | View::Inside(_) | View::None => ClusterView::Diagram,
+        View::Objects => ClusterView::Objects,
+        View::Raft => ClusterView::Raft,
+        View::Keys => ClusterView::Keys,
+        View::Files => ClusterView::Files,
     }
 }
 
@@ -305,15 +304,14 @@ impl Layout {
     /// Opens the view of a note or a step.
     pub fn show(self, view: &View) {
         if !self.is_showing(view) {
-            let (tab, inside) = parts_of(view);
-            self.inside.set(inside.cloned());
-            self.view.set(tab);
+            self.inside.set(None);
+            self.view.set(tab_of(view));
         }
     }
 
     /// Whether that view is open. Not reactive.
     pub fn is_showing(self, view: &View) -> bool {
-        parts_of(view) == (self.view.get_untracked(), self.inside.read_untracked().as_ref())
+        tab_of(view) == self.view.get_untracked() && self.inside.read_untracked().is_none()
     }
 
     /// The view with which the page opens, unless its text chooses another.
@@ -365,6 +363,11 @@ impl Layout {
     /// Whether the page begins with the poster of the diagram.
     pub fn has_poster(self) -> bool {
         self.router.route.with(|route| *route == Route::Front) || self.is_architecture()
+    }
+
+    /// Whether the text stands beside the other panes.
+    pub fn is_split(self) -> bool {
+        !self.narrow.get() && self.has_panes() && self.filled().is_none() && !self.is_for(Purpose::Teach)
     }
 
     /// Whether the panes are tabs.
@@ -429,9 +432,9 @@ impl Layout {
         }
         let order: &[Pane] = match self.narrow.get() || self.with_console {
             true if self.explains_parts() => &[Pane::Cluster],
-            false if self.explains_parts() => &[Pane::Console],
-            true if !self.has_more_below() => &[Pane::Cluster, Pane::Notes],
-            _ => &[Pane::Notes, Pane::Console],
+            true if self.has_more_below() => &[Pane::Notes],
+            true => &[Pane::Cluster, Pane::Notes],
+            false => &[Pane::Console, Pane::Notes],
         };
         Some(order.iter().copied().find(|pane| self.shows(*pane)).unwrap_or(Pane::Cluster))
     }

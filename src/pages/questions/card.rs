@@ -70,7 +70,6 @@ pub fn Card(
     let picture = link.select(board);
     let order = StoredValue::new(link.peek(|asking| asking.answer.reading_order(asking.draw.parts.len())));
     let shape = move || (f64::from(WIDTH) / f64::from(picture.read().height)).to_string();
-    let mark = if kind == Kind::Find { "lends-prompt" } else { "lends-picture" };
 
     view! {
         <div
@@ -88,7 +87,7 @@ pub fn Card(
                     {borrower.map(|borrower| view! { <ToPanes borrower label="Answer in the picture" /> })}
                 </div>
                 <div class="question-panes">
-                    <Lent borrower pane=Pane::Cluster title="The cluster of this question" mark>
+                    <Lent borrower pane=Pane::Cluster title="The cluster of this question">
                         <div class="question-picture" style:--shape=shape>
                             <BoardView
                                 board=picture
@@ -98,7 +97,7 @@ pub fn Card(
                             />
                         </div>
                     </Lent>
-                    <Lent borrower pane=Pane::Console title="The console of this question" mark>
+                    <Lent borrower pane=Pane::Console title="The console of this question">
                         <Console link />
                     </Lent>
                 </div>

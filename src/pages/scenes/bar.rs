@@ -46,7 +46,7 @@ pub fn SceneBar(link: SceneLink, borrower: Borrower, position: String) -> impl I
 }
 
 #[component]
-pub fn Clock(link: SceneLink) -> impl IntoView {
+pub fn Clock(link: SceneLink, #[prop(optional)] children: Option<Children>) -> impl IntoView {
     let world = NoteFacet::from_context();
     let router: Router = expect_context();
     let pace = link.select(Stage::pace);
@@ -78,7 +78,7 @@ pub fn Clock(link: SceneLink) -> impl IntoView {
             <span class="scene-clock" class:is-ticking=is_ticking class:is-skipping=move || pace.get() == Pace::Skipping>
                 {link.select(wording::clock)}
             </span>
-            <Rewind link />
+            {children.map(|children| children())}
             <button type="button" on:click=move |_| link.send(Event::ToggleClock)>{toggle}</button>
             <button type="button" disabled=move || !has_cluster.get() on:click=open>"Open in the console"</button>
         </div>
@@ -87,7 +87,7 @@ pub fn Clock(link: SceneLink) -> impl IntoView {
 
 /// Drags the picture back in time.
 #[component]
-fn Rewind(link: SceneLink) -> impl IntoView {
+pub fn Rewind(link: SceneLink) -> impl IntoView {
     let is_past = link.select(|stage| stage.looks_at.is_some());
     let failed_at = link.select(|stage| stage.main_run().failed_at());
     let step = link.select(|stage| {

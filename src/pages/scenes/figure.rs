@@ -1,6 +1,6 @@
 //! A scene in its place: when it runs, and its picture.
 
-use super::bar::{Clock, SceneBar};
+use super::bar::{Clock, Rewind, SceneBar};
 use super::{console::Console, link::SceneLink};
 use crate::base::{dom, flow::FlowLink, layout::Pane, paint::use_painter};
 use crate::views::hooks::{use_is_in_view, use_width};
@@ -66,10 +66,13 @@ pub fn SceneFigure(
             <SceneBar link borrower position />
             <ToPanes borrower label="Go to its cluster" />
             <Lent borrower=Some(borrower) pane=Pane::Cluster title="The cluster of this figure">
+                // In the text, Pause stays within sight of the card, which answers it.
+                <Show when=move || !is_in_pane.get()><Clock link /></Show>
                 <div class="scene-picture" tabindex=move || is_in_pane.get().then_some(0) class:is-ticking=link.select(Stage::is_ticking)>{still}<Picture link /></div>
-                <Clock link />
+                <Show when=move || !is_in_pane.get()><div class="scene-bar"><Rewind link /></div></Show>
             </Lent>
             <Lent borrower=Some(borrower) pane=Pane::Console title="The console of this figure">
+                <Show when=move || is_in_pane.get()><Clock link><Rewind link /></Clock></Show>
                 <Console link is_in_pane=has_prompt.get_untracked() />
             </Lent>
         </div>

@@ -4,6 +4,7 @@ mod cluster;
 mod editor;
 mod front;
 mod inside;
+mod lesson_picture;
 mod room;
 mod separator;
 mod side_store;
@@ -32,6 +33,7 @@ use crate::views::{
     hooks::in_next_frame,
     lending::{LentPanes, LentSlot},
     panel::Panel,
+    player::Players,
     task_bar::{TaskPlace, TaskSlot},
     timeline::Timeline,
 };
@@ -62,8 +64,7 @@ pub fn Workbench() -> impl IntoView {
     let task_title = Memo::new(move |_| task.title().replace('`', ""));
 
     let teaches = move || layout.is_for(Purpose::Teach);
-    let is_split =
-        Memo::new(move |_| !layout.narrow.get() && layout.has_panes() && layout.filled().is_none() && !teaches());
+    let is_split = Memo::new(move |_| layout.is_split());
     // The panes stay in place while a note is loading.
     let is_about_another_cluster = move || world.is_decided.get() && !world.has_prompt.get();
 
@@ -87,7 +88,7 @@ pub fn Workbench() -> impl IntoView {
             class:has-task=layout.has_task
             class:lesson=move || layout.is_lesson()
             class:answering=move || layout.is_answering()
-            class:no-tabs=move || layout.hides(|tools| tools.tabs)
+            class:no-tabs=move || layout.hides(|tools| tools.tabs) && !world.spotlight.shows_all.get()
             class:no-timeline=move || layout.hides(|tools| tools.timeline)
             class:no-terminals=move || layout.hides(|tools| tools.terminals)
             class:more-below=move || layout.has_more_below()
@@ -148,6 +149,8 @@ fn Column() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     let has_panes = move || layout.shows(Pane::Cluster) || layout.shows(Pane::Console);
     let shows_both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
+    let player_seat = Players::from_context().console_seat;
+    let has_no_picture = cluster::use_has_no_picture();
     let is_replaying = move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some);
 
     view! {
@@ -162,7 +165,7 @@ fn Column() -> impl IntoView {
                     "✕"
                 </button>
             </Show>
-            <PaneFrame pane=Pane::Cluster class:replaying=is_replaying class:alone=move || !shows_both()>
+            <PaneFrame pane=Pane::Cluster class:no-picture=has_no_picture class:replaying=is_replaying class:alone=move || !shows_both()>
                 <Piece><ClusterPane /></Piece>
             </PaneFrame>
             <div class="separator-slot" hidden=move || !shows_both() || layout.is_for(Purpose::Teach)>
@@ -176,6 +179,7 @@ fn Column() -> impl IntoView {
                 <Piece>
                     <Console><InBackground view=lazy_transfers /></Console>
                 </Piece>
+                <div class="player-seat" node_ref=player_seat></div>
                 <Panel beside=Pane::Console />
                 <Show when=move || layout.is_practice()>
                     <Timeline />

@@ -106,6 +106,8 @@ pub struct Players {
     left: RwSignal<Option<Direction>>,
     /// The front page's place for a player.
     pub seat: NodeRef<html::Div>,
+    /// The place beside the console.
+    pub console_seat: NodeRef<html::Div>,
 }
 
 impl Players {
@@ -142,16 +144,25 @@ impl Players {
     }
 }
 
-/// Puts a bar into the front page's place for it. On other pages and in a presentation, it stays below the picture.
+/// Puts a bar where it takes no room from the picture. In a layout without such a place, it stays below the picture.
 #[component]
 pub fn Seat(children: ChildrenFn) -> impl IntoView {
     let layout: Layout = expect_context();
     let is_presented = PlayerFacet::from_context().playback.is_presented;
-    let seat = Players::from_context().seat;
+    let players = Players::from_context();
     let children = StoredValue::new(children);
 
-    let is_seated = Memo::new(move |_| layout.is_front() && !is_presented.get());
-    move || match seat.get().filter(|_| is_seated.get()) {
+    let is_on_front = Memo::new(move |_| layout.is_front() && !is_presented.get());
+    let is_beside_console = Memo::new(move |_| layout.is_split() && !layout.is_practice() && !is_presented.get());
+    let seat = move || {
+        if is_on_front.get() {
+            players.seat.get()
+        } else {
+            players.console_seat.get().filter(|_| is_beside_console.get())
+        }
+    };
+
+    move || match seat() {
         Some(seat) => {
             Either::Left(view! { <Portal mount=web_sys::Element::from(seat)>{children.read_value()()}</Portal> })
         }

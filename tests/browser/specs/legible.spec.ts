@@ -66,8 +66,8 @@ test('the first cluster is legible through a rollout, a stuck rollout and a lost
   await site.act('kube-scheduler', 'Cut off');
   await site.act('kubelet worker1', 'Stop');
   await expect.poll(() => site.saysOf('worker1'), { timeout: 90_000 }).toContain('notready');
-  const [panel, diagram] = await Promise.all(['.panel', '.diagram'].map((part) => page.locator(part).boundingBox()));
-  expect((panel?.x ?? 0) + (panel?.width ?? 0)).toBeLessThanOrEqual(diagram?.x ?? 0);
+  const [panel, diagram] = await Promise.all(['.panel', '#pane-cluster'].map((part) => page.locator(part).boundingBox()));
+  expect(panel!.y).toBeGreaterThanOrEqual(diagram!.y + diagram!.height);
   await check(page, 'lost');
 });
 

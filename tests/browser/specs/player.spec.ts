@@ -113,7 +113,7 @@ test('Follow leaves the console its room, keeps the path on the map, and ends wi
   const follow = player(page, /^Follow .*kubectl run solo/);
   await next(follow);
   await expect(page.getByRole('group', { name: 'Map of the cluster' }).locator('.map-number')).toHaveCount(2);
-  expect(await consoleHeight(page)).toBeGreaterThanOrEqual(height);
+  expect(await consoleHeight(page)).toBe(height);
 
   await site.run('kubectl get pods');
   await expect(follow).toBeHidden();

@@ -19,9 +19,9 @@ const consoleLines = (page: Page) => visibleLines(page, '.console-log .line, .co
 const editorLines = (page: Page) => visibleLines(page, '.screen-rows > :not(:last-child)');
 const box = (page: Page, selector: string) => page.locator(selector).evaluate((it) => it.getBoundingClientRect().toJSON());
 
-async function checkRoom(site: Site, page: Page, lines: number) {
+async function checkRoom(site: Site, page: Page) {
   await site.outputOf('seq 40');
-  await expect.poll(() => consoleLines(page)).toBeGreaterThanOrEqual(lines);
+  await expect.poll(() => consoleLines(page)).toBeGreaterThanOrEqual(14);
   const before = await box(page, '#pane-console');
 
   await site.run('kubectl edit deployment coredns -n kube-system');
@@ -32,9 +32,9 @@ async function checkRoom(site: Site, page: Page, lines: number) {
   await expect.poll(() => box(page, '#pane-console')).toEqual(before);
 }
 
-test('beside a note without a task, the console has 10 lines and an editor 24', { tag: '@gate' }, async ({ site, page }) => {
+test('beside a note without a task, the console has 14 lines and an editor 24', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('notes/kubectl');
-  await checkRoom(site, page, 10);
+  await checkRoom(site, page);
 
   await site.run('seq 100 | less');
   await expect.poll(() => editorLines(page)).toBeGreaterThanOrEqual(24);
@@ -50,7 +50,7 @@ test('in a lab, the console has 14 lines and an editor 24', async ({ site, page 
   await site.open('labs/first-pod');
   await labIsReady(page);
   await site.answers();
-  await checkRoom(site, page, 14);
+  await checkRoom(site, page);
   expect(await site.outputOf('k get namespace default -o name')).toEqual(['namespace/default']);
 });
 

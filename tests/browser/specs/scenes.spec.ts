@@ -106,7 +106,7 @@ test('you can go back to the failure of a scene, which is legible at three sizes
   await site.open('notes/probes');
   const scene = page.locator('#scene-running-is-not-ready');
   const drawing = page.locator('.scene-picture > .scene-sides .mechanism');
-  const moment = cluster(page).getByRole('slider', { name: 'The moment shown' });
+  const moment = page.getByRole('slider', { name: 'The moment shown' });
   await show(scene);
 
   await scene.getByRole('button', { name: 'Scale to 3 pods' }).click();
@@ -127,6 +127,7 @@ test('you can go back to the failure of a scene, which is legible at three sizes
       await scene.evaluate((figure) => figure.scrollIntoView());
       await expect(drawing.first()).toHaveAccessibleName(/does not listen/, { timeout: 1_000 });
       expect(await drawing.first().evaluate(figureFlaws)).toEqual([]);
+      await expect(drawing.first().locator('text:not(.mechanism *)', { hasText: /…$/ })).toHaveCount(0);
     }).toPass(SLOW);
   }
 });

@@ -69,8 +69,6 @@ const KINDS: Kind[] = [
       ['waiting', async (page) => {
         await crashServer(page, 1);
         await button(page, 'Pause').click();
-        // On a phone, that button is below the picture, and a wait leaves you there.
-        await readOn(page);
       }],
       ['done', (page) => taskButton(page, 'Let it run').click()],
     ],
@@ -121,8 +119,8 @@ const KINDS: Kind[] = [
   { kind: 'exam', path: 'exam', start: 'Start the exam' },
 ];
 const SCREENS = [
-  { name: 'laptop', viewport: { width: 1366, height: 650 } },
-  { name: 'phone', viewport: { width: 390, height: 664 } },
+  { name: 'laptop', viewport: { width: 1366, height: 650 }, pictureHeight: 354 },
+  { name: 'phone', viewport: { width: 390, height: 664 }, pictureHeight: 208 },
 ];
 
 /** With `SCENES=FOLDER`, this also keeps a picture of each theme, to compare the kinds side by side. */
@@ -144,7 +142,7 @@ async function expectInView(page: Page, state: TaskState, picture: string) {
   expect(await violations(page, '.workbench')).toEqual([]);
 }
 
-for (const { name, viewport } of SCREENS) {
+for (const { name, viewport, pictureHeight } of SCREENS) {
   for (const { kind, path, start, states = [] } of KINDS) {
     test(`the bar of each kind is in view: ${kind} on a ${name}`, async ({ site, page }) => {
       await page.setViewportSize(viewport);
@@ -157,6 +155,7 @@ for (const { name, viewport } of SCREENS) {
       for (const [state, reach] of states) {
         await reach(page);
         await expectInView(page, state, `${kind}-${name}`);
+        for (const picture of await page.locator('#pane-cluster:visible').all()) expect((await picture.boundingBox())?.height).toBeCloseTo(pictureHeight, 0);
       }
     });
   }
