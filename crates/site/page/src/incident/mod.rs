@@ -164,11 +164,6 @@ impl Case {
         u32::try_from(end.saturating_sub(self.attempt.began_at?) / SECOND).ok()
     }
 
-    /// Whether the learner has tried to name more or fewer causes than there are faults.
-    pub fn has_wrong_count(&self) -> bool {
-        self.attempt.has_wrong_count
-    }
-
     pub fn stage(&self) -> Stage {
         if self.has_given_up {
             Stage::GivenUp

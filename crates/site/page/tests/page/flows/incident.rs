@@ -205,9 +205,9 @@ fn you_name_as_many_causes_as_there_are_faults_and_only_once() {
     assert_eq!(page.name(&right), []);
 
     page.ask(Event::Check, reached());
-    assert!(!page.case.has_wrong_count());
+    assert_eq!(page.case.bar().state, TaskState::Open);
     assert_eq!(page.name(&[right[0], right[1], wrong]), []);
-    assert!(page.case.has_wrong_count());
+    assert_eq!(page.case.bar().reply, "Select exactly 2.");
 
     page.send(Event::Select { choice: right[1], is_selected: false });
     assert_eq!(page.name(&[]), [page.record(Some(1)), Effect::FocusReport]);
