@@ -26,7 +26,7 @@ pub fn fit(tables: &Element, foldings: Vec<Folding>, paint: impl Fn(Option<Foldi
     for folding in foldings {
         let fits = match folding {
             Folding::Unmarked(_) => has_room_for_keys(tables),
-            Folding::Marked(_) => {
+            Folding::Marked(_) | Folding::Subjects(_) => {
                 extent(tables, MARKED).is_none_or(|(top, bottom)| bottom - top <= dom::area(tables).h)
             }
         };
@@ -38,6 +38,26 @@ pub fn fit(tables: &Element, foldings: Vec<Folding>, paint: impl Fn(Option<Foldi
     }
 
     scroll_to_marks(tables);
+    chosen
+}
+
+/// The same for tables that do not scroll, so that all of them have to fit.
+pub fn fit_whole(tables: &Element, foldings: Vec<Folding>, paint: impl Fn(Option<Folding>)) -> Option<Folding> {
+    let fits = || tables.scroll_height() <= tables.client_height() && tables.scroll_width() <= tables.client_width();
+    _ = tables.remove_attribute(TIGHT);
+    paint(None);
+    if !fits() {
+        dom::set(tables, TIGHT, "");
+    }
+
+    let mut chosen = None;
+    for folding in foldings {
+        if fits() {
+            break;
+        }
+        chosen = Some(folding);
+        paint(chosen);
+    }
     chosen
 }
 

@@ -31,10 +31,7 @@ pub fn LiveStore(
     let report = Memo::new(move |_| world.inside.keys.read().open());
     let keys = Memo::new(move |_| report.get().unwrap_or_default());
 
-    let now = Memo::new(move |_| match shown.get() && !keys.read().leases.is_empty() {
-        true => world.clock.get().now.next_multiple_of(LEASE_STEP),
-        false => 0,
-    });
+    let now = use_lease_time(keys, shown);
     let restore = super::restore::use_restore();
     let scene = Memo::new(move |_| match &*report.read() {
         Some(view) if is_brief => Scene::new(view, &query.read().prefix, now.get()).without_bystanders(),
@@ -94,6 +91,15 @@ pub fn LiveStore(
             </Show>
         </div>
     }
+}
+
+/// The world time, which stands still while no lease needs it.
+pub(super) fn use_lease_time(keys: Memo<KeysView>, shown: Signal<bool>) -> Memo<u64> {
+    let clock = EtcdFacet::from_context().clock;
+    Memo::new(move |_| match shown.get() && !keys.read().leases.is_empty() {
+        true => clock.get().now.next_multiple_of(LEASE_STEP),
+        false => 0,
+    })
 }
 
 /// The tables, folded to the height of their place.

@@ -1,6 +1,7 @@
 //! The view of etcd: its members, their keys, and their Raft logs. Its first section, the latest writes, is the inside of
 //! etcd.
 
+mod figure;
 mod fit;
 mod keys;
 mod raft;
@@ -19,7 +20,9 @@ use crate::base::{
 };
 use crate::link::world_link::EtcdFacet;
 use crate::views::hooks::in_next_frame;
+use figure::EtcdFigure;
 use leptos::{either::EitherOf3, prelude::*};
+use lesson::spotlight::Cast;
 use protocol::decisions::{Component, Target};
 use raft::RaftView;
 use restore::use_restore;
@@ -39,13 +42,32 @@ pub(crate) fn lazy_etcd_view(shown: Signal<bool>, only: Option<ClusterView>) -> 
     Ok(ViewFn::from(move || view! { <EtcdView shown only /> }))
 }
 
-/// All sections, or `only` those for Raft or for the keys, in an embedded figure.
 #[component]
 fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     let world = EtcdFacet::from_context();
-    let layout: Layout = expect_context();
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
     let shown = Signal::derive(move || is_visible.get());
+
+    // A command that you follow beside a lesson plays in its figure.
+    let chosen = Memo::new(move |previous: Option<&Option<Cast>>| match world.playback.story.with(Option::is_some) {
+        true => previous.cloned().flatten(),
+        false => world.spotlight.cast.get(),
+    });
+    let is_figure = move || chosen.read().is_some();
+    let cast = Memo::new(move |_| chosen.get().unwrap_or_default());
+
+    view! {
+        <Show when=is_figure fallback=move || view! { <Sections shown only /> }>
+            <EtcdFigure shown cast />
+        </Show>
+    }
+}
+
+/// All sections, or `only` those for Raft or for the keys, in an embedded figure.
+#[component]
+fn Sections(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
+    let world = EtcdFacet::from_context();
+    let layout: Layout = expect_context();
 
     // A restore comes first. Where the keys are always in sight, it is in their card.
     let has_restore_in_keys = move || only.is_some() || layout.is_etcd();
@@ -66,11 +88,8 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     let wanted = Memo::new(move |_| layout.view.get());
     let is_following = Memo::new(move |_| world.playback.story.with(Option::is_some));
     let restore = use_restore();
-    let is_step = move || world.spotlight.narrator.get() == Some(crate::link::world_link::Narrator::Step);
-    let step = Memo::new(move |_| is_step().then(|| world.spotlight.chosen.get()));
     Effect::new(move |_| {
-        // Each step brings its section back, and so does another arrangement of the panes.
-        step.track();
+        // Another arrangement of the panes brings the section back.
         layout.narrow.track();
         let wants_keys = wanted.get() == ClusterView::Keys;
         let (id, _) = if !is_following.get() && wants_keys { KEYS } else { MEMBERS };

@@ -37,7 +37,7 @@ pub fn RestoreFigure() -> impl IntoView {
 }
 
 #[component]
-fn Chain(chain: RestoreChain, hide: Callback<()>) -> impl IntoView {
+pub(super) fn Chain(chain: RestoreChain, #[prop(optional)] hide: Option<Callback<()>>) -> impl IntoView {
     let station = |Station { name, value, place, gap }| {
         view! {
             <li class:is-broken=gap.is_some()>
@@ -47,12 +47,15 @@ fn Chain(chain: RestoreChain, hide: Callback<()>) -> impl IntoView {
             </li>
         }
     };
+    let button = |hide: Callback<()>| {
+        view! { <button type="button" aria-label="Hide the restore" on:click=move |_| hide.run(())>"Hide"</button> }
+    };
 
     view! {
         <figure class="restore-chain" class:is-whole=chain.breaks.is_empty()>
             <figcaption>
                 <span role="status">{verdict(&chain)}</span>
-                <button type="button" aria-label="Hide the restore" on:click=move |_| hide.run(())>"Hide"</button>
+                {hide.map(button)}
             </figcaption>
             <ol>{stations(&chain).into_iter().map(station).collect_view()}</ol>
         </figure>

@@ -76,7 +76,7 @@ test('in a lab with only etcd, Follow shows the members, and then the keys again
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
   await site.answers();
   await site.run('etcdctl put color blue');
-  const sentence = page.locator('#etcd-keys .store-title');
+  const sentence = page.locator('#view-etcd .store-title');
   await expect(sentence).toBeInViewport();
 
   await page.getByRole('button', { name: /^Follow: etcdctl put/ }).click();
@@ -92,8 +92,10 @@ test('a restore puts its chain in sight, with the broken link', { tag: '@gate' }
   const broken = page.locator('.restore-chain .is-broken:visible');
   await expect(broken).toContainText('hostPath');
   await expect(broken).toBeInViewport();
-  await expect(page.locator('.store-chain')).toHaveCount(0);
 
+  await button(page, 'Whole cluster').click();
+  await page.getByRole('tab', { name: 'etcd', exact: true }).click();
+  await expect(page.locator('.store-chain')).toHaveCount(0);
   await button(page, 'Hide the restore').click();
   await expect(broken).toHaveCount(0);
 });

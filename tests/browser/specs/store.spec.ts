@@ -21,6 +21,7 @@ for (const path of ['./', 'notes/cluster-architecture', 'playground']) {
 
     await site.run('etcdctl put greeting "Hello, etcd"');
     await expect(store.getByRole('row', { name: /^greeting Hello, etcd/ })).toBeInViewport({ ...WHOLE, ...SLOW });
+    await expect(store.locator('.is-folder')).toHaveText([/^\/registry\/\d+ keys$/]);
     await expect(arrow).toBeInViewport();
     await expect(site.input).toBeFocused();
 

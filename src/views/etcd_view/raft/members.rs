@@ -8,6 +8,7 @@ use crate::link::world_link::Narrator;
 use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
+use lesson::spotlight::Cast;
 use picture::component::target_of;
 use picture::raft::flights;
 use picture::raft::{self, Action, Overlay, Packet, members::Clusters, replay::Replay};
@@ -27,6 +28,9 @@ pub(super) fn Members(
     /// In the diagram, a member opens its inside, as every component does.
     #[prop(optional)]
     is_diagram: bool,
+    /// Makes it the figure of a lesson.
+    #[prop(optional)]
+    cast: Option<Memo<Cast>>,
 ) -> impl IntoView {
     let layout: Layout = expect_context();
     let id = if is_diagram { IN_DIAGRAM } else { super::super::MEMBERS.0 };
@@ -48,7 +52,7 @@ pub(super) fn Members(
         if !shown.get() {
             return None;
         }
-        if world.has_no_members() {
+        if cast.is_none() && world.has_no_members() {
             return Some(vec![el("p", "raft-nobody").text(raft::NOBODY)]);
         }
 
@@ -76,7 +80,13 @@ pub(super) fn Members(
         };
         let members = step.as_ref().map_or(&members[..], |step| &step.members);
 
-        let mut nodes = raft::draw(&Clusters::of(members, &raft), &overlay);
+        let clusters = Clusters::of(members, &raft);
+        let mut nodes = match cast {
+            // The world has not reported yet.
+            Some(_) if raft.members.is_empty() && !world.has_no_members() => Vec::new(),
+            Some(cast) => raft::figure::draw(&clusters, &cast.read(), &overlay),
+            None => raft::draw(&clusters, &overlay),
+        };
         nodes.extend(chosen.get().filter(|_| is_live).and_then(|message| flights::chosen(&raft, message, now)));
         Some(nodes)
     });

@@ -13,6 +13,7 @@ use crate::link::world_link::EtcdFacet;
 use crate::views::{hooks::Overridable, player::SaveMenu};
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
+use lesson::spotlight::Cast;
 use members::Members;
 use picture::raft::{Action, Node, flights, members::Clusters, table};
 use protocol::{ClockControl, Input, MemberView, Part, SLOW, ToWorld};
@@ -88,6 +89,13 @@ impl Shared {
             Action::Catch => world.clock(ClockControl::Catch),
         }
     }
+}
+
+/// Only the members, beside a lesson.
+#[component]
+pub fn MembersFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
+    let shared = Shared::new(EtcdFacet::from_context(), shown);
+    view! { <Members shared cast /> }
 }
 
 /// The members, then the children, then the tables.

@@ -30,6 +30,8 @@ pub struct KeysQuery {
     pub more_versions: u32,
     /// The revision to show instead of the current one.
     pub revision: Option<i64>,
+    /// Whether the store is at rest without a command of the learner, instead of showing its latest write.
+    pub waits_for_command: bool,
 }
 
 /// A part of a member's store.

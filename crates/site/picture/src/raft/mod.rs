@@ -1,5 +1,6 @@
 //! The members of etcd as etcd sees them: each cluster with its member list, its quorum, its links and its logs.
 
+pub mod figure;
 pub mod flights;
 pub mod logs;
 pub mod members;
@@ -92,15 +93,19 @@ pub struct Overlay<'a> {
 /// Draws each cluster, and then the servers that belong to none.
 pub fn draw(all: &Clusters<'_>, overlay: &Overlay<'_>) -> Vec<Node> {
     let has_several = all.clusters.len() > 1;
-    let clusters = all.clusters.iter().map(|cluster| draw_cluster(cluster, has_several, overlay));
+    let clusters = all.clusters.iter().map(|cluster| {
+        let name = has_several.then(|| el("p", "raft-name").text(&format!("Cluster {:x}", cluster.id)));
+        draw_cluster(cluster, head(cluster, &rule(cluster)).kids_after(name), overlay)
+    });
     clusters.chain(outsiders("In no cluster:", &all.strays)).collect()
 }
 
-fn draw_cluster(cluster: &Cluster<'_>, has_several: bool, overlay: &Overlay<'_>) -> Node {
-    let first = cluster.processes().next().map_or("", |process| process.name());
-    let name = has_several.then(|| el("p", "raft-name").text(&format!("Cluster {:x}", cluster.id)));
-    let head = el("div", "raft-head").kid(el("h3", "").text(&rule(cluster))).kid(health(cluster)).kids_after(name);
+fn head(cluster: &Cluster<'_>, heading: &str) -> Node {
+    el("div", "raft-head").kid(el("h3", "").text(heading)).kid(health(cluster))
+}
 
+fn draw_cluster(cluster: &Cluster<'_>, head: Node, overlay: &Overlay<'_>) -> Node {
+    let first = cluster.processes().next().map_or("", |process| process.name());
     let title = el("p", "raft-title").text(if cluster.seats.len() == 1 { "Its log" } else { "Each member's log" });
     let logs = el("div", "raft-logs").kid(title).kid(strips::draw(cluster)).kid(strips::latest(cluster));
     let body = el("div", "raft-body").kid(ring::draw(cluster, overlay)).kid(logs);

@@ -146,6 +146,23 @@ pub(super) fn draw(cluster: &Cluster<'_>, overlay: &Overlay<'_>) -> Node {
         .kid(el("g", "").with("aria-hidden", "true").kids(ring.traffic()))
 }
 
+/// The members side by side, for a place that is too small for their ring.
+pub(super) fn lineup(cluster: &Cluster<'_>, overlay: &Overlay<'_>) -> Node {
+    let ring = Ring { cluster, places: Vec::new(), overlay };
+    let mut row = el("div", "raft-lineup").with("role", "group").with("aria-label", "Members");
+
+    for seat in &cluster.seats {
+        let (class, word) = state(seat);
+        let tile = match seat.process {
+            Some(process) => el("button", class).with("type", "button").on_press(Action::Member(process.name().into())),
+            None => el("div", class),
+        };
+        let note = ring.note(seat).map(|note| el("em", "").text(&note));
+        row.kids.push(tile.kid(el("b", "").text(seat.name())).kid(el("span", "").text(word)).kids_after(note));
+    }
+    row
+}
+
 impl Ring<'_> {
     fn way(&self, from: usize, to: usize) -> Way {
         Way::between(self.places[from], self.places[to])
@@ -282,6 +299,7 @@ impl Ring<'_> {
             (Power::Stopped, _) if raft.membership.id.is_none() => "has no data".to_owned(),
             (Power::Stopped | Power::Paused, _) if seat.row.is_learner => "learner".to_owned(),
             (Power::Stopped, _) => return None,
+            _ if is_isolated && !view.cut_off && others().all(|other| other.view.cut_off) => "alone".to_owned(),
             _ if is_isolated && is_behind => format!("cut off, term {}", view.term),
             _ if is_isolated || view.cut_off => "cut off".to_owned(),
             (Power::Running, Role::Candidate | Role::PreCandidate) => {

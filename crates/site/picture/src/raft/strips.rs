@@ -94,7 +94,7 @@ impl Strips {
         let lost_from = seat.process.and_then(|process| self.first_overruled(process)).map(|entry| entry.index);
         self.row(class, seat.name(), lost_from, |index| match seat.process {
             Some(process) if index <= process.view.last_index => Some(self.cell(process, index)),
-            _ => (index <= self.last).then(|| el("span", "raft-cell is-missing")),
+            _ => (index <= self.last || self.last == 0).then(|| el("span", "raft-cell is-missing")),
         })
         .key(seat.row.id)
     }

@@ -110,6 +110,24 @@ fn a_server_of_another_cluster_is_drawn_apart() {
 }
 
 #[test]
+fn a_figure_has_only_its_own_members_even_before_they_start() {
+    use lesson::spotlight::{Cast, Target};
+
+    let targets = ["a", "b", "c"].map(|name| Target::Part(Part::Member(name.into()))).into();
+    let cast = Cast { targets, ..Cast::default() };
+
+    for (names, heading) in [(&[][..], "A cluster of 3"), (&["a", "b", "c"][..], "a leads a cluster of 3")] {
+        let mut world = World::of(names);
+        world.add("default", 9, &[row(9, "default")]);
+        let picture = el("div", "").kids(figure::draw(&world.clusters(), &cast, &Overlay::default()));
+
+        let words = picture.words();
+        assert!(words.contains(heading) && !words.contains("default") && !words.contains("needs"), "{words}");
+        assert_eq!(count(&picture, "raft-member"), 3);
+    }
+}
+
+#[test]
 fn servers_with_the_same_flags_are_not_one_cluster() {
     let mut world = World::of(&["one"]);
     world.add("two", 1, &[row(1, "two")]);

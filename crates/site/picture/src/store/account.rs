@@ -111,11 +111,11 @@ pub(super) fn of_store(view: &KeysView) -> Account {
     match (view.earlier, view.key_count) {
         _ if view.member.is_empty() => {
             account.say(Tone::Plain, "No etcd is running");
-            account.add("When you start a member, its keys appear here.");
+            account.add("When you start a server, its keys appear here.");
         }
         _ if !view.running => {
-            account.say(Tone::Plain, format!("{} is not running", view.member));
-            account.add("You can only see the store of a running member.");
+            account.say(Tone::Plain, format!("The server {} is not running", code(&view.member)));
+            account.add("Nobody can read or write its keys.");
         }
         (Some(revision), _) => account.say(Tone::Plain, format!("The store at revision {revision}")),
         (None, 0) if view.revision == 1 => {

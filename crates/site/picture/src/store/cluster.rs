@@ -152,7 +152,10 @@ pub(super) fn tell_each(view: &KeysView, command: &LastCommand, kind: &Action, a
     // Unless the command has succeeded, you may have asked more members than have answered.
     let is_partial = command.exit_code != Some(0);
 
-    let sizes = deeds.iter().map(|deed| if let Action::Defragment { before, .. } = deed.action { before } else { 0 });
+    let sizes = deeds.iter().map(|deed| match deed.action {
+        Action::Defragment { before: bytes, .. } | Action::Status { size: bytes, .. } => bytes,
+        _ => 0,
+    });
     let largest = sizes.max().unwrap_or_default();
     let rows = deeds.iter().map(|deed| answer_row(deed, largest)).collect();
 
@@ -204,7 +207,12 @@ fn answer_row(deed: &Deed, largest: u64) -> PanelRow {
         Action::Status { is_leader, version, size: bytes, term } => {
             let mark =
                 if *is_leader { Mark::new(Tone::Write, "leader") } else { Mark::new(Tone::Plain, "not the leader") };
-            PanelRow::new([member, version.clone(), size(*bytes), term.to_string()], Some(mark))
+            let name = format!("Size of {}", deed.member);
+            let bar = Meter { value: *bytes, max: largest, text: size(*bytes), name, is_urgent: false };
+
+            let mut row = PanelRow::new([member, version.clone(), term.to_string()], Some(mark));
+            row.cells.insert(2, Cell::Meter(bar));
+            row
         }
         Action::Hash(hash) => PanelRow::new([member, code(hash.to_string())], Some(Mark::new(Tone::Read, "hashed"))),
         _ => PanelRow::new([member], None),

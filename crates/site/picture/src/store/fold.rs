@@ -1,6 +1,6 @@
 //! Shortens the table of keys to the height of its place. Rows without a mark go first, and a row counts what is hidden.
 
-use super::{Line, LineKind, Mark, Scene, Tone};
+use super::{Line, LineKind, Mark, Panel, PanelRow, Scene, Tone};
 use protocol::store::{KeysQuery, REGISTRY};
 
 /// The most rows of each kind in a folded table, and the fewest marked ones.
@@ -15,50 +15,125 @@ const FAMILIAR: [&str; 8] =
 pub enum Folding {
     /// All marked rows, and this many others.
     Unmarked(usize),
-    /// Only this many marked rows.
+    /// Only this many marked rows, without the bounds of their range and the tables below them.
     Marked(usize),
+    /// No keys, and this many rows of each table above them.
+    Subjects(usize),
 }
 
 impl Scene {
-    /// The ways to fold the table, from the longest result to the shortest.
+    /// The ways to bring the marks into view in a place that scrolls, from the longest result to the shortest.
     pub fn foldings(&self) -> Vec<Folding> {
-        if !self.lines.iter().any(is_anchor) {
-            return Vec::new();
-        }
+        if self.has_anchors() { self.foldings_of_keys(MARKED_MIN) } else { Vec::new() }
+    }
 
+    /// The same for a place in which everything has to fit.
+    pub fn foldings_to_fit(&self) -> Vec<Folding> {
+        let length = |panel: &Panel| if let Panel::Table { rows, .. } = panel { rows.len() } else { 1 };
+        let longest = self.subjects.iter().map(length).max().unwrap_or(0).min(KEPT_MAX);
+
+        let mut foldings = self.foldings_of_keys(1);
+        foldings.extend((1..=longest).rev().map(Folding::Subjects));
+        foldings
+    }
+
+    fn foldings_of_keys(&self, fewest_marked: usize) -> Vec<Folding> {
         let marked = by_importance(&self.lines, true).len().min(KEPT_MAX);
         let unmarked = by_importance(&self.lines, false).len().min(KEPT_MAX);
-        (0..=unmarked).rev().map(Folding::Unmarked).chain((MARKED_MIN..marked).rev().map(Folding::Marked)).collect()
+
+        let mut foldings: Vec<Folding> = (0..=unmarked).rev().map(Folding::Unmarked).collect();
+        foldings.extend((fewest_marked.min(marked)..=marked).rev().map(Folding::Marked));
+        foldings
+    }
+
+    pub(super) fn has_anchors(&self) -> bool {
+        self.lines.iter().any(is_anchor)
     }
 
     /// The scene with fewer rows. What you have opened or searched for in the `query` stays.
     pub fn folded(&self, folding: Folding, query: &KeysQuery) -> Self {
+        let mut scene = self.clone();
         if query.more_keys > 0 || !query.prefix.is_empty() {
-            return self.clone();
+            return scene;
         }
 
-        let mut lines = Vec::new();
-        let mut hidden: [Vec<&Line>; 2] = Default::default();
-        for (line, is_kept) in self.lines.iter().zip(choose(&self.lines, folding, query)) {
-            let [unmarked, marked] = &mut hidden;
-            // Within a folder, a single row at its end counts for all gaps.
-            let is_outside = line.depth == 0;
-            if is_outside && (is_kept || !is_marked(line)) || matches!(line.kind, LineKind::Bound(_)) {
-                lines.extend(summary(&std::mem::take(marked)));
+        match folding {
+            Folding::Unmarked(count) => scene.lines = fold(&self.lines, usize::MAX, Some(count), query),
+            Folding::Marked(count) => {
+                scene.lines = fold(&self.lines, count, None, query);
+                scene.others.clear();
             }
-            if is_outside && (is_kept || is_marked(line)) {
-                lines.extend(summary(&std::mem::take(unmarked)));
-            }
-
-            if is_kept {
-                lines.push(line.clone());
-            } else if key_count(line) > 0 {
-                hidden[usize::from(is_marked(line))].push(line);
+            Folding::Subjects(count) => {
+                scene.lines.clear();
+                scene.others.clear();
+                scene.subjects.iter_mut().for_each(|panel| fold_panel(panel, count));
             }
         }
-        lines.extend(hidden.iter().rev().filter_map(|run| summary(run)));
-        Self { lines, ..self.clone() }
+        scene
     }
+}
+
+/// Keeps so many rows with marks and without. With `None`, the bounds go too, and the last row counts all other keys.
+fn fold(all: &[Line], marked_count: usize, unmarked_count: Option<usize>, query: &KeysQuery) -> Vec<Line> {
+    let kept = choose(all, marked_count, unmarked_count, query);
+    let folders: Vec<&Line> =
+        all.iter().zip(&kept).filter(|(line, is_kept)| **is_kept && is_open(line)).map(|(line, _)| line).collect();
+
+    let mut lines = Vec::new();
+    let (mut marked, mut unmarked) = (Vec::new(), Vec::new());
+    for (line, is_kept) in all.iter().zip(kept) {
+        // Within a folder, a single row at its end counts for all gaps.
+        let is_outside = line.depth == 0;
+        if is_outside && (is_kept || !is_marked(line)) || matches!(line.kind, LineKind::Bound(_)) {
+            lines.extend(summary(&std::mem::take(&mut marked), &folders));
+        }
+        if is_outside && (is_kept || is_marked(line)) && unmarked_count.is_some() {
+            lines.extend(summary(&std::mem::take(&mut unmarked), &folders));
+        }
+
+        if is_kept {
+            lines.push(Line { depth: depth_among(&folders, &[line]), ..line.clone() });
+        } else if key_count(line) > 0 {
+            if is_marked(line) { &mut marked } else { &mut unmarked }.push(line);
+        }
+    }
+
+    lines.extend(summary(&marked, &folders));
+    // Here, even a single key may be out of its order.
+    if unmarked_count.is_none() && !unmarked.is_empty() {
+        lines.push(omission(&unmarked, &folders));
+    } else {
+        lines.extend(summary(&unmarked, &folders));
+    }
+    lines
+}
+
+/// Keeps so many rows of a table, those with marks first.
+fn fold_panel(panel: &mut Panel, count: usize) {
+    let Panel::Table { rows, .. } = panel else { return };
+    let hidden = rows.len().saturating_sub(count);
+    if hidden < 2 {
+        return;
+    }
+
+    for _ in 0..hidden {
+        let spare = rows.iter().rposition(|row| row.mark.is_none()).unwrap_or(rows.len() - 1);
+        rows.remove(spare);
+    }
+    rows.push(PanelRow::new([format!("{hidden} more rows")], None));
+}
+
+/// The number of these folders that are around all of the lines.
+fn depth_among(folders: &[&Line], lines: &[&Line]) -> u8 {
+    folders.iter().filter(|folder| lines.iter().all(|line| is_inside(line, folder))).count() as u8
+}
+
+fn is_inside(line: &Line, folder: &Line) -> bool {
+    line.depth > folder.depth && line.key.starts_with(&folder.key)
+}
+
+fn is_open(line: &Line) -> bool {
+    matches!(line.kind, LineKind::Folder { is_open: true, .. })
 }
 
 fn is_marked(line: &Line) -> bool {
@@ -104,44 +179,46 @@ fn by_importance(lines: &[Line], has_marks: bool) -> Vec<usize> {
 }
 
 /// Says for each line whether it stays.
-fn choose(lines: &[Line], folding: Folding, query: &KeysQuery) -> Vec<bool> {
-    let is_fixed = |line: &Line| {
-        matches!(line.kind, LineKind::Bound(_) | LineKind::Vacancy(_))
-            || query.key.as_ref() == Some(&line.key)
-            || query.folders.iter().any(|(folder, _)| line.key.starts_with(folder))
+fn choose(lines: &[Line], marked: usize, unmarked: Option<usize>, query: &KeysQuery) -> Vec<bool> {
+    let is_fixed = |line: &Line| match line.kind {
+        LineKind::Bound(_) => unmarked.is_some(),
+        LineKind::Vacancy(_) => true,
+        _ => {
+            query.key.as_ref() == Some(&line.key)
+                || query.folders.iter().any(|(folder, _)| line.key.starts_with(folder))
+        }
     };
     let mut kept: Vec<bool> = lines.iter().map(is_fixed).collect();
 
-    let (marked, unmarked) = match folding {
-        Folding::Unmarked(count) => (usize::MAX, count),
-        Folding::Marked(count) => (count, 0),
-    };
-    for (has_marks, count) in [(true, marked), (false, unmarked)] {
+    for (has_marks, count) in [(true, marked), (false, unmarked.unwrap_or(0))] {
         for index in by_importance(lines, has_marks).into_iter().take(count) {
             kept[index] = true;
         }
     }
 
-    for (index, line) in lines.iter().enumerate() {
-        if matches!(line.kind, LineKind::Folder { is_open: true, .. }) {
-            let mut inside = (index + 1..lines.len()).take_while(|other| lines[*other].key.starts_with(&line.key));
-            let is_needed = is_marked(line) || inside.any(|other| kept[other]);
-            kept[index] |= is_needed;
-        }
+    // A folder that only leads to another one needs no row: that one then shows the whole prefix.
+    for (index, folder) in lines.iter().enumerate().filter(|(_, line)| is_open(line)) {
+        let is_child = |line: &Line| key_count(line) > 0 && line.depth == folder.depth + 1 && is_inside(line, folder);
+        let has_child = lines.iter().zip(&kept).any(|(line, is_kept)| *is_kept && is_child(line));
+        kept[index] |= has_child || is_marked(folder);
     }
     kept
 }
 
-/// The line that takes the place of hidden ones.
-fn summary(hidden: &[&Line]) -> Option<Line> {
-    let first = *hidden.first()?;
-    if hidden.len() == 1 && first.depth == 0 {
-        return Some(first.clone());
+/// The line that takes the place of hidden ones, among the open folders that stay.
+fn summary(hidden: &[&Line], folders: &[&Line]) -> Option<Line> {
+    match hidden {
+        [] => None,
+        [only] if only.depth == 0 => Some((*only).clone()),
+        _ => Some(omission(hidden, folders)),
     }
+}
 
+/// The line that counts the keys of at least one hidden line.
+fn omission(hidden: &[&Line], folders: &[&Line]) -> Line {
+    let first = hidden[0];
     let keys = hidden.iter().copied().map(key_count).sum();
-    let depth = u8::from(hidden.iter().all(|line| line.depth > 0));
-    let mut line = Line::new(&first.key, depth, LineKind::Omitted { keys });
+    let mut line = Line::new(&first.key, depth_among(folders, hidden), LineKind::Omitted { keys });
     line.is_watched = hidden.iter().all(|line| line.is_watched);
 
     if is_marked(first) {
@@ -151,5 +228,5 @@ fn summary(hidden: &[&Line]) -> Option<Line> {
         let text = if line.tone == Tone::Read { "in the range" } else { "with marks" };
         line.marks = if is_uniform { first.marks.clone() } else { vec![Mark::new(line.tone, text)] };
     }
-    Some(line)
+    line
 }

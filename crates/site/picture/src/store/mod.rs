@@ -6,6 +6,7 @@ mod account;
 mod cluster;
 mod diff;
 pub mod draw;
+pub mod figure;
 mod fold;
 mod history;
 mod json;
@@ -181,13 +182,16 @@ impl Scene {
 
     /// Without a large store that the command was not about, for a picture that only tells that command.
     pub fn without_bystanders(self) -> Self {
-        let is_large = self.lines.iter().any(|line| matches!(line.kind, LineKind::Folder { .. }));
         let is_concerned = self.subjects.is_empty() || self.lines.iter().any(|line| line.tone != Tone::Plain);
-        match (is_large, is_concerned) {
+        match (self.is_large(), is_concerned) {
             (false, _) => self,
             (true, true) => Self { others: Vec::new(), ..self },
             (true, false) => Self { lines: Vec::new(), others: Vec::new(), notes: Vec::new(), ..self },
         }
+    }
+
+    fn is_large(&self) -> bool {
+        self.lines.iter().any(|line| matches!(line.kind, LineKind::Folder { .. }))
     }
 
     /// Without the way from a snapshot to a directory, for a page that draws the whole chain of that restore.

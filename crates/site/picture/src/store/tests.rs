@@ -221,7 +221,8 @@ fn unmarked_rows_fold_first_and_a_range_keeps_its_ends() {
 
     assert_eq!(folded(Folding::Unmarked(2)), format!("+2, c, {range}, i, j"));
     assert_eq!(folded(Folding::Unmarked(0)), format!("+3, {range}, +2"));
-    assert_eq!(folded(Folding::Marked(2)), "+3, from `d`, d [read], +3 [read], h [read], ends before `i`, +2");
+    assert_eq!(folded(Folding::Marked(5)), "d [read], e [read], f [read], g [read], h [read], +5");
+    assert_eq!(folded(Folding::Marked(2)), "d [read], +3 [read], h [read], +5");
     assert_eq!(scene.foldings().last(), Some(&Folding::Marked(2)));
 }
 
@@ -231,9 +232,45 @@ fn what_you_ask_for_is_not_folded() {
     let mut query = KeysQuery::default();
 
     Press::Key("a".into()).apply(&mut query);
-    assert_eq!(describe_lines(&scene.folded(Folding::Marked(2), &query))[..2], ["a", "+2"]);
+    assert_eq!(describe_lines(&scene.folded(Folding::Marked(2), &query))[..2], ["a", "d [read]"]);
     Press::MoreKeys.apply(&mut query);
     assert_eq!(scene.folded(Folding::Marked(2), &query), scene);
+}
+
+#[test]
+fn a_figure_of_a_large_store_has_your_key_under_one_folder() {
+    let folder =
+        |key: &str, depth, keys, is_open| Row { key: key.into(), depth, content: RowContent::Folder { keys, is_open } };
+    let rows = vec![
+        folder("/a/", 0, 42, true),
+        folder("/a/b/", 1, 40, false),
+        folder("/a/c/", 1, 2, true),
+        Row { depth: 2, ..row("/a/c/1", "x", 9) },
+        Row { depth: 2, ..row("/a/c/2", "y", 3) },
+    ];
+    let view = KeysView { rows, ..after(Action::Keys(put("/a/c/1", "x")), Progress::Done(9)) };
+    let scene = figure::scene(&view, &figure::Topic::Command, &[], 0);
+
+    assert_eq!(describe_lines(&scene), ["/a/c/", "/a/c/1 [written]", "+41"]);
+    assert_eq!(Vec::from_iter(scene.lines.iter().map(|line| line.depth)), [0, 1, 0]);
+}
+
+#[test]
+fn a_figure_tells_of_a_stopped_server_instead_of_an_earlier_write() {
+    let view = KeysView { running: false, ..after(Action::Keys(put("color", "blue")), Progress::Done(9)) };
+    assert_eq!(figure::scene(&view, &figure::Topic::Command, &[], 0).title, "The server `etcd-0` is not running");
+}
+
+#[test]
+fn a_long_table_of_users_folds_around_the_marked_one() {
+    let mut view = after(Action::Users(protocol::store::UserAction::AddUser("x".into())), Progress::Done(9));
+    view.accounts.users = ('a'..='z').map(|name| (name.to_string(), Vec::new())).collect();
+    let scene = Scene::new(&view, &[], 0);
+    let shortest = scene.folded(*scene.foldings_to_fit().last().unwrap(), &KeysQuery::default());
+
+    let [Panel::Table { rows, .. }] = &shortest.subjects[..] else { panic!("{shortest:?}") };
+    let names = Vec::from_iter(rows.iter().map(|row| row.cells[0].clone()));
+    assert_eq!(names, ["User `x`", "25 more rows"].map(|text| Cell::Text(text.into())));
 }
 
 #[test]

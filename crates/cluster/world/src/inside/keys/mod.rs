@@ -111,7 +111,11 @@ impl KeysCache {
             command_spans: command_spans(view),
         };
         if self.source.as_ref() != Some(&source) {
-            self.changes = view.earlier.map_or_else(|| latest_changes(store), |at| values::changes(store, at));
+            self.changes = match view.earlier {
+                Some(revision) => values::changes(store, revision),
+                None if query.waits_for_command && source.command_spans.is_none() => None,
+                None => latest_changes(store),
+            };
             let changed = self.changes.iter().flat_map(|changes| changes.written.iter().chain(&changes.deleted));
             let mut focus = source.command_spans.clone().unwrap_or_else(|| changed.map(key_span).collect());
             focus.extend(query.key.clone().map(Span::Key));

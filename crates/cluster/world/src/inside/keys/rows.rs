@@ -132,6 +132,11 @@ impl Table<'_> {
             return *is_open;
         }
 
+        if folder == REGISTRY {
+            let registry = Span::Prefix(REGISTRY.to_vec());
+            return self.focus.is_empty() || self.focus.iter().any(|span| span.overlaps(&registry));
+        }
+
         let has_room = keys <= SMALL_FOLDER && self.rows.len() < SMALL_STORE as usize;
         let is_in_focus = |span: &Span| match span {
             _ if span.start().starts_with(folder) => true,
@@ -140,7 +145,7 @@ impl Table<'_> {
             _ if parent == REGISTRY && span.contains(REGISTRY) => false,
             _ => has_room && span.contains(folder),
         };
-        folder == REGISTRY || self.focus.iter().any(is_in_focus) || keys == self.count(parent, &after(parent))
+        self.focus.iter().any(is_in_focus) || keys == self.count(parent, &after(parent))
     }
 
     fn add_key(&mut self, pair: &KeyValue, depth: u8) {
@@ -190,6 +195,16 @@ mod tests {
         let keys = |count| [numbered("a/", count), vec!["b/c/d".into(), "c".into()]].concat();
         assert_eq!(rows(&keys(2), &KeysQuery::default(), &[]), "a/00 a/01 b/c/d c");
         assert_eq!(rows(&keys(40), &KeysQuery::default(), &[]), "a/:40 b/c/d c");
+    }
+
+    #[test]
+    fn the_registry_is_one_row_beside_a_key_of_your_own() {
+        let keys =
+            [numbered("/registry/pods/", 20), numbered("/registry/roles/", 20), vec!["greeting".into()]].concat();
+        let around = |span| rows(&keys, &KeysQuery::default(), &[span]);
+
+        assert_eq!(around(Span::Key("greeting".into())), "/registry/:40 greeting");
+        assert_eq!(around(Span::Prefix("/".into())), "/registry/:40 /registry/pods/:20 /registry/roles/:20 greeting");
     }
 
     #[test]

@@ -1,0 +1,102 @@
+//! The store as the figure of a lesson: one server, and only what your last command was about.
+
+use super::words::{count, shown};
+use super::{Folding, Scene, Tone};
+use crate::element::{Node, button, el};
+use crate::restore::verdict;
+use lesson::spotlight::{Cast, Target};
+use protocol::Part;
+use protocol::restore::RestoreChain;
+use protocol::store::{KeysQuery, KeysView};
+
+/// What the figure is about. After a restore, that is its outcome, until you call etcd again.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Topic {
+    Command,
+    /// The settings that lead to the restored data, or fail to.
+    Settings(RestoreChain),
+    /// The keys of a server that you have started on the restored data.
+    RestoredKeys(RestoreChain),
+}
+
+impl Topic {
+    pub fn of(view: &KeysView, restore: Option<RestoreChain>) -> Self {
+        let has_called = view.command.as_ref().is_some_and(|command| !command.deeds.is_empty());
+        match restore.filter(|_| !has_called) {
+            None => Self::Command,
+            Some(chain) if chain.is_pod || !chain.breaks.is_empty() => Self::Settings(chain),
+            Some(chain) => Self::RestoredKeys(chain),
+        }
+    }
+}
+
+/// What the figure needs from the world.
+pub fn query(cast: &Cast, topic: &Topic) -> KeysQuery {
+    let mut query = KeysQuery { waits_for_command: true, ..KeysQuery::default() };
+    if let Some(Target::Keys(prefix)) = cast.targets.iter().find(|target| matches!(target, Target::Keys(_))) {
+        query.prefix = prefix.clone().into_bytes();
+    }
+    if let Topic::RestoredKeys(chain) = topic {
+        query.member.clone_from(&chain.member);
+    }
+    query
+}
+
+/// The sentences and tables. `prefix` is that of the query, and `now` the world time in microseconds.
+pub fn scene(view: &KeysView, topic: &Topic, prefix: &[u8], now: u64) -> Scene {
+    let mut scene = Scene::new(view, prefix, now);
+    if let Topic::RestoredKeys(chain) = topic {
+        scene.title = verdict(chain).trim_end_matches('.').to_owned();
+        scene.details.clear();
+        scene.subjects.clear();
+    } else if !view.running && scene.subjects.is_empty() {
+        // That the server has stopped is the news, and explains a failed command too.
+        scene = Scene::at_rest(view, now);
+    }
+    scene.notes.clear();
+
+    if scene.is_large() || !prefix.is_empty() {
+        scene.others.clear();
+    }
+    if scene.is_large() && scene.has_anchors() {
+        scene = scene.folded(Folding::Unmarked(0), &KeysQuery::default());
+    }
+
+    let has_succeeded = !matches!(scene.tone, Tone::Plain | Tone::Failure);
+    if has_succeeded && !scene.subjects.is_empty() && !scene.has_anchors() {
+        scene.lines.clear();
+    }
+    scene
+}
+
+/// Whether the tables stand in the box of their server. A file or the list of members is not inside one.
+pub fn has_box(scene: &Scene) -> bool {
+    scene.subjects.is_empty() || !scene.lines.is_empty()
+}
+
+/// The label of the server whose store it is. Its name opens its panel.
+pub fn label(view: &KeysView, prefix: &[u8]) -> Vec<Node<Part>> {
+    let state = |words: &str| el("span", "store-state").text(words);
+    if view.member.is_empty() {
+        return vec![el("b", "").text("etcd"), state("not started")];
+    }
+
+    let name = button("", Part::Member(view.member.clone()), &view.member).with("translate", "no");
+    if !view.running {
+        return vec![name, state("stopped")];
+    }
+
+    let own = view.members.iter().find(|member| member.name == view.member);
+    let place = match own.and_then(|member| member.client_urls.first()) {
+        _ if view.members.len() > 1 => format!("one of {} members", view.members.len()),
+        Some(url) => url.clone(),
+        None => String::new(),
+    };
+
+    let keys = count(view.key_count, "key");
+    let content = match prefix {
+        [] => format!("{keys} at revision {}", view.revision),
+        _ => format!("{keys} under {}", shown(prefix)),
+    };
+    vec![name, el("span", "store-place").text(&place), state(&content)]
+}

@@ -1,0 +1,122 @@
+//! etcd beside a lesson: the store or the members, whole and without controls.
+
+use super::fit::fit_whole;
+use super::keys::use_lease_time;
+use super::raft::MembersFigure;
+use super::restore::{Chain, use_restore};
+use crate::base::layout::{ClusterView, Layout};
+use crate::base::paint::{Painter, use_painter};
+use crate::link::world_link::EtcdFacet;
+use crate::views::hooks::in_next_frame;
+use leptos::{html::Div, prelude::*};
+use leptos_use_resize_observer::use_resize_observer;
+use lesson::spotlight::Cast;
+use picture::store::figure::{self, Topic};
+use picture::store::{Folding, Press, Scene, draw};
+use protocol::KeysQuery;
+use web_sys::{Element, MouseEvent};
+
+#[component]
+pub(super) fn EtcdFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
+    let world = EtcdFacet::from_context();
+    let layout: Layout = expect_context();
+    // The messages that you follow run between the members.
+    let has_store = move || layout.view.get() == ClusterView::Keys && world.playback.story.read().is_none();
+
+    view! {
+        <div class="etcd-figure">
+            <Show when=has_store fallback=move || view! { <MembersFigure shown cast /> }>
+                <StoreFigure shown cast />
+            </Show>
+        </div>
+    }
+}
+
+#[component]
+fn StoreFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
+    let world = EtcdFacet::from_context();
+    let report = Memo::new(move |_| world.inside.keys.read().open());
+    let keys = Memo::new(move |_| report.get().unwrap_or_default());
+    let now = use_lease_time(keys, shown);
+    let restore = use_restore();
+
+    let topic = Memo::new(move |_| Topic::of(&keys.read(), restore.get()));
+    let query = Memo::new(move |_| figure::query(&cast.read(), &topic.read()));
+    let asked = world.inside.keys_query;
+    Effect::new(move || {
+        if shown.get() && asked.get() != query.get() {
+            asked.set(query.get());
+        }
+    });
+    on_cleanup(move || _ = asked.try_set(KeysQuery::default()));
+
+    let scene = Memo::new(move |_| match &*report.read() {
+        Some(view) => figure::scene(view, &topic.read(), &query.read().prefix, now.get()),
+        None => Scene::loading(),
+    });
+    let (frame, sentences, label) = (NodeRef::<Div>::new(), NodeRef::<Div>::new(), NodeRef::<Div>::new());
+    use_painter(sentences, move || Some(draw::sentences(&scene.read())));
+
+    let painted = use_painter(label, move || Some(figure::label(report.read().as_ref()?, &query.read().prefix)));
+    let select = move |event: MouseEvent| {
+        if let Some(member) = painted.pressed(&event) {
+            world.selected.set(Some(member));
+        }
+    };
+    let settings = move || if let Topic::Settings(chain) = topic.get() { Some(chain) } else { None };
+
+    view! {
+        {move || settings().map(|chain| view! { <Chain chain /> })}
+        <div
+            class="store"
+            class:is-stopped=move || !keys.read().running
+            class:is-bare=move || !figure::has_box(&scene.read())
+            hidden=move || settings().is_some()
+            node_ref=frame
+        >
+            <div node_ref=sentences></div>
+            <div class="store-label" node_ref=label on:click=select></div>
+            <WholeTables scene frame />
+        </div>
+    }
+}
+
+/// The tables, folded until they fit into what their `frame` has left.
+#[component]
+fn WholeTables(scene: Memo<Scene>, frame: NodeRef<Div>) -> impl IntoView {
+    let host = NodeRef::<Div>::new();
+    let painter = StoredValue::new_local(Painter::<Press>::default());
+    let paint = move |tables: &Element, folding: Option<Folding>| {
+        let scene = scene.read();
+        let folded = folding.map(|folding| scene.folded(folding, &KeysQuery::default()));
+        painter.read_value().paint(tables, draw::tables(folded.as_ref().unwrap_or(&*scene), None));
+    };
+
+    let folding = RwSignal::new(None);
+    Effect::new(move || {
+        if let Some(tables) = host.get() {
+            paint(&tables, folding.get());
+        }
+    });
+
+    let resized = Trigger::new();
+    Effect::new(move || {
+        for element in [frame.get(), host.get()].into_iter().flatten() {
+            use_resize_observer(Element::from(element), move |_, _| resized.notify());
+        }
+    });
+
+    // Fitting takes several layouts, which the countdown of a lease is not worth.
+    let shape = Memo::new(move |_| scene.with(|it| (it.title.clone(), it.details.clone(), it.foldings_to_fit())));
+    Effect::new(move || {
+        resized.track();
+        let (_, _, foldings) = shape.get();
+        if let Some(tables) = host.get() {
+            in_next_frame(move || {
+                folding.set(untrack(|| fit_whole(&tables, foldings, |folding| paint(&tables, folding))));
+            });
+        }
+    });
+
+    view! { <div class="store-tables" role="group" aria-label="The store" node_ref=host></div> }
+}
