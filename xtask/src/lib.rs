@@ -26,6 +26,9 @@ usage: cargo xtask COMMAND
   dist [--base /x/] [--out DIR]          build the folder to put on any static host; under any path with --base ./;
                                          DIR must be new, empty, or hold only an earlier build
   smoke [--base /x/] [--dir DIR]         open that folder in Chromium, and run a command in each kind of cluster
+  sheet [--on laptop,phone,projector] [--dark] NAME...
+                                         play notes/pods, tracks/etcd, labs or the like, and lay out a screenshot of each
+                                         finished step; fails if a picture has cut or overlapping text
   archive [--out FILE] [--target TRIPLE] build an archive with the program and the site: unpack, start bin/kubarium
   package [--dev] [--out DIR]            build the npm package; with --dev quickly, for trying it
   release [--dev] [--only-program]       build and try what a tag publishes, in target/publish;
@@ -82,6 +85,7 @@ pub fn main() -> ExitCode {
         "test" => check::test::main(rest),
         "dist" => build::dist::main(rest),
         "smoke" => check::smoke::main(rest),
+        "sheet" => check::sheet::main(rest),
         "archive" => release::archive::main(rest),
         "package" => release::package::main(rest),
         "release" => release::main(rest),

@@ -1,23 +1,54 @@
-/** The texts in the picture of a scene that are too small, cut off, or on each other. Runs in the page. */
+/**
+ * The texts in a picture that are too small, cut off, or on each other. Text that you have to scroll to is cut off, but a
+ * value that ends with an ellipsis is not. Runs in the page.
+ */
 export function figureFlaws(picture: Element): string[] {
-  const texts = [...picture.querySelectorAll('text')]
-    .map((text) => ({ text, box: text.getBoundingClientRect() }))
-    .filter(({ box }) => box.width > 0);
-  const found: string[] = [];
+  const found = new Set<string>();
+  const earlier: { node: Node; words: string; left: number; right: number; top: number; bottom: number }[] = [];
+  const texts = document.createTreeWalker(picture, NodeFilter.SHOW_TEXT);
 
-  texts.forEach(({ text, box }, index) => {
-    const say = (flaw: string) => found.push(`“${text.textContent}” ${flaw}`);
-    const whole = (text.ownerSVGElement ?? picture).getBoundingClientRect();
-    const size = Number.parseFloat(getComputedStyle(text).fontSize) * (text.getScreenCTM()?.a ?? 0);
-    // A text's box is higher than its letters.
-    const slack = size / 4;
+  for (let node = texts.nextNode(); node; node = texts.nextNode()) {
+    const words = node.textContent?.trim();
+    const element = node.parentElement;
+    if (!words || !element?.checkVisibility({ opacityProperty: true, visibilityProperty: true })) continue;
+    // Messages travel across everything else.
+    if (element.closest('.packets, .raft-packet')) continue;
 
-    if (size < 11.95) say('is too small');
-    if (text.textContent?.endsWith('…') && !text.closest('.mechanism')) say('is truncated');
-    if (box.left < whole.left - 1 || box.right > whole.right + 1 || box.top < whole.top - slack || box.bottom > whole.bottom + slack) say('is cut off');
-    for (const { text: other, box: near } of texts.slice(index + 1)) {
-      if (box.left < near.right && near.left < box.right && box.top + slack < near.bottom && near.top + slack < box.bottom) say(`lies on “${other.textContent}”`);
+    const frames = [];
+    let isForScreenReaders = false;
+    for (let frame: Element | null = element; frame && picture.contains(frame); frame = frame.parentElement) {
+      const { overflow, textOverflow, clipPath } = getComputedStyle(frame);
+      if (clipPath === 'inset(50%)') isForScreenReaders = true;
+      if (overflow !== 'visible' || frame === picture) frames.push({ room: frame.getBoundingClientRect(), shortens: textOverflow === 'ellipsis' });
     }
-  });
-  return found;
+    if (isForScreenReaders) continue;
+
+    const say = (flaw: string) => found.add(`“${words}” ${flaw}`);
+    const matrix = element instanceof SVGGraphicsElement ? element.getScreenCTM() : null;
+    const size = Number.parseFloat(getComputedStyle(element).fontSize) * (matrix ? Math.hypot(matrix.a, matrix.b) : 1);
+    const range = document.createRange();
+    range.selectNodeContents(node);
+
+    for (const line of range.getClientRects()) {
+      // A line's box is higher than its letters.
+      const box = { left: line.left + 1, right: line.right - 1, top: line.top + size / 4, bottom: line.bottom - size / 4 };
+      for (const { room, shortens } of frames) {
+        if (shortens) box.right = Math.min(box.right, room.right);
+      }
+      if (box.right <= box.left) continue;
+
+      if (size < 11.95) say('is too small');
+      if (frames.some(({ room }) => box.left < room.left || box.right > room.right || box.top < room.top || box.bottom > room.bottom)) {
+        say('is cut off');
+        continue;
+      }
+
+      for (const other of earlier) {
+        const overlaps = box.left < other.right && other.left < box.right && box.top < other.bottom && other.top < box.bottom;
+        if (overlaps && other.node !== node) say(`lies on “${other.words}”`);
+      }
+      earlier.push({ node, words, ...box });
+    }
+  }
+  return [...found];
 }

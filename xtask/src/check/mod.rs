@@ -14,6 +14,7 @@ pub mod real_etcd;
 pub mod replay;
 pub mod scope;
 pub mod scripts;
+pub mod sheet;
 pub mod size;
 pub mod smoke;
 pub mod steps;
