@@ -14,7 +14,18 @@ impl Driver {
         }
     }
 
-    pub(super) fn report_mechanism(&self, wall: u64) -> Option<FromWorld> {
+    pub(super) fn report_mechanism(&mut self, wall: u64) -> Option<FromWorld> {
+        let reads_past = self.world.history.as_ref()?.recorder.as_ref()?.borrow().reads_past();
+        let present = self.moment().filter(|_| reads_past).map(|moment| self.world.cluster.show_past(moment));
+
+        let report = self.ask_recorder(wall);
+        if let Some(present) = present {
+            self.world.cluster.show_present(present);
+        }
+        report
+    }
+
+    fn ask_recorder(&self, wall: u64) -> Option<FromWorld> {
         let recorder = self.world.history.as_ref()?.recorder.as_ref()?;
         recorder.borrow_mut().report(&self.world, self.time.past, wall).map(FromWorld::Inside)
     }

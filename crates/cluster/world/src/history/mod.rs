@@ -39,6 +39,9 @@ pub(crate) trait Witness {
 
 /// Collects the facts for the drawing of a mechanism. Worlds with only etcd are linked without it.
 pub(crate) trait Recorder {
+    /// Whether it reports on the moment that the page looks at, so that the page needs no record of it.
+    fn reads_past(&self) -> bool;
+
     /// Is called with each sample, so that a fast clock leaves no gaps.
     fn sample(&mut self, world: &World, at: u64);
 

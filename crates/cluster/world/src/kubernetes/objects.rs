@@ -129,7 +129,7 @@ fn is_true(object: &Object, kind: &str) -> bool {
     condition(object, kind).is_some_and(|condition| condition["status"] == "True")
 }
 
-fn node_view(node: &Object) -> NodeView {
+pub(super) fn node_view(node: &Object) -> NodeView {
     let state = match condition(node, "Ready") {
         None => NodeState::Unknown,
         Some(condition) if condition["status"] == "True" => NodeState::Ready,

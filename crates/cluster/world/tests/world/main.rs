@@ -11,6 +11,7 @@ mod decisions;
 mod deployment;
 mod disks;
 mod drills;
+mod ensemble;
 mod etcd_peers;
 mod etcd_program;
 mod exam;

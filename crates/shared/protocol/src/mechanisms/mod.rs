@@ -4,12 +4,14 @@
 mod access;
 mod amounts;
 mod contents;
+mod ensemble;
 mod lives;
 mod reach;
 
 pub use access::*;
 pub use amounts::*;
 pub use contents::*;
+pub use ensemble::*;
 pub use lives::*;
 pub use reach::*;
 
@@ -30,6 +32,8 @@ pub enum Mechanism {
     Contents,
     /// Pods over time, with their probes and requests.
     Lives,
+    /// The objects themselves, and what connects them.
+    Ensemble(Vec<Detail>),
 }
 
 /// A drawing that the page asks for.
@@ -63,4 +67,5 @@ pub enum Facts {
     Room(Vec<Room>),
     Contents(Contents),
     Lives(Lives),
+    Ensemble(Ensemble),
 }

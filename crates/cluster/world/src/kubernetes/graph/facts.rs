@@ -76,15 +76,15 @@ fn text(object: &Object, pointer: &str) -> Option<String> {
     Some(object.text(pointer)).filter(|text| !text.is_empty()).map(str::to_owned)
 }
 
-fn pairs(map: &Value) -> impl Iterator<Item = String> {
+pub(super) fn pairs(map: &Value) -> impl Iterator<Item = String> {
     map.as_object().into_iter().flatten().map(|(key, value)| format!("{key}={}", plain(value)))
 }
 
-fn is_chosen(label: &str) -> bool {
+pub(super) fn is_chosen(label: &str) -> bool {
     GENERATED_LABELS.iter().all(|generated| !label.starts_with(generated))
 }
 
-fn requirements(chosen: &Value) -> Labels {
+pub(super) fn requirements(chosen: &Value) -> Labels {
     let expression = |one: &Value| selector::show(&json::json!({ "matchExpressions": [one.clone()] }));
     let expressions = chosen["matchExpressions"].items().iter().map(expression);
     pairs(&chosen["matchLabels"]).chain(expressions).take(ITEMS_MAX).collect()

@@ -19,15 +19,15 @@ pub(super) struct Backend {
 }
 
 /// A backend as a route names it.
-struct Target<'a> {
-    namespace: &'a str,
-    name: &'a str,
+pub(super) struct Target<'a> {
+    pub namespace: &'a str,
+    pub name: &'a str,
     /// A number or a name.
     port: &'a Value,
     hosts: Vec<String>,
 }
 
-fn targets(route: &Stored) -> Vec<Target<'_>> {
+pub(super) fn targets(route: &Stored) -> Vec<Target<'_>> {
     let (spec, namespace) = (&route.object["spec"], route.subject.namespace.as_str());
     let mut all = Vec::new();
     if route.subject.kind == "Ingress" {
@@ -115,7 +115,7 @@ impl Builder<'_> {
 }
 
 /// The Gateways of a route, and the Secrets with the certificates of an Ingress.
-fn parents(route: &Stored) -> Vec<(&'static str, &str, &str)> {
+pub(super) fn parents(route: &Stored) -> Vec<(&'static str, &str, &str)> {
     let (spec, namespace) = (&route.object["spec"], route.subject.namespace.as_str());
     let gateways = spec["parentRefs"].items().iter().filter(|one| matches!(one.at("/kind").text(), "" | "Gateway"));
     let gateways =

@@ -73,7 +73,7 @@ pub(super) fn graph(stock: &Stock, query: &ObjectsQuery, rules: &Rules, unstored
 pub(super) fn is_standard(stored: &Stored) -> bool {
     let (name, object) = (stored.subject.name.as_str(), &stored.object);
     match stored.subject.kind.as_str() {
-        "Service" => name == "kubernetes" && stored.subject.namespace == "default",
+        "Service" | "EndpointSlice" | "Endpoints" => name == "kubernetes" && stored.subject.namespace == "default",
         "ConfigMap" => name == "kube-root-ca.crt",
         "ServiceAccount" => name == "default",
         "PriorityClass" => name.starts_with("system-"),
@@ -85,7 +85,7 @@ pub(super) fn is_standard(stored: &Stored) -> bool {
     }
 }
 
-fn summary(stock: &Stock, namespace: &str) -> String {
+pub(super) fn summary(stock: &Stock, namespace: &str) -> String {
     let pods = stock.of("Pod", namespace);
     let failing = pods.iter().filter(|pod| cards::of(pod).health == Health::Bad).count();
     let services = stock.of("Service", namespace).into_iter().filter(|service| !is_standard(service)).count();

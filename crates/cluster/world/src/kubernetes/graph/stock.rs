@@ -47,11 +47,17 @@ pub(super) struct Folder {
 pub(in crate::kubernetes) struct Stock {
     revision: i64,
     folders: Vec<Folder>,
+    /// The built-in kinds that it reads besides the usual ones.
+    further_kinds: Vec<String>,
     /// The servers that programs say they depend on, by the uids of their pods.
     pub peers: Vec<(String, net::Peer)>,
 }
 
 impl Stock {
+    pub fn with_kinds(further_kinds: Vec<String>) -> Self {
+        Self { further_kinds, ..Self::default() }
+    }
+
     /// Reads the store, and returns whether an object has changed.
     pub fn refresh(&mut self, store: &Store) -> bool {
         if std::mem::replace(&mut self.revision, store.revision()) == store.revision() {
@@ -90,7 +96,9 @@ impl Stock {
 
     fn read(&mut self, store: &Store, revision: i64) -> bool {
         if self.folders.is_empty() {
-            for resource in built_in().into_iter().filter(|one| KINDS.split(' ').any(|kind| *kind == *one.kind)) {
+            let further = std::mem::take(&mut self.further_kinds);
+            let kinds = || KINDS.split(' ').chain(further.iter().map(String::as_str));
+            for resource in built_in().into_iter().filter(|one| kinds().any(|kind| *kind == *one.kind)) {
                 let (kind, prefix) = (resource.kind.to_string(), format!("{}/", resource.prefix));
                 self.add(Folder { kind, resource: resource.singular, is_custom: false, prefix, all: Vec::new() });
             }

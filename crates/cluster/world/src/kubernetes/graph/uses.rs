@@ -15,15 +15,15 @@ const BINDINGS_MAX: usize = 3;
 
 /// A reference in the specification of a pod.
 #[derive(Clone, Copy, PartialEq)]
-struct Reference<'a> {
-    kind: &'static str,
-    name: &'a str,
+pub(super) struct Reference<'a> {
+    pub kind: &'static str,
+    pub name: &'a str,
     /// The key that the object must have; empty for none.
     key: &'a str,
-    is_optional: bool,
+    pub is_optional: bool,
 }
 
-fn references<'a>(spec: &'a Value) -> Vec<Reference<'a>> {
+pub(super) fn references<'a>(spec: &'a Value) -> Vec<Reference<'a>> {
     let mut all = Vec::new();
     let mut add = |kind, source: &'a Value, field: &str| {
         let Some(name) = source[field].as_str() else { return };

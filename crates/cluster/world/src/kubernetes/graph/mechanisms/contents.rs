@@ -39,22 +39,31 @@ pub(super) fn of(reader: &Reader) -> Option<Facts> {
         supplies: Vec::new(),
     };
 
-    for (role, specs, statuses) in LISTS {
-        for spec in pod.list(specs) {
-            let status = pod.list(statuses).iter().find(|status| status["name"] == spec["name"]);
-            contents.containers.push(container(pod, role, spec, status));
+    for (container, spec) in containers(pod) {
+        contents.containers.push(container);
 
-            for (source, path) in sources(reader, pod, spec) {
-                let user = (spec["name"].text().to_owned(), path);
-                match contents.supplies.iter_mut().find(|supply| supply.source == source) {
-                    Some(supply) if supply.users.contains(&user) => {}
-                    Some(supply) => supply.users.push(user),
-                    None => contents.supplies.push(Supply { source, users: vec![user] }),
-                }
+        for (source, path) in sources(reader, pod, spec) {
+            let user = (spec["name"].text().to_owned(), path);
+            match contents.supplies.iter_mut().find(|supply| supply.source == source) {
+                Some(supply) if supply.users.contains(&user) => {}
+                Some(supply) => supply.users.push(user),
+                None => contents.supplies.push(Supply { source, users: vec![user] }),
             }
         }
     }
     Some(Facts::Contents(contents))
+}
+
+/// The containers of a pod, each with its specification.
+pub(super) fn containers(pod: &Object) -> Vec<(Container, &Value)> {
+    let mut all = Vec::new();
+    for (role, specs, statuses) in LISTS {
+        for spec in pod.list(specs) {
+            let status = pod.list(statuses).iter().find(|status| status["name"] == spec["name"]);
+            all.push((container(pod, role, spec, status), spec));
+        }
+    }
+    all
 }
 
 fn container(pod: &Object, role: ContainerRole, spec: &Value, status: Option<&Value>) -> Container {

@@ -3,6 +3,7 @@
 mod access;
 mod amounts;
 mod contents;
+mod ensemble;
 mod lives;
 mod missing;
 mod reach;
@@ -28,19 +29,22 @@ pub(in crate::kubernetes) struct Record {
     latest: Option<Facts>,
     traffic: lives::Traffic,
     meters: amounts::Meters,
+    ensemble: ensemble::Memory,
     /// The wall time since the last look.
     waited: u64,
 }
 
 impl Record {
     pub fn new(query: Query) -> Self {
+        let stock = Stock::with_kinds(query.objects.iter().map(|objects| objects.kind.clone()).collect());
         let news = Report { query, ..Report::default() };
         Self {
             news,
-            stock: Stock::default(),
+            stock,
             latest: None,
             traffic: lives::Traffic::default(),
             meters: amounts::Meters::default(),
+            ensemble: ensemble::Memory::default(),
             waited: INTERVAL,
         }
     }
@@ -50,9 +54,8 @@ impl Record {
     }
 
     fn look(&mut self, world: &World, now: u64) {
-        if let Some(store) = store(&world.cluster) {
-            self.stock.refresh(store);
-        }
+        let last_known = store(&world.cluster).or_else(|| world.history.as_ref()?.last_store());
+        let has_changed = last_known.is_some_and(|store| self.stock.refresh(store));
 
         let reader = Reader { world, stock: &self.stock, query: &self.news.query, now };
         let facts = match &reader.query.mechanism {
@@ -62,6 +65,7 @@ impl Record {
                 Some(amounts::of(&reader, &mut self.meters, matches!(self.latest, Some(Facts::Room(_)))))
             }
             Mechanism::Contents => contents::of(&reader),
+            Mechanism::Ensemble(details) => Some(ensemble::of(&reader, details, &mut self.ensemble, has_changed)),
             Mechanism::Lives => Some(lives::of(&reader, &mut self.traffic, &mut self.news.requests)),
         };
 
@@ -74,6 +78,10 @@ impl Record {
 }
 
 impl Recorder for Record {
+    fn reads_past(&self) -> bool {
+        matches!(self.news.query.mechanism, Mechanism::Ensemble(_))
+    }
+
     fn sample(&mut self, world: &World, at: u64) {
         if self.is_over_time() {
             self.look(world, at);

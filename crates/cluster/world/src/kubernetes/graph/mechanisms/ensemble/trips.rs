@@ -1,0 +1,170 @@
+//! The way of the latest requests through the objects of a picture, according to the journals of the nodes.
+
+use super::{Reader, Stored, index_of, selects};
+use crate::kubernetes::graph::{name_server, route_rules, routes, serves};
+use crate::kubernetes::traffic::{self, Request};
+use calendar::micros::SECOND;
+use kube_runtime::journal::{End, Fate, Question};
+use protocol::Subject;
+use protocol::facts::LookupResult;
+use protocol::mechanisms::{Answer, Item, Trip, Way};
+use std::collections::BTreeMap;
+
+/// The kinds that decide where a request goes. Once one of them changes, earlier requests prove nothing.
+const WIRING: [&str; 7] = ["Service", "EndpointSlice", "NetworkPolicy", "Ingress", "Gateway", "HTTPRoute", "DaemonSet"];
+/// The labels with which the pod of a proxy names its Gateway.
+const GATEWAY_LABELS: [&str; 2] =
+    ["gateway.networking.k8s.io/gateway-name", "gateway.envoyproxy.io/owning-gateway-name"];
+/// How much of the traffic that no command has sent is shown.
+const RECENT: u64 = 5 * SECOND;
+/// How many of the following requests are searched for the one that a proxy has passed on.
+const LOOK_AHEAD: usize = 16;
+const ADDRESS_MAX: usize = 48;
+
+#[derive(Default)]
+pub(super) struct Trips {
+    /// The revisions of the objects of the [`WIRING`], and the last look before they became these.
+    wiring: Vec<i64>,
+    since: u64,
+    looked_at: Option<u64>,
+}
+
+impl Trips {
+    pub fn latest(&mut self, reader: &Reader, items: &[Item]) -> Option<Trip> {
+        let looked_at = self.looked_at.replace(reader.now).unwrap_or(reader.now);
+        let wiring: Vec<i64> = WIRING.iter().flat_map(|kind| reader.stock.all(kind)).map(|it| it.revision).collect();
+        if wiring != self.wiring {
+            self.wiring = wiring;
+            self.since = looked_at;
+        }
+
+        let requests = traffic::requests(&reader.world.cluster, self.since);
+        if let Some(trip) = failed_lookup(reader, &requests) {
+            return Some(trip);
+        }
+
+        let stops_of = |index: usize| -> Vec<usize> {
+            let passed = passed(reader, &requests[index], &requests[index + 1..]);
+            passed.into_iter().flatten().filter_map(|stored| index_of(items, stored)).collect()
+        };
+        let ended = || requests.iter().enumerate().filter(|(_, it)| is_visit(it) && it.outcome(reader.now).is_some());
+
+        // A request of yours that misses every object still ends the one before it.
+        let (last_index, last) = ended().rfind(|(index, it)| command(it) != 0 || !stops_of(*index).is_empty())?;
+        let is_counted = command(last) != 0;
+        let mut trip = Trip { client: client(last), address: address(last), ways: Vec::new() };
+
+        let mut counts: BTreeMap<(Vec<usize>, Answer), u32> = BTreeMap::new();
+        for (index, request) in ended().take_while(|(index, _)| *index <= last_index) {
+            let belongs = command(request) == command(last) && (is_counted || request.at() + RECENT > last.at());
+            if belongs && client(request) == trip.client && address(request) == trip.address {
+                *counts.entry((stops_of(index), answer(request))).or_default() += 1;
+            }
+        }
+        for ((stops, answer), count) in counts {
+            trip.ways.push(Way { stops, answer, count: is_counted.then_some(count) });
+        }
+        Some(trip)
+    }
+}
+
+/// A trip without any way, if your latest request has not got past the name server.
+fn failed_lookup(reader: &Reader, requests: &[Request]) -> Option<Trip> {
+    let index = requests.iter().rposition(|request| command(request) != 0)?;
+    let client = Some(&requests[index]).filter(|request| request.is_query()).map(client)?;
+    let lookup =
+        name_server::lookups(&name_server::of(reader.stock)?, reader.stock, &requests[..=index], reader.now).pop()?;
+
+    let has_failed = lookup.client.name == client.name && !matches!(lookup.result, LookupResult::Found(_));
+    has_failed.then(|| Trip { client, address: lookup.name, ways: Vec::new() })
+}
+
+/// Whether a client has sent it to an application.
+fn is_visit(request: &Request) -> bool {
+    let is_for_component = matches!(request.last.passage.fate, Fate::Daemon | Fate::ApiServer);
+    // Every client names a host, but the controller of a Gateway does not when it configures its proxy.
+    let is_internal = matches!(&request.first.passage.question, Question::Http { host, .. } if host.is_empty());
+    !(is_for_component || is_internal || request.is_query() || request.is_routed() || request.stays_in_pod())
+}
+
+fn command(request: &Request) -> u64 {
+    request.first.passage.command
+}
+
+fn client(request: &Request) -> Subject {
+    match request.client() {
+        Some(it) => Subject { kind: "Pod".into(), namespace: it.namespace.clone(), name: it.pod.clone() },
+        None => Subject { kind: "Node".into(), namespace: String::new(), name: request.first.node.into() },
+    }
+}
+
+fn address(request: &Request) -> String {
+    match &request.first.passage.question {
+        Question::Http { host, target } => {
+            host.chars().chain(target.trim_end_matches('/').chars()).take(ADDRESS_MAX).collect()
+        }
+        _ => request.first.passage.asked.to_string(),
+    }
+}
+
+fn answer(request: &Request) -> Answer {
+    match request.first.passage.end {
+        Some((_, End::Http(status))) => Answer::Http(status),
+        Some((_, End::Answered | End::NoAddress)) => Answer::Other,
+        Some((_, End::Refused)) => Answer::Refused,
+        Some((_, End::Timeout)) | None => Answer::None,
+    }
+}
+
+/// The pod that a request was sent on to, whether or not it has answered.
+fn receiver<'a>(reader: &Reader<'a>, request: &Request) -> Option<&'a Stored> {
+    if let Some(server) = request.server() {
+        return reader.stock.get("Pod", &server.namespace, &server.pod);
+    }
+    let address = Some(*request.last.passage.to.ip());
+    reader.stock.all("Pod").iter().find(|pod| crate::kubernetes::objects::own_address(&pod.object) == address)
+}
+
+/// The objects on the way of a request. A Gateway or an Ingress stands for its proxy.
+fn passed<'a>(reader: &Reader<'a>, request: &Request, later: &[Request]) -> Vec<Option<&'a Stored>> {
+    if matches!(request.last.passage.fate, Fate::Denied { is_egress: true, .. }) {
+        return Vec::new();
+    }
+
+    let pod = receiver(reader, request);
+    let name = pod.and_then(|pod| GATEWAY_LABELS.iter().find_map(|label| pod.object.label(label)));
+    let gateway = reader.stock.all("Gateway").iter().find(|it| Some(it.object.name()) == name);
+    let inner = later.iter().take(LOOK_AHEAD).find(|it| it.is_routed() && !it.is_query() && request.has_caused(it));
+
+    match inner.and_then(|inner| receiver(reader, inner)) {
+        Some(backend) => {
+            let (route, service) = route_to(reader, request, gateway, backend).unzip();
+            vec![gateway, route, service, Some(backend)]
+        }
+        None if gateway.is_some() => vec![gateway],
+        None => vec![reader.stock.all("Service").iter().find(|service| request.is_for(&service.object)), pod],
+    }
+}
+
+/// The route and the Service that lead a request to a pod. A proxy connects to the pod directly, so no journal has them.
+fn route_to<'a>(
+    reader: &Reader<'a>,
+    request: &Request,
+    gateway: Option<&Stored>,
+    pod: &Stored,
+) -> Option<(&'a Stored, &'a Stored)> {
+    let Question::Http { host, target } = &request.first.passage.question else { return None };
+    let is_attached = |route: &&Stored| {
+        gateway.is_none_or(|it| routes::parents(route).iter().any(|(.., name)| *name == it.object.name()))
+    };
+
+    let mut found = Vec::new();
+    for route in reader.stock.all(if gateway.is_some() { "HTTPRoute" } else { "Ingress" }).iter().filter(is_attached) {
+        for rule in route_rules(&route.object).iter().filter(|rule| serves(&rule.hosts, host)) {
+            let service = reader.stock.get("Service", &pod.subject.namespace, &rule.service);
+            let precision = (target.starts_with(&rule.path), !rule.hosts.is_empty(), rule.path.len());
+            found.extend(service.filter(|it| selects(it, pod)).map(|service| (precision, route, service)));
+        }
+    }
+    found.into_iter().max_by_key(|(precision, ..)| *precision).map(|(_, route, service)| (route, service))
+}
