@@ -4,11 +4,11 @@ use crate::base::layout::{Layout, Pane};
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::use_painter;
 use crate::link::world_link::{Narrator, Phase, WorkbenchFacet, WorldLink};
-use crate::views::hooks::use_width;
 use leptos::{html, prelude::*};
+use leptos_use_resize_observer::use_resize_observer;
 use lesson::spotlight::{Spotlight, View};
 use page::mechanism::{Film, label, offered_for, query};
-use picture::mechanisms::{Period, draw};
+use picture::mechanisms::Figure;
 use protocol::{Part, ToWorld, mechanisms::Mechanism, objects::Packed};
 
 #[wasm_split(scenes, fallible)]
@@ -32,17 +32,34 @@ fn Drawing() -> impl IntoView {
     on_cleanup(move || world.send(&ToWorld::Mechanism(Packed::default())));
     Effect::watch(
         move || world.inside.mechanism.get(),
-        move |report, _, _| film.write().take(report.open().unwrap_or_default()),
+        move |report, _, _| {
+            let report = report.open().unwrap_or_default();
+            film.maybe_update(|film| {
+                let is_news = film.is_changed_by(&report);
+                film.take(report);
+                is_news
+            });
+        },
         false,
     );
 
     let host = NodeRef::<html::Div>::new();
-    let width = use_width(host);
-    use_painter(host, move || {
-        let film = film.read();
-        (!world.inside.is_page_hidden.get())
-            .then(|| vec![draw::<()>(&film, &Period::latest(&film), width.get() as f32)])
+    let size = RwSignal::new((0.0_f32, 0.0_f32));
+    use_resize_observer(host, move |entries, _| {
+        if let Some(pane) = entries.last().map(|entry| entry.target()) {
+            size.set((pane.client_width() as f32, pane.client_height() as f32));
+        }
     });
+
+    let mut figure = Figure::default();
+    use_painter(host, move || {
+        let is_visible = size.get().1 > 0.0 && !world.inside.is_page_hidden.get();
+        // The previous drawing stays for the moment that the world needs to answer.
+        let is_asking = wanted.with(Option::is_some) && film.read().first().is_none();
+        (is_visible && !is_asking)
+            .then(|| vec![figure.draw::<()>(&film.read(), &world.spotlight.shown.read().targets, size.get())])
+    });
+    let caption = Memo::new(move |_| film.with(Figure::caption));
 
     let close = move |_| {
         world.spotlight.set(Narrator::Drawing, None);
@@ -51,9 +68,14 @@ fn Drawing() -> impl IntoView {
     };
 
     view! {
-        <section class="mechanism-view" aria-label="Drawing" tabindex="0">
-            <button type="button" class="button small" on:click=close>"Back to the diagram"</button>
-            <div node_ref=host></div>
+        <section class="mechanism-view" aria-label="Drawing">
+            <div node_ref=host class="mechanism-pane" tabindex="0"></div>
+            <Show
+                when=move || world.spotlight.cast.with(Option::is_none)
+                fallback=move || caption.get().map(|words| view! { <p class="mechanism-caption">{words}</p> })
+            >
+                <button type="button" class="button small" on:click=close>"Back to the diagram"</button>
+            </Show>
         </section>
     }
 }

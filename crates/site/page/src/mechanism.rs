@@ -1,7 +1,7 @@
 //! The drawings of mechanisms: which ones suit an object, and what the world has reported for one.
 
 use calendar::micros::SECOND;
-use lesson::spotlight::{Spotlight, Target, View};
+use lesson::spotlight::{Objects, Spotlight, Target, View};
 use protocol::Part;
 use protocol::mechanisms::{Facts, Mechanism, Query, Report, ServedRequest};
 use std::sync::Arc;
@@ -10,16 +10,23 @@ use std::sync::Arc;
 const KEPT: u64 = 300 * SECOND;
 const REQUESTS_MAX: usize = 6_000;
 
-/// What to ask the world for; `None` if the view is not a mechanism.
+/// What to ask the world for; `None` if the view is neither a mechanism nor the objects that a lesson names.
 pub fn query(spotlight: &Spotlight) -> Option<Query> {
-    let Some(View::Mechanism(mechanism)) = &spotlight.view else { return None };
-    let mut query = Query { mechanism: mechanism.clone(), ..Query::default() };
+    let mechanism = match (spotlight.view.as_ref()?, &spotlight.cast) {
+        (View::Mechanism(mechanism), _) => mechanism.clone(),
+        (View::Objects, Some(cast)) if !cast.targets.is_empty() => Mechanism::Ensemble(cast.details.clone()),
+        _ => return None,
+    };
+    let mut query = Query { mechanism, ..Query::default() };
 
-    for target in &spotlight.targets {
+    for target in spotlight.drawn() {
         match target {
             Target::Objects(objects) => query.objects.push(objects.clone()),
             Target::Part(Part::Node(node)) => query.nodes.push(node.clone()),
-            Target::Part(_) | Target::File(_) => {}
+            Target::Part(Part::Pods(None)) if spotlight.view == Some(View::Objects) => {
+                query.objects.push(Objects { kind: "Pod".into(), namespace: None, name: None });
+            }
+            Target::Part(_) | Target::File(_) | Target::Keys(_) => {}
         }
     }
     Some(query)
@@ -62,6 +69,7 @@ pub fn label(mechanism: &Mechanism) -> &'static str {
         Mechanism::Amounts => "Resources",
         Mechanism::Contents => "Containers",
         Mechanism::Lives => "Probes and requests",
+        Mechanism::Ensemble(_) => "Objects",
     }
 }
 
@@ -82,6 +90,11 @@ pub struct Film {
 impl Film {
     pub fn new(query: Query) -> Self {
         Self { query, ..Self::default() }
+    }
+
+    /// Whether a report is worth drawing again. While only time passes, one in each second is.
+    pub fn is_changed_by(&self, report: &Report) -> bool {
+        !report.samples.is_empty() || report.past != self.past || report.now / SECOND != self.now / SECOND
     }
 
     /// Adds a report, unless it answers an earlier query.

@@ -65,17 +65,19 @@ pub(super) fn draw(canvas: &mut Canvas, all: &[Access], shot: Shot) {
 
         canvas.paragraph(Style::Title, &format!("What may {who} do?"));
         let context = Context::of(access, shot);
-        chain(canvas, access, &context);
+        // A lesson's pane is low, and a chain without a credential is short enough for any.
+        let is_wide = canvas.is_wide() || !shot.is_scene && access.credential.is_none();
+        chain(canvas, access, &context, is_wide);
         verdicts(canvas, access, &context);
     }
 }
 
-fn chain(canvas: &mut Canvas, access: &Access, context: &Context) {
-    let (is_wide, top) = (canvas.is_wide(), canvas.bottom + PADDING);
+fn chain(canvas: &mut Canvas, access: &Access, context: &Context, is_wide: bool) {
+    let top = canvas.bottom + PADDING;
     let credential = access.credential.as_ref().map(|it| credential_card(it, access, context));
     let (columns, space) = match (is_wide, &credential) {
         (true, Some(_)) => (4.0, 36.0),
-        (true, None) => (3.0, 56.0),
+        (true, None) => (3.0, if canvas.is_wide() { 56.0 } else { 18.0 }),
         (false, _) => (2.0, 22.0),
     };
     let width = (canvas.width + space) / columns - space;

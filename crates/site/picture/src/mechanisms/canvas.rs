@@ -12,7 +12,9 @@ pub const LINE: f32 = 16.0;
 pub const PADDING: f32 = 8.0;
 pub const GAP: f32 = 10.0;
 /// Keeps outlines from being cut off.
-const MARGIN: f32 = 2.0;
+pub const MARGIN: f32 = 2.0;
+/// The space on each side of the words of a tag.
+const TAG_PADDING: f32 = 5.0;
 pub const CROSS: &str = "m-3-3l6 6m0-6l-6 6";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +55,8 @@ pub enum Style {
     /// On a solid shape.
     Inverse,
     Toned(Tone),
+    /// On a patch of its tone.
+    Tag(Tone),
 }
 
 impl Style {
@@ -61,12 +65,13 @@ impl Style {
             Self::Title => LARGE,
             Self::Name | Self::Inverse => STRONG,
             Self::Soft | Self::Toned(_) => SMALL,
+            Self::Tag(_) => return width(words, SMALL) + 2.0 * TAG_PADDING,
         };
         width(words, size)
     }
 
     /// Cuts nothing off: a word that is too long breaks at its punctuation, or else anywhere.
-    fn wrap(self, words: &str, room: f32) -> Vec<String> {
+    pub fn wrap(self, words: &str, room: f32) -> Vec<String> {
         let fits = |text: &str| self.width(text.trim_end()) <= room;
         let mut pieces: Vec<&str> = words.split_inclusive(' ').collect();
         for breaks_after in [|letter: char| letter.is_ascii_punctuation(), |_| true] {
@@ -168,7 +173,11 @@ pub struct Canvas {
 
 impl Canvas {
     pub fn new(width: f32) -> Self {
-        Self { width: width.clamp(260.0, 960.0) - 2.0 * MARGIN, bottom: 0.0, shapes: Vec::new(), texts: Vec::new() }
+        Self::sized(width.clamp(260.0, 960.0) - 2.0 * MARGIN, 0.0)
+    }
+
+    pub fn sized(width: f32, height: f32) -> Self {
+        Self { width, bottom: height, shapes: Vec::new(), texts: Vec::new() }
     }
 
     pub fn is_wide(&self) -> bool {
@@ -182,10 +191,16 @@ impl Canvas {
             Style::Name => "m-name".to_owned(),
             Style::Inverse => "m-inverse".to_owned(),
             Style::Soft => "m-soft".to_owned(),
-            Style::Toned(tone) => tone.on("says"),
+            Style::Toned(tone) | Style::Tag(tone) => tone.on("says"),
         };
         self.texts.push(shapes::text(&class, (x, y + 12.5), words.trim_end()));
         self.bottom = self.bottom.max(y + LINE);
+    }
+
+    pub fn tag(&mut self, tone: Tone, (x, y): Point, words: &str) {
+        let style = Style::Tag(tone);
+        self.rect("tag", tone, Rect::new(x, y, style.width(words.trim_end()), LINE + 0.5), 5.0);
+        self.text(style, (x + TAG_PADDING, y), words);
     }
 
     /// Writes the first wording that fits into the middle of a box, and returns whether one does.
@@ -266,12 +281,12 @@ impl Canvas {
         self.path("sign", tone, &format!("M{}{CROSS}", pair(at)));
     }
 
-    pub fn finish<A>(self) -> Node<A> {
-        let [width, height] = [self.width, self.bottom].map(|length| tenths(length + 2.0 * MARGIN));
+    pub fn finish<A>(self, scale: f32) -> Node<A> {
+        let [width, height] = [self.width, self.bottom].map(|length| length + 2.0 * MARGIN);
         let drawing = el("svg", "mechanism")
-            .with("viewBox", &format!("{} {width} {height}", pair((-MARGIN, -MARGIN))))
-            .with("width", &width)
-            .with("height", &height)
+            .with("viewBox", &format!("{} {}", pair((-MARGIN, -MARGIN)), pair((width, height))))
+            .with("width", &tenths(width * scale))
+            .with("height", &tenths(height * scale))
             .kid(el("g", "").kids(self.shapes))
             .kid(el("g", "").kids(self.texts));
 

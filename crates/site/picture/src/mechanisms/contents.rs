@@ -93,19 +93,8 @@ fn process_groups(pod: &Contents) -> Vec<Vec<&Container>> {
 }
 
 fn container_card(container: &Container) -> Card {
-    let role = match container.role {
-        ContainerRole::Init => "Init container",
-        ContainerRole::Sidecar => "Sidecar",
-        ContainerRole::Main => "Container",
-        ContainerRole::Ephemeral => "Ephemeral container",
-    };
-    let (tone, state) = match &container.state {
-        RunState::Running => (Tone::Good, "running".to_owned()),
-        RunState::Exited(0) => (Tone::Idle, "done".to_owned()),
-        RunState::Exited(code) => (Tone::Bad, format!("exited with code {code}")),
-        RunState::Waiting(reason) if reason.is_empty() => (Tone::Idle, "not started yet".to_owned()),
-        RunState::Waiting(reason) => (Tone::Bad, reason.clone()),
-    };
+    let role = role_name(container.role);
+    let (tone, state) = state_words(&container.state);
 
     let mut program = format!("image {}", container.image);
     if !container.command.is_empty() {
@@ -160,5 +149,24 @@ fn source_card(source: &Source) -> Card {
             let words = if entries.is_empty() { "outlives the pod".to_owned() } else { entries.join(", ") };
             plain(&object.kind, &object.name).with(rule, words)
         }
+    }
+}
+
+pub(super) fn role_name(role: ContainerRole) -> &'static str {
+    match role {
+        ContainerRole::Init => "Init container",
+        ContainerRole::Sidecar => "Sidecar",
+        ContainerRole::Main => "Container",
+        ContainerRole::Ephemeral => "Ephemeral container",
+    }
+}
+
+pub(super) fn state_words(state: &RunState) -> (Tone, String) {
+    match state {
+        RunState::Running => (Tone::Good, "running".to_owned()),
+        RunState::Exited(0) => (Tone::Idle, "done".to_owned()),
+        RunState::Exited(code) => (Tone::Bad, format!("exited with code {code}")),
+        RunState::Waiting(reason) if reason.is_empty() => (Tone::Idle, "not started yet".to_owned()),
+        RunState::Waiting(reason) => (Tone::Bad, reason.clone()),
     }
 }

@@ -4,6 +4,8 @@ mod access;
 mod axis;
 mod canvas;
 mod contents;
+mod ensemble;
+mod figure;
 mod lives;
 mod reach;
 mod room;
@@ -11,6 +13,7 @@ mod stages;
 mod usage;
 
 pub use axis::Period;
+pub use figure::Figure;
 
 use crate::element::Node;
 use canvas::{Canvas, Style};
@@ -25,35 +28,43 @@ pub(crate) struct Shot<'a> {
     pub period: &'a Period,
     pub emphasis: &'a Emphasis,
     pub meets_goal: bool,
+    /// Only a scene says which outcome is desired.
+    pub is_scene: bool,
 }
 
 /// Draws the moment of a film that the period shows.
-pub fn draw<A>(film: &Film, period: &Period, width: f32) -> Node<A> {
-    draw_shot(Shot { film, period, emphasis: &Emphasis::default(), meets_goal: false }, width)
+pub(crate) fn draw_shot<A>(shot: Shot, width: f32) -> Node<A> {
+    paint(shot, width).finish(1.0)
 }
 
-pub(crate) fn draw_shot<A>(shot: Shot, width: f32) -> Node<A> {
+fn paint(shot: Shot, width: f32) -> Canvas {
     let Shot { film, period, emphasis, .. } = shot;
     let mut canvas = Canvas::new(width);
 
     match film.at(period.shown) {
-        Some(Facts::Reach(reach)) => reach::draw(&mut canvas, reach, &emphasis.refusals),
+        Some(Facts::Reach(reach)) => reach::draw(&mut canvas, reach, shot),
         Some(Facts::Access(all)) => access::draw(&mut canvas, all, shot),
         Some(Facts::Usage(containers)) => usage::draw(&mut canvas, containers, shot),
         Some(Facts::Room(rooms)) => room::draw(&mut canvas, rooms, emphasis.scale),
         Some(Facts::Contents(contents)) => contents::draw(&mut canvas, contents, film),
         Some(Facts::Lives(lives)) => lives::draw(&mut canvas, lives, shot),
-        Some(Facts::Nothing) => canvas.paragraph(Style::Soft, absence(&film.query.mechanism)),
-        None if film.past.is_some() => canvas.paragraph(Style::Soft, "This drawing was not open at that time."),
-        None => canvas.paragraph(Style::Soft, "Waiting for the cluster…"),
+        // Objects need to know the height of their pane, so only a `Figure` draws them.
+        Some(Facts::Nothing | Facts::Ensemble(_)) | None => canvas.paragraph(Style::Soft, absence(film, period)),
     }
-    canvas.finish()
+    canvas
 }
 
-fn absence(mechanism: &Mechanism) -> &'static str {
-    match mechanism {
+fn absence(film: &Film, period: &Period) -> &'static str {
+    if film.at(period.shown).is_none() {
+        return if film.past.is_some() {
+            "This drawing was not open at that time."
+        } else {
+            "Waiting for the cluster…"
+        };
+    }
+    match film.query.mechanism {
         Mechanism::Reach => "There is no pod with an address of its own to connect to.",
-        Mechanism::Access(_) => "There is no such identity, or no API server to ask about it.",
+        Mechanism::Access(_) => "The identity appears here once the API server knows it.",
         _ => "There is no such pod now.",
     }
 }

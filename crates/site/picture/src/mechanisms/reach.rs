@@ -1,5 +1,6 @@
 //! Who can reach whom: callers on the left, servers on the right, and their policies as fences.
 
+use super::Shot;
 use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone};
 use crate::layout::Rect;
 use lesson::scene::Refusal;
@@ -15,14 +16,14 @@ struct Place {
     fence: Rect,
 }
 
-pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, refusals: &[Refusal]) {
+pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, shot: Shot) {
     let server = &reach.servers[0];
     canvas.paragraph(Style::Title, &format!("Who can reach {}?", server.workload));
 
     let top = canvas.bottom + PADDING;
     let width = if canvas.is_wide() { canvas.width * 0.41 } else { canvas.width / 2.0 - GAP };
     let is_shared = reach.callers.first().is_some_and(|caller| caller.namespace == server.namespace);
-    let callers = reach.callers.iter().enumerate().map(|(index, party)| (party, caller_card(reach, index, refusals)));
+    let callers = reach.callers.iter().enumerate().map(|(index, party)| (party, caller_card(reach, index, shot)));
     let servers = reach.servers.iter().map(|party| (party, server_card(party)));
 
     let left =
@@ -41,7 +42,7 @@ pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, refusals: &[Refusal]) {
     canvas.zone(&[zones, server_zones].concat());
 
     for connection in &reach.connections {
-        let (tone, _) = verdict(reach, connection, refusals);
+        let (tone, _) = verdict(reach, connection, shot);
         connect(canvas, connection, tone, &callers, &servers);
     }
     if callers.is_empty() {
@@ -50,21 +51,22 @@ pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, refusals: &[Refusal]) {
     }
 }
 
-fn caller_card(reach: &Reach, index: usize, refusals: &[Refusal]) -> Card {
+fn caller_card(reach: &Reach, index: usize, shot: Shot) -> Card {
     let party = &reach.callers[index];
     let mut card = Card::new(Tone::Plain).name(&party.workload).soft(&party.labels);
 
     for connection in reach.connections.iter().filter(|connection| connection.caller == index) {
-        let (tone, words) = verdict(reach, connection, refusals);
+        let (tone, words) = verdict(reach, connection, shot);
         card = card.with(Style::Toned(tone), words);
     }
     card
 }
 
 /// The tone says whether a connection fares as it should, and not whether it is open.
-fn verdict(reach: &Reach, connection: &Connection, refusals: &[Refusal]) -> (Tone, String) {
+fn verdict(reach: &Reach, connection: &Connection, shot: Shot) -> (Tone, String) {
     let Party { namespace, workload, .. } = &reach.callers[connection.caller];
-    let is_unwanted = refusals.contains(&Refusal::Caller { namespace: namespace.clone(), workload: workload.clone() });
+    let is_unwanted =
+        shot.emphasis.refusals.contains(&Refusal::Caller { namespace: namespace.clone(), workload: workload.clone() });
     let name = &reach.servers[connection.server].workload;
 
     match (connection.server, connection.passage) {
@@ -72,7 +74,7 @@ fn verdict(reach: &Reach, connection: &Connection, refusals: &[Refusal]) -> (Ton
         (0, Passage::Open) => (Tone::Good, format!("reaches {name}")),
         (0, Passage::Closed) => (Tone::Bad, format!("is refused by {name}")),
         (0, _) if is_unwanted => (Tone::Good, "is kept out, as intended".to_owned()),
-        (0, _) => (Tone::Bad, format!("cannot reach {name}")),
+        (0, _) => (if shot.is_scene { Tone::Bad } else { Tone::Rule }, format!("cannot reach {name}")),
         (_, Passage::Open) => (Tone::Good, "can look up names".to_owned()),
         _ => (Tone::Bad, "cannot look up names".to_owned()),
     }

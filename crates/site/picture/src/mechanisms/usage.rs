@@ -31,7 +31,7 @@ pub(super) fn draw(canvas: &mut Canvas, shown: &[Usage], Shot { film, period, em
         }
     }
     if histories.is_empty() {
-        return canvas.paragraph(Style::Soft, super::absence(&film.query.mechanism));
+        return canvas.paragraph(Style::Soft, super::absence(film, period));
     }
 
     let axis = Axis { period, left: 0.0, right: canvas.width - LABELS };

@@ -49,7 +49,13 @@ impl Easel {
             let picture = match (&run.film, &scene.spotlight.view) {
                 (Some(film), _) => {
                     let period = &period(present, film, past);
-                    let shot = Shot { film, period, emphasis: &scene.emphasis, meets_goal: present.meets_goal };
+                    let shot = Shot {
+                        film,
+                        period,
+                        emphasis: &scene.emphasis,
+                        meets_goal: present.meets_goal,
+                        is_scene: true,
+                    };
                     Some(mechanisms::draw_shot(shot, width / stage.runs.len() as f32))
                 }
                 (_, Some(View::Raft)) => Some(members(scene, run, packets)),

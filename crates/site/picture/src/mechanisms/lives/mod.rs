@@ -117,7 +117,7 @@ pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, shot: Shot) {
     }
     if lanes.is_empty() && lost.is_empty() {
         canvas.bottom += GAP;
-        return canvas.paragraph(Style::Soft, super::absence(&film.query.mechanism));
+        return canvas.paragraph(Style::Soft, super::absence(film, period));
     }
 
     if is_wide {
