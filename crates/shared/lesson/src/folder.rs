@@ -229,19 +229,26 @@ impl Content {
             checker.references(path, Some(&note.slug), &note.references);
             checker.warnings(path, &note.warnings);
             checker.focus(path, 1, &note.focus);
+            checker.focus(path, 1, &note.framing.show);
             for section in &note.sections {
                 checker.focus(path, 1, &section.focus);
                 for id in &section.parts {
                     checker.references(path, None, &[Reference { line: 1, target: Target::Component(id.clone()) }]);
                 }
             }
-            note.steps().iter().for_each(|step| checker.focus(path, step.line, &step.drawn_focus(0)));
+            for step in note.steps() {
+                checker.focus(path, step.line, &step.drawn_words(&step.focus, 0));
+                checker.focus(path, step.line, &step.drawn_words(&step.framing.show, 0));
+            }
             note.scenes().iter().for_each(|scene| checker.focus(path, scene.line, &scene.focus));
         }
         for (path, lab) in &self.labs {
             checker.references(path, None, &lab.references);
             checker.warnings(path, &lab.warnings);
-            checker.focus(path, 1, &lab.focus);
+
+            let values = crate::exam::Values::of_lab(&lab.placeholders, None);
+            let words: Vec<String> = lab.focus.iter().chain(&lab.framing.show).map(|word| values.fill(word)).collect();
+            checker.focus(path, 1, &words);
         }
         for task in &self.pool.tasks {
             let note = Reference { line: 1, target: Target::Note { slug: task.note.clone(), heading: None } };
@@ -362,7 +369,7 @@ impl Checker<'_> {
     fn focus(&mut self, file: &str, line: u32, focus: &[String]) {
         for id in focus {
             if !crate::spotlight::focus::is_valid(id, |id| self.content.components.components.contains_key(id)) {
-                self.problem(file, line, format!("`focus` names `{id}`, which the diagram does not have"));
+                self.problem(file, line, format!("`show` or `focus` names `{id}`, which the diagram does not have"));
             }
         }
     }

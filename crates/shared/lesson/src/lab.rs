@@ -8,13 +8,13 @@ use crate::block::{Block, Reference};
 use crate::error::ParseError;
 use crate::hints::{self, HintGroup};
 use crate::note::{normalize, number_and_name};
-use crate::spotlight::{Spotlight, View, focus, objects};
+use crate::spotlight::{Framing, Spotlight, focus, framing, objects};
 use crate::text::plain_text;
 use crate::{exam, front, goals, markdown, sections};
 
-const KEYS: [&str; 21] = [
+const KEYS: [&str; 20] = [
     "title", "summary", "order", "section", "focus", "since", "world", "machines", "after", "members", "tls", "mirror",
-    "flags", "etcd", "data", "exam", "minutes", "level", "note", "values", "view",
+    "flags", "etcd", "data", "exam", "minutes", "level", "note", "values",
 ];
 
 /// The first step of a lab with Kubernetes: waits until the control plane responds, its nodes are ready, its own pods
@@ -56,8 +56,8 @@ pub struct Lab {
     pub order: u32,
     /// The words of its `focus`.
     pub focus: Vec<String>,
-    /// The view that opens with it; `None` if the open one stays.
-    pub view: Option<View>,
+    /// The picture that its header names.
+    pub framing: Framing,
     /// The exam domains that it covers ([`crate::exam::DOMAINS`]).
     pub exam: Vec<String>,
     /// How many minutes it takes someone who knows the subject; 0 if the file does not say.
@@ -107,11 +107,17 @@ impl Move {
 }
 
 impl Lab {
-    /// What the picture shows beside it: the objects that its situation and its goal name, and its `focus`. Unlike its
+    /// Its picture. Without `show`, that highlights the objects that its situation and its goal name: unlike its
     /// solution, these do not give a hidden fault away. Its placeholders are not filled in.
     pub fn spotlight(&self) -> Spotlight {
-        let targets = [objects::of_text(&self.situation), objects::of_text(&self.goal), focus::targets(&self.focus)];
-        Spotlight { view: self.view.clone(), ..Spotlight::about(targets.concat()) }
+        let mut targets = Vec::new();
+        if self.framing.show.is_empty() {
+            targets.extend(objects::of_text(&self.situation));
+            targets.extend(objects::of_text(&self.goal));
+        }
+
+        targets.extend(focus::targets(&self.focus));
+        self.framing.highlighting(targets)
     }
 
     /// The number of items in the goal; 1 for a goal without a list.
@@ -162,7 +168,7 @@ impl Lab {
 /// The first mistake, with its line.
 pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
     let text = normalize(text)?;
-    let (front, body, first_line) = front::split(&text, &KEYS)?;
+    let (front, body, first_line) = front::split(&text, &[&KEYS[..], &framing::KEYS].concat())?;
     let (number, slug) = number_and_name(path);
     let parsed = markdown::parse(body, first_line)?;
     let mut lab = Lab {
@@ -172,7 +178,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
         section: front.get("section").unwrap_or("Labs").to_string(),
         order: front.number("order", number)?,
         focus: front.list("focus"),
-        view: front.view()?,
+        framing: Framing::read(&front)?,
         exam: front.list("exam"),
         minutes: front.number("minutes", 0)?,
         level: front.get("level").unwrap_or_default().to_string(),

@@ -8,11 +8,11 @@ use crate::chapter::{self, Chapter};
 use crate::data::PageData;
 use crate::error::ParseError;
 use crate::overview::{self, Section};
-use crate::spotlight::{self, Spotlight, View, focus};
+use crate::spotlight::{self, Framing, Spotlight, focus, framing};
 use crate::step::{self, Step};
 use crate::{MAX_FILE_BYTES, front, markdown};
 
-const KEYS: [&str; 8] = ["title", "summary", "order", "section", "focus", "view", "layout", "since"];
+const KEYS: [&str; 7] = ["title", "summary", "order", "section", "focus", "layout", "since"];
 
 /// One page of the course, parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,6 +28,8 @@ pub struct Note {
     pub order: u32,
     /// The words of its `focus`.
     pub focus: Vec<String>,
+    /// The picture that its header names.
+    pub framing: Framing,
     /// What the picture shows beside it, before the first step.
     pub spotlight: Spotlight,
     /// The versions with which the page was tested, as text.
@@ -138,7 +140,8 @@ pub fn slug_from_path(path: &str) -> String {
 /// The first mistake, with its line.
 pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
     let text = normalize(text)?;
-    let (front, body, first_line) = front::split(&text, &[&KEYS[..], &step::parse::CLUSTER_KEYS].concat())?;
+    let (front, body, first_line) =
+        front::split(&text, &[&KEYS[..], &framing::KEYS, &step::parse::CLUSTER_KEYS].concat())?;
     let (number, slug) = number_and_name(path);
     if slug.is_empty() || crate::slugify(slug) != slug {
         return Err(ParseError::new(1, format!("`{path}`: name the file NN-words-with-hyphens.md")));
@@ -149,11 +152,17 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
     let order = front.number("order", number)?;
 
     let focus = front.list("focus");
-    let view = front.view()?.or(Some(View::Diagram));
-    let spotlight = Spotlight { view, ..Spotlight::about(focus::targets(&focus)) };
+    let framing = Framing::read(&front)?;
+    let mut spotlight = framing.highlighting(focus::targets(&focus));
 
     let mut body = markdown::parse(body, first_line)?;
     let sections = overview::take_sections(&front, &mut body.blocks)?;
+    if !sections.is_empty() {
+        // You explore the picture of an overview, so it keeps its controls.
+        spotlight.cast.take_if(|cast| cast.targets.is_empty());
+    }
+
+    framing::assign(&mut body.blocks, &framing)?;
     crate::scene::parse::place_in_note(slug, &mut body.blocks)?;
     let setup = step::parse::setup(slug, &front, &mut body.blocks)?;
     if let Some(setup) = &setup {
@@ -170,6 +179,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         section,
         order,
         focus,
+        framing,
         spotlight,
         since: front.get("since").unwrap_or("").to_string(),
         setup,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::block::Block;
 use crate::error::ParseError;
 use crate::note::{Note, normalize, number_and_name, parse_note};
-use crate::spotlight::{Spotlight, View};
+use crate::spotlight::{Framing, Spotlight, View};
 use crate::{inline_text, markdown, slugify};
 
 /// The section of such notes in the list.
@@ -44,6 +44,7 @@ pub(crate) fn parse_any_note(path: &str, text: &str) -> Result<Note, ParseError>
         section: SECTION.to_owned(),
         order: FIRST_ORDER,
         focus: Vec::new(),
+        framing: Framing::default(),
         spotlight: Spotlight { view: Some(View::Diagram), ..Spotlight::default() },
         since: String::new(),
         body: body.blocks,

@@ -12,7 +12,7 @@ use crate::block::{Block, Inline, Quiz};
 use crate::exam::Values;
 use crate::lab::Move;
 use crate::output::line_fits;
-use crate::spotlight::Spotlight;
+use crate::spotlight::{Framing, Spotlight};
 
 /// The most pieces of an output that may come in any order. Each is compared with all others.
 const UNORDERED_MAX: usize = 100;
@@ -32,6 +32,8 @@ pub struct Step {
     pub result: Vec<Block>,
     /// The words of its `focus`, which replace what its commands are about.
     pub focus: Vec<String>,
+    /// Its own picture, or that of its section.
+    pub framing: Framing,
     /// What the picture shows during the step.
     pub spotlight: Spotlight,
     /// The same for each of its [draws](Task::draws) after the first.
@@ -40,10 +42,10 @@ pub struct Step {
 }
 
 impl Step {
-    /// The words of its `focus`, with the values of a draw.
-    pub(crate) fn drawn_focus(&self, draw: usize) -> Vec<String> {
+    /// The words of its `focus` or `show`, with the values of a draw.
+    pub(crate) fn drawn_words(&self, words: &[String], draw: usize) -> Vec<String> {
         let fill = |word: &String| self.task.values(draw).map_or_else(|| word.clone(), |values| values.fill(word));
-        self.focus.iter().map(fill).collect()
+        words.iter().map(fill).collect()
     }
 }
 

@@ -75,7 +75,7 @@ fn every_note_can_be_tried_and_asks_a_question() {
     check_notes("a quiz, unless it is an overview", |note| {
         note.is_overview() != note.body.iter().any(|b| matches!(b, Block::Quiz(_)))
     });
-    check_notes("a focus", |note| !note.focus.is_empty());
+    check_notes("a picture", |note| note.framing != Default::default() || !note.focus.is_empty());
     check_notes("the version it was checked against", |note| !note.since.is_empty());
 }
 
@@ -296,7 +296,7 @@ fn every_lab_states_a_goal_and_leaves_the_way_to_the_learner() {
     let names_a_command =
         |blocks: &[Block]| ["etcdctl ", "kubectl "].iter().any(|command| lesson::plain_text(blocks).contains(command));
     check_labs("a goal that is no command", |lab| !names_a_command(&lab.goal));
-    check_labs("a focus", |lab| !lab.focus.is_empty());
+    check_labs("a picture", |lab| lab.framing != Default::default() || !lab.focus.is_empty());
     check_labs("a check that says what is missing", |lab| lab.check.contains("exit 1"));
 }
 

@@ -1,7 +1,7 @@
 //! The subject of a step follows from its commands, unless its Markdown says otherwise.
 
 use lesson::exam::Values;
-use lesson::spotlight::{Objects, Spotlight, Target, View};
+use lesson::spotlight::{Detail, Objects, Spotlight, Target, View};
 use lesson::{Note, ParseError};
 use protocol::{Part, Subject};
 
@@ -12,14 +12,18 @@ fn parse(header: &str, steps: &[&str]) -> Result<Note, ParseError> {
 }
 
 fn words(spotlight: &Spotlight) -> String {
+    list(&spotlight.targets)
+}
+
+fn list(targets: &[Target]) -> String {
     let word = |target: &Target| match target {
         Target::Part(part) => part.to_string(),
-        Target::File(path) => path.clone(),
+        Target::File(path) | Target::Keys(path) => path.clone(),
         Target::Objects(Objects { kind, namespace, name }) => {
             format!("{kind}/{}/{}", namespace.as_deref().unwrap_or("*"), name.as_deref().unwrap_or("*"))
         }
     };
-    spotlight.targets.iter().map(word).collect::<Vec<_>>().join(", ")
+    targets.iter().map(word).collect::<Vec<_>>().join(", ")
 }
 
 /// Checks the subjects of the steps of one note.
@@ -92,7 +96,7 @@ fn etcdctl_is_about_the_server_that_it_calls() {
 }
 
 #[test]
-fn a_step_has_the_view_of_its_note_if_that_shows_its_subject() {
+fn a_step_has_the_view_of_its_note_unless_it_names_another() {
     let steps = [
         "--- do\nkubectl get pods",
         "--- press\nStop kube-scheduler",
@@ -102,9 +106,33 @@ fn a_step_has_the_view_of_its_note_if_that_shows_its_subject() {
     let note = parse("world: kubernetes\nview: objects", &steps).unwrap();
     let views: Vec<View> = note.steps().iter().filter_map(|step| step.spotlight.view.clone()).collect();
 
-    assert!(matches!(views[..], [View::Objects, View::Diagram, View::Files, View::Inside(_)]), "{views:?}");
+    assert!(matches!(views[..], [View::Objects, View::Objects, View::Objects, View::Inside(_)]), "{views:?}");
     assert_eq!(words(&note.steps()[3].spotlight), "kubelet worker1, Pod/*/web-*, /root/a");
     assert!(parse("", &["--- view chart"]).unwrap_err().what.contains("no view `chart`"));
+}
+
+#[test]
+fn the_picture_of_a_section_holds_until_the_next_one() {
+    let step = |id: &str, more: &str| format!("```step {id}\nTitle\n{more}--- do\nkubectl get pod {id}\n```\n");
+    let text = [
+        "---\ntitle: T\nsummary: S.\nsection: A\nworld: kubernetes\nview: objects\nshow: Pod\ndetails: labels\n---\n",
+        &step("a", ""),
+        "## B\n```section\nshow: Service/web\n```\n",
+        &step("b", "--- view lives\n"),
+        "## C\n",
+        &step("c", ""),
+        "## D\n```section\nview: none\n```\n",
+        &step("d", ""),
+    ];
+    let note = lesson::parse_note("notes/1-a.md", &text.concat()).unwrap();
+    let [a, b, c, d] = [0, 1, 2, 3].map(|index| note.steps()[index].spotlight.clone());
+
+    assert_eq!([&a, &b, &c].map(|it| list(it.drawn())), ["Pod/*/*", "Pod/default/b", "Service/*/web"]);
+    assert_eq!([&a, &c].map(|it| it.cast.as_ref().unwrap().has(Detail::Labels)), [true, false]);
+    assert_eq!(words(&c), "Pod/default/c");
+    assert_eq!([c.view, d.view], [Some(View::Objects), Some(View::None)]);
+    assert!(!note.body.iter().any(|block| matches!(block, lesson::Block::Code { .. })));
+    assert!(parse("details: colors", &[]).unwrap_err().what.contains("no detail `colors`"));
 }
 
 #[test]
@@ -123,33 +151,30 @@ fn content() -> lesson::folder::Content {
     lesson::folder::read(&root).unwrap_or_else(|problems| panic!("{}", problems[0]))
 }
 
-/// With `--nocapture`, this lists them.
+/// With `--nocapture`, this lists the pictures of all steps.
 #[test]
-fn every_step_has_a_subject_that_its_view_can_show() {
+fn a_step_that_presses_a_button_draws_its_component() {
     for (_, note) in &content().notes {
         for step in note.steps() {
-            let subject = &step.spotlight;
+            let picture = &step.spotlight;
             let name = format!("{} {}", note.slug, step.task.id);
-            println!("{name}: {:?}: {}", subject.view, words(subject));
+            println!("{name}: {:?} of {}: {}", picture.view, list(picture.drawn()), words(picture));
 
-            match subject.view {
-                Some(View::Files) => assert!(subject.file().is_some(), "{name}"),
-                Some(_) => assert!(!subject.is_whole_cluster(), "{name}"),
-                None => panic!("{name} has no view"),
+            for action in &step.task.solution {
+                let lesson::Move::Press { component, .. } = action else { continue };
+                assert!(matches!(picture.view, Some(View::Diagram | View::Raft)), "{name}");
+
+                let part = lesson::spotlight::named(component);
+                assert!(part.program().is_none() || picture.cast.as_ref().unwrap().contains(&part), "{name}");
             }
         }
     }
 }
 
 #[test]
-fn a_lab_is_about_what_its_text_names() {
-    let content = content();
-    for (_, lab) in &content.labs {
-        println!("{}: {}", lab.slug, words(&lab.spotlight()));
-        assert!(!lab.spotlight().is_whole_cluster(), "{}", lab.slug);
-    }
-
-    let (_, lab) = content.labs.iter().find(|(_, lab)| lab.slug == "service").unwrap();
+fn a_lab_without_a_picture_is_about_what_its_text_names() {
+    let (_, mut lab) = content().labs.into_iter().find(|(_, lab)| lab.slug == "service").unwrap();
+    lab.framing.show.clear();
     assert!(words(&lab.spotlight()).starts_with("Service/*/shop, Deployment/*/shop"));
 }
 
@@ -157,13 +182,15 @@ fn a_lab_is_about_what_its_text_names() {
 fn a_lab_is_about_the_objects_with_the_names_that_it_has_drawn() {
     let content = content();
     for (_, lab) in &content.labs {
-        let subject = words(&lab.spotlight().filled(&Values::of_lab(&lab.placeholders, Some(7))));
+        let spotlight = lab.spotlight().filled(&Values::of_lab(&lab.placeholders, Some(7)));
+        let subject = words(&spotlight) + &list(spotlight.drawn());
         assert!(!subject.contains('{'), "{}: {subject}", lab.slug);
     }
 
-    let (_, lab) = content.labs.iter().find(|(_, lab)| lab.slug == "first-pod").unwrap();
+    let (_, mut lab) = content.labs.into_iter().find(|(_, lab)| lab.slug == "first-pod").unwrap();
+    lab.framing.show = vec!["Pod/{{pod}}".into()];
     for seed in 0..10 {
         let values = Values::of_lab(&lab.placeholders, Some(seed));
-        assert!(words(&lab.spotlight().filled(&values)).starts_with(&values.fill("Pod/*/{{pod}}")), "{seed}");
+        assert_eq!(list(lab.spotlight().filled(&values).drawn()), values.fill("Pod/*/{{pod}}"), "{seed}");
     }
 }

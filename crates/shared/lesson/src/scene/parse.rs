@@ -241,7 +241,9 @@ fn is_complete(scene: &Scene) -> Result<(), String> {
     }
 
     match scene.spotlight.view {
-        Some(View::Objects | View::Files | View::Inside(_)) => return Err("a scene cannot have this view".into()),
+        Some(View::Objects | View::Files | View::Inside(_) | View::None) => {
+            return Err("a scene cannot have this view".into());
+        }
         Some(View::Mechanism(_)) if !scene.has_kubernetes() => return Err("this view needs Kubernetes".into()),
         _ => {}
     }

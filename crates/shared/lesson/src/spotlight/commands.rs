@@ -3,10 +3,10 @@
 use protocol::{LabSetup, Nodes, Part, Preparation, Program};
 
 use super::script::{self, Command, file_name};
-use super::{CONTAINERS, ETCD, Objects, Spotlight, Target, View, focus, named, objects};
+use super::{CONTAINERS, ETCD, Objects, Spotlight, Target, focus, named, objects};
 use crate::block::Block;
 use crate::lab::Move;
-use crate::step::{Step, is_role};
+use crate::step::is_role;
 
 const HOME: &str = "/root";
 const STATIC_PODS: &str = "/etc/kubernetes/manifests";
@@ -31,34 +31,21 @@ pub(crate) fn assign(body: &mut [Block], setup: &LabSetup, page: &Spotlight) {
         let mut of_draw = |draw| {
             let solution = step.task.drawn(draw).solution;
             let derived: Vec<Target> = solution.iter().flat_map(|action| reader.read(action)).collect();
-            let chosen = [focus::targets(&step.drawn_focus(draw)), derived].into_iter().find(|it| !it.is_empty());
+            let chosen =
+                [focus::targets(&step.drawn_words(&step.focus, draw)), derived].into_iter().find(|it| !it.is_empty());
 
             // A step that only waits or looks again is about the same as the one before it.
-            let mut spotlight = Spotlight::about(chosen.unwrap_or_else(|| previous.clone()));
-            spotlight.view = step.spotlight.view.clone().or_else(|| Some(view_for(step, &spotlight, page, setup)));
-            spotlight
+            let spotlight = step.framing.highlighting(chosen.unwrap_or_else(|| previous.clone()));
+            match step.task.values(draw) {
+                Some(values) => spotlight.filled(values),
+                None => spotlight,
+            }
         };
 
         let spotlight = of_draw(0);
         step.later_spotlights = (1..step.task.draws.len()).map(of_draw).collect();
         previous = spotlight.targets.clone();
         step.spotlight = spotlight;
-    }
-}
-
-/// The view of the note, unless that cannot show the subject of a step.
-fn view_for(step: &Step, subject: &Spotlight, page: &Spotlight, setup: &LabSetup) -> View {
-    let has_button = step.task.solution.iter().any(|action| matches!(action, Move::Press { .. }));
-    let has_objects = subject.targets.iter().any(|target| matches!(target, Target::Objects(it) if it.kind != "Node"));
-
-    match page.view.clone().unwrap_or(View::Diagram) {
-        View::Files => View::Files,
-        _ if subject.is_whole_cluster() && subject.file().is_some() => View::Files,
-        View::Raft => View::Raft,
-        View::Keys if has_button && setup.kubernetes.is_none() => View::Raft,
-        _ if has_button => View::Diagram,
-        View::Objects | View::Mechanism(_) if !has_objects => View::Diagram,
-        view => view,
     }
 }
 

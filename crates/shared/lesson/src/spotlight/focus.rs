@@ -6,7 +6,8 @@ use protocol::{Nodes, Part, decisions};
 use super::{CONTAINERS, ETCD, Objects, Target, View, named, objects};
 use crate::error::ParseError;
 
-const VIEWS: [(&str, View); 10] = [
+const VIEWS: [(&str, View); 11] = [
+    ("none", View::None),
     ("diagram", View::Diagram),
     ("objects", View::Objects),
     ("raft", View::Raft),
@@ -18,10 +19,6 @@ const VIEWS: [(&str, View); 10] = [
     ("contents", View::Mechanism(Mechanism::Contents)),
     ("lives", View::Mechanism(Mechanism::Lives)),
 ];
-
-/// The kinds that only the drawings of mechanisms can have as their subject.
-const DRAWN_KINDS: [&str; 6] =
-    ["User", "Group", "ServiceAccount", "RoleBinding", "ClusterRoleBinding", "PodDisruptionBudget"];
 
 /// Reads the name of a view, `inside scheduler`, or `access get pods, delete pods in prod`.
 pub(crate) fn view(text: &str, line: u32) -> Result<View, ParseError> {
@@ -54,7 +51,14 @@ pub(crate) fn targets(words: &[String]) -> Vec<Target> {
     words.iter().map(|word| target(word)).collect()
 }
 
-fn target(word: &str) -> Target {
+pub(super) fn target(word: &str) -> Target {
+    if let Some(prefix) = word.strip_prefix("key:") {
+        return Target::Keys(prefix.to_owned());
+    }
+    // Only its value tells which kind of part it is.
+    if word.starts_with("{{") {
+        return Target::Part(Part::Other(word.to_owned()));
+    }
     if word.starts_with(['~', '/']) {
         return Target::File(word.replacen('~', "/root", 1));
     }
@@ -78,9 +82,9 @@ fn target(word: &str) -> Target {
 /// Whether a word of a `focus` can name something. `is_component` knows the ids of `components.md`.
 pub fn is_valid(word: &str, is_component: impl Fn(&str) -> bool) -> bool {
     match (target(word), word.split_once('/')) {
-        (Target::File(_), _) | (_, Some((ETCD, _))) => true,
-        (Target::Objects(objects), _) if DRAWN_KINDS.contains(&objects.kind.as_str()) => true,
-        (Target::Objects(objects), _) => objects::kind_of(&objects.kind) == Some(&objects.kind),
+        (Target::File(_) | Target::Keys(_), _) | (_, Some((ETCD, _))) => true,
+        // Any kind may be a custom one, but `Pods` and `Deploy` are mistakes.
+        (Target::Objects(objects), _) => objects::kind_of(&objects.kind).is_none_or(|kind| kind == objects.kind),
         (Target::Part(part), Some((_, node))) => part.program().is_some() && Nodes::is_name(node),
         (Target::Part(_), None) => word == CONTAINERS || Nodes::is_name(word) || is_component(word),
     }

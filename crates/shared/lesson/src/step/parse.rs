@@ -10,7 +10,7 @@ use crate::exam::Values;
 use crate::front::{self, Front};
 use crate::lab::{self, Move};
 use crate::markdown::only_paragraph;
-use crate::spotlight::{Spotlight, focus};
+use crate::spotlight::{Framing, Spotlight, focus, framing};
 use crate::{fence, goals, inline_text, judge, note, plain_text, slugify};
 
 /// The keys of a note's header that describe its cluster.
@@ -70,6 +70,7 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
         hint: Vec::new(),
         result: Vec::new(),
         focus: Vec::new(),
+        framing: Framing::default(),
         spotlight: Spotlight::default(),
         later_spotlights: Vec::new(),
         task: Task { id: id.to_owned(), ..Task::default() },
@@ -93,7 +94,11 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
             }
             step.again = Some(other_case(declared, &section, markdown)?);
         } else if let Some(name) = section.one_line("view ")? {
-            step.spotlight.view = Some(focus::view(name, section.line)?);
+            step.framing.view = Some(focus::view(name, section.line)?);
+        } else if let Some(words) = section.one_line("show ")? {
+            step.framing.show = front::list(words);
+        } else if let Some(words) = section.one_line("details ")? {
+            step.framing.details = framing::details(words, section.line)?;
         } else {
             add_section(&mut step, &section, markdown)?;
         }
