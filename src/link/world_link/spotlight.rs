@@ -1,10 +1,10 @@
 //! The subject of the picture, and who has chosen it.
 
 use leptos::prelude::*;
-use lesson::spotlight::{Spotlight, View};
+use lesson::spotlight::{Cast, Spotlight, View};
 
 /// Who chooses a subject. Each goes before those above it, for as long as it has one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Narrator {
     /// A note or a lab as a whole.
     Text,
@@ -30,16 +30,21 @@ pub struct SpotlightSignals {
     pub narrator: Memo<Option<Narrator>>,
     /// Whether the reader has asked for the whole cluster. That lasts until the next subject.
     pub shows_all: RwSignal<bool>,
+    /// Whether the reader has opened another view than that of the subject.
+    pub is_covered: RwSignal<bool>,
     /// The subject, even while the reader looks at the whole cluster.
     pub chosen: Memo<Spotlight>,
     /// What the picture shows: the subject, which has no targets while the reader looks at the whole cluster.
     pub shown: Memo<Spotlight>,
+    /// What to draw, while the picture is that of a lesson.
+    pub cast: Memo<Option<Cast>>,
 }
 
 impl SpotlightSignals {
     pub(super) fn new() -> Self {
         let subjects = RwSignal::<[Option<Spotlight>; 7]>::default();
         let shows_all = RwSignal::new(false);
+        let is_covered = RwSignal::new(false);
 
         let has_subject = move |narrator: &Narrator| subjects.read()[*narrator as usize].is_some();
         let narrators = [
@@ -53,8 +58,13 @@ impl SpotlightSignals {
         ];
         let narrator = Memo::new(move |_| narrators.into_iter().find(has_subject));
         let chosen = Memo::new(move |_| subjects.get().into_iter().flatten().next_back().unwrap_or_default());
-        let shown = Memo::new(move |_| if shows_all.get() { Spotlight::default() } else { chosen.get() });
-        Self { subjects, narrator, shows_all, chosen, shown }
+        let shown = Memo::new(move |_| match (shows_all.get(), is_covered.get()) {
+            (true, _) => Spotlight::default(),
+            (false, true) => Spotlight { view: None, cast: None, ..chosen.get() },
+            (false, false) => chosen.get(),
+        });
+        let cast = Memo::new(move |_| shown.read().cast.clone());
+        Self { subjects, narrator, shows_all, is_covered, chosen, shown, cast }
     }
 
     /// Sets the subject of a narrator, or withdraws it.
@@ -71,6 +81,14 @@ impl SpotlightSignals {
             });
             self.shows_all.set(false);
         }
+    }
+
+    /// The view of the lesson's picture, unless that is the whole diagram anyway.
+    pub fn view_of_lesson(self) -> Option<View> {
+        let subjects = self.subjects.read();
+        let subject = subjects[..=Narrator::Step as usize].iter().flatten().next_back()?;
+        let is_whole = subject.cast.as_ref()?.targets.is_empty();
+        subject.view.clone().filter(|view| !is_whole || *view != View::Diagram)
     }
 
     /// The view that the note or the lab has opened.

@@ -2,6 +2,7 @@
 
 use super::front::Poster;
 use super::inside::visible_target;
+use super::lesson_picture::PictureSwitch;
 use super::side_store::follow_calls;
 use super::status::{Announcer, Starting};
 use crate::base::{
@@ -16,7 +17,7 @@ use crate::views::{
     diagram::lazy_diagram,
     etcd_view::{has_store, lazy_etcd_view, lazy_members_diagram, lazy_side_store},
     fault_line::lazy_fault_line,
-    insides::lazy_insides,
+    insides::{lazy_insides, lazy_lesson_inside},
     mechanism::lazy_mechanism,
     new_cluster::NewClusterButton,
     objects::lazy_objects,
@@ -76,6 +77,7 @@ pub fn ClusterPane() -> impl IntoView {
             class="cluster"
             class:single-view=figure.is_some()
             class:shows-diagram=move || layout.view.get() == ClusterView::Diagram
+            class:of-lesson=move || world.spotlight.cast.read().is_some() && world.spotlight.view_of_lesson().is_some()
             class:has-nodes=has_nodes
             class:presented=is_presented
             aria-label="Cluster"
@@ -95,6 +97,7 @@ pub fn ClusterPane() -> impl IntoView {
                 <Piece><Poster /></Piece>
                 <Piece><Starting /><Announcer /><Panel beside=Pane::Cluster /></Piece>
             </div>
+            <Show when=move || figure.is_none()><PictureSwitch /></Show>
             {move || world.playback.story.get().map(follow)}
             <Show when=move || layout.pressed.with(Option::is_some)>
                 <Lazy view=lazy_story fallback=|| () />
@@ -106,6 +109,17 @@ pub fn ClusterPane() -> impl IntoView {
             </Show>
         </section>
     }
+}
+
+/// Whether the lesson gives the room of the picture to the console below it.
+pub fn use_has_no_picture() -> Memo<bool> {
+    let subject = WorkbenchFacet::from_context().spotlight.shown;
+    let layout: Layout = expect_context();
+
+    Memo::new(move |_| {
+        let is_above_console = layout.shows(Pane::Console) && !layout.is_for(Purpose::Teach);
+        subject.read().view == Some(View::None) && is_above_console
+    })
 }
 
 /// Loads the remote, and the care for the address, when there is something to present.
@@ -143,6 +157,9 @@ fn ViewTabs(inside: Memo<Option<Target>>) -> impl IntoView {
     });
     let on_choose = Callback::new(move |view: ClusterView| {
         let opens_keys = view == ClusterView::Raft && world.has_kubernetes();
+        if world.spotlight.view_of_lesson().is_some() {
+            world.spotlight.shows_all.set(true);
+        }
         layout.inside.set(None);
         layout.view.set(if opens_keys { ClusterView::Keys } else { view });
     });
@@ -165,18 +182,25 @@ fn Views(
         world.phase.track();
         world.is_decided.get() && !world.has_kubernetes()
     });
-    subscribe_to_visible_view(half, has_only_etcd);
 
     let is_chosen = move |view| layout.view.get().tab() == view;
     let has_inside = move || inside.with(Option::is_some);
     let shows_pane = Signal::derive(move || layout.shows(Pane::Cluster));
     let subject = world.spotlight.shown;
-    let has_mechanism = Memo::new(move |_| {
-        is_chosen(ClusterView::Diagram) && !has_inside() && matches!(subject.read().view, Some(View::Mechanism(_)))
+    let has_mechanism = Memo::new(move |_| subject.with(page::mechanism::query).is_some());
+    let lesson_inside = Memo::new(move |_| match &subject.read().view {
+        Some(View::Inside(target)) => Some(target.clone()),
+        _ => None,
     });
-    let has_diagram = move || is_chosen(ClusterView::Diagram) && !has_inside() && !has_mechanism.get();
+    let has_no_picture = use_has_no_picture();
+    let is_replaced =
+        Signal::derive(move || has_mechanism.get() || lesson_inside.read().is_some() || has_no_picture.get());
+    subscribe_to_visible_view(half, has_only_etcd, is_replaced);
+
+    let has_diagram = move || is_chosen(ClusterView::Diagram) && !has_inside() && !is_replaced.get();
+    let has_objects = move || is_chosen(ClusterView::Objects) && !is_replaced.get();
     let shows_diagram = Signal::derive(move || shows_pane.get() && has_diagram());
-    let shows_objects = Signal::derive(move || shows_pane.get() && is_chosen(ClusterView::Objects));
+    let shows_objects = Signal::derive(move || shows_pane.get() && has_objects());
     let shows_etcd = Signal::derive(move || shows_pane.get() && is_chosen(ClusterView::Raft));
 
     // Behind another tab, the diagram's code can wait until the console has answered.
@@ -207,7 +231,8 @@ fn Views(
         <Show when=move || has_mechanism.get()>
             <Lazy view=lazy_mechanism />
         </Show>
-        <TabPanel tab=OBJECTS class="object-pane" attr:hidden=move || !is_chosen(ClusterView::Objects)>
+        {move || lesson_inside.get().map(|target| view! { <Lazy view=move || lazy_lesson_inside(target.clone()) /> })}
+        <TabPanel tab=OBJECTS class="object-pane" attr:hidden=move || !has_objects()>
             <OnceShown shown=shows_objects><Lazy view=move || lazy_objects(shows_objects) /></OnceShown>
         </TabPanel>
         <TabPanel tab=ETCD class="inside" attr:tabindex="0" attr:hidden=move || !shows_etcd.get()>
@@ -233,11 +258,12 @@ pub fn OnceShown(shown: Signal<bool>, children: ChildrenFn) -> impl IntoView {
 }
 
 /// The world only reports on the visible view.
-fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bool>) {
+fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bool>, is_replaced: Signal<bool>) {
     let world = WorkbenchFacet::from_context();
     let (inside, spotlight) = (world.inside, world.spotlight);
     let layout: Layout = expect_context();
 
+    let shows_tab = move || layout.shows(Pane::Cluster) && !is_replaced.get();
     let shows_store = move || layout.shows(Pane::Cluster) && layout.inside.read().as_ref().is_some_and(has_store);
 
     let with_store = move |objects| {
@@ -250,19 +276,17 @@ fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bo
     };
 
     let subscription = Memo::new(move |_| match layout.view.get() {
-        ClusterView::Objects if layout.shows(Pane::Cluster) => Subscription::Objects(inside.objects_query.get()),
+        ClusterView::Objects if shows_tab() => Subscription::Objects(inside.objects_query.get()),
         ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
             Some(ClusterView::Keys) => Subscription::Keys(inside.keys_query.get()),
             _ => Subscription::Etcd(inside.keys_query.get()),
         },
         ClusterView::Diagram if shows_store() => Subscription::Keys(inside.keys_query.get()),
-        ClusterView::Diagram if layout.shows(Pane::Cluster) && has_only_etcd.get() => Subscription::Raft,
+        ClusterView::Diagram if shows_tab() && has_only_etcd.get() => Subscription::Raft,
         _ if inside.figures.get() > 0 || inside.objects_query.with(|query| query.selected.is_some()) => {
             with_store(inside.objects_query.get())
         }
-        ClusterView::Diagram if layout.shows(Pane::Cluster) => {
-            with_store(spotlight.shown.with(page::cluster::diagram_query))
-        }
+        ClusterView::Diagram if shows_tab() => with_store(spotlight.shown.with(page::cluster::diagram_query)),
         _ => Subscription::Nothing,
     });
     Effect::new(move || inside.subscription.set(subscription.get()));

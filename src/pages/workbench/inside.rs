@@ -23,10 +23,7 @@ pub fn visible_target(world: WorkbenchFacet, layout: Layout) -> Memo<Option<Targ
         if layout.inside.with(Option::is_some) {
             world.selected.set(None);
             layout.view.set(ClusterView::Diagram);
-            // A step that opens an inside leaves the panes as they are.
-            if !world.spotlight.chosen.read_untracked().view.as_ref().is_some_and(|view| layout.is_showing(view)) {
-                layout.reveal(Pane::Cluster);
-            }
+            layout.reveal(Pane::Cluster);
         }
     });
 

@@ -10,6 +10,7 @@ use super::{
 use crate::base::{dom, layout::Layout};
 use crate::link::world_link::{DiagramFacet, Known, Scene};
 use leptos::prelude::*;
+use lesson::spotlight::Detail;
 use picture::diagram::backlog::{Backlog, is_crowded, is_in_vain, is_worth_playing, with_losses};
 use picture::diagram::{Ground, Plan, Planner, Sight};
 use picture::press::Fold;
@@ -97,7 +98,10 @@ impl Stage {
         let (objects, flow) = (self.objects.borrow(), self.flow());
         let (spotlight, unfolded) = (self.operator.spotlight(), self.unfolded.get_untracked());
         let mut sight = Sight::new(&scene, &objects.1, flow.as_ref(), &spotlight, &unfolded);
-        sight.tells_causes = self.world.lab.with_untracked(Option::is_none);
+        sight.tells_causes = match sight.cast() {
+            Some(cast) => cast.has(Detail::Causes),
+            None => self.world.lab.with_untracked(Option::is_none),
+        };
         sight.is_step = self.operator.is_step();
         // The captions of a followed request name addresses, and the kube-proxy of the control plane.
         sight.is_brief = untrack(|| self.layout.has_poster() && self.world.playback.shot.read().is_none());

@@ -1,15 +1,8 @@
 //! The diagram's SVG element: lays out the cluster, keeps the picture up to date, and handles clicks and keys.
 
 use super::{
-    Surface,
-    announce::Workloads,
-    arrow_card::lazy_arrow_card,
-    camera::{PADDING, SubjectBar},
-    keys,
-    layout::Point,
-    scene::Stage,
-    state::role_word,
-    tools::Tools,
+    Surface, announce::Workloads, arrow_card::lazy_arrow_card, camera::PADDING, keys, layout::Point, scene::Stage,
+    state::role_word, tools::Tools,
 };
 use crate::base::{
     dom,
@@ -63,8 +56,8 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
         stage.is_seen.set(shown.get() && size.with(Option::is_some));
         if !stage.is_seen.get() {
             stage.packets.clear();
-            operator.forget();
         }
+        operator.forget();
         world.spotlight.shown.track();
         world.spotlight.narrator.track();
         world.inside.direct_call.track();
@@ -189,7 +182,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
             </div>
         </div>
-        <SubjectBar operator />
+        <p id="diagram-subject" hidden>{move || operator.description.get().map(|it| format!("Subject: {it}"))}</p>
         <Tools picture=root arrow />
         <div class="arrow-loading">
             <Show when=move || explains.get()>
@@ -211,7 +204,8 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
 
         let is_essay = world.prepared_for().is_some_and(|name| name == lesson::site::ESSAY);
         let beginning = Beginning { nodes: world.nodes()?, member_count: world.members_at_first(), is_essay };
-        Some(Ground::new(size, beginning, &world.members.read(), &world.kubernetes.read()))
+        let ground = Ground::new(size, beginning, &world.members.read(), &world.kubernetes.read());
+        Some(Ground { cast: world.spotlight.cast.get(), ..ground })
     });
     Effect::new(move |_| {
         if let (Some(root), Some(motion), Some(ground)) = (root.get(), motion.get(), ground.get()) {
@@ -318,8 +312,8 @@ fn room_around(frame: NodeRef<html::Div>) -> RwSignal<Option<Point>> {
             // Rounding to several pixels avoids a new layout for each step of the separator.
             // The height includes a panel below the diagram, so that opening one does not change the layout.
             let height_of = |selector| room.closest(selector).ok().flatten().map_or(0, |it| it.client_height());
-            let subject_bar = height_of(".stage-picture") - room.client_height();
-            let height = height_of(".stage") - subject_bar;
+            let margin = height_of(".stage-picture") - room.client_height();
+            let height = height_of(".stage") - margin;
             let [width, height] = [room.client_width(), height].map(|length| (length / 4 * 4) as f32);
 
             let fitting = (width > 0.0 && height > 0.0).then_some((width - 2.0 * PADDING, height - 2.0 * PADDING));

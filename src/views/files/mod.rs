@@ -50,12 +50,16 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
     let is_visible = move || shown.get() && hub.world.phase.get() == Phase::Ready;
 
     // The file that a note or a step is about opens as soon as it exists.
-    let subject = Memo::new(move |_| {
-        let spotlight = hub.world.spotlight.chosen.read();
-        spotlight.file().filter(|_| spotlight.view == Some(View::Files)).map(str::to_owned)
-    });
+    let spotlight = hub.world.spotlight.shown;
+    let is_in_lesson = Memo::new(move |_| spotlight.read().view == Some(View::Files));
+    let subject = Memo::new(move |_| spotlight.read().file().filter(|_| is_in_lesson.get()).map(str::to_owned));
+    let is_only_file =
+        move || documents.open.read().as_ref().is_some_and(|open| *tree.roots.read() == [open.path.as_str()]);
     let awaited = RwSignal::new(None);
     Effect::new(move |_| {
+        for root in tree.roots.get() {
+            tree.open_way_to(&root);
+        }
         if let Some(path) = subject.get() {
             documents.close_other_than(&path);
             tree.open_way_to(&path);
@@ -122,7 +126,8 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
         <div
             class="files"
             class:has-document=move || documents.open.with(Option::is_some)
-            class:in-lesson=move || subject.with(Option::is_some)
+            class:in-lesson=is_in_lesson
+            class:only-file=is_only_file
         >
             <div class="files-alone" aria-live="polite">
                 <Show when=move || !layout.shows(Pane::Console)>
@@ -151,17 +156,11 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
                 </div>
             </div>
             <div class="files-empty">
-                <p hidden=move || subject.with(Option::is_none)>
-                    <strong>"The files of your machine"</strong><br />
-                    "This list follows your commands. "<code>"~"</code>" is your home directory."
+                <p><strong>"Bring your own files"</strong></p>
+                <p>
+                    "Drop manifests, a folder or an archive anywhere on this page. They land in the home directory \
+                     and stay in your browser."
                 </p>
-                <Show when=move || subject.with(Option::is_none)>
-                    <p><strong>"Bring your own files"</strong></p>
-                    <p>
-                        "Drop manifests, a folder or an archive anywhere on this page. They land in the home directory \
-                         and stay in your browser."
-                    </p>
-                </Show>
                 <p>"Choose a file to edit or download it."</p>
             </div>
             <OpenDocument documents />

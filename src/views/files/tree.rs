@@ -3,6 +3,7 @@
 use super::document::Documents;
 use super::hub::Hub;
 use leptos::{either::Either, prelude::*};
+use lesson::spotlight::is_within;
 use page::files::HOME;
 use protocol::files::{FileAnswer, FileQuery};
 
@@ -18,22 +19,43 @@ pub struct Tree {
     hub: Hub,
     /// The paths of the open folders.
     pub open: RwSignal<Vec<String>>,
+    /// The files and folders to which a lesson has limited it, if any.
+    pub roots: Memo<Vec<String>>,
     listed: RwSignal<Vec<(String, Names)>>,
 }
 
 impl Tree {
     pub fn new(hub: Hub) -> Self {
-        Self { hub, open: RwSignal::new(vec![HOME.to_owned()]), listed: RwSignal::default() }
+        let roots = Memo::new(move |_| hub.world.spotlight.shown.read().shown_files().map(str::to_owned).collect());
+        Self { hub, roots, open: RwSignal::new(vec![HOME.to_owned()]), listed: RwSignal::default() }
     }
 
-    /// Opens the folders from the home directory down to a path.
+    /// Opens the folders down to a path.
     pub fn open_way_to(self, path: &str) {
         let ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
-        for folder in ends.map(|end| &path[..end]).filter(|folder| folder.starts_with(HOME)) {
+        for folder in ends.map(|end| &path[..end]).filter(|folder| !folder.is_empty()) {
             if !self.open.read_untracked().iter().any(|open| open == folder) {
                 self.open.write().push(folder.to_owned());
             }
         }
+    }
+
+    /// Whether a path is within the roots, or on the way to one.
+    fn shows(self, path: &str) -> bool {
+        let roots = self.roots.read();
+        roots.is_empty() || roots.iter().any(|root| is_within(path, root) || is_within(root, path))
+    }
+
+    /// The folders around those roots that are not in the home directory.
+    fn outer_folders(self) -> Vec<String> {
+        let mut folders = Vec::new();
+        for root in self.roots.read().iter().filter(|root| !is_within(root, HOME)) {
+            let parent = root.rsplit_once('/').map(|(parent, _)| parent).filter(|parent| !parent.is_empty());
+            folders.push(parent.unwrap_or(root).to_owned());
+        }
+        folders.sort_unstable();
+        folders.dedup();
+        folders
     }
 
     /// Reads the open folders again.
@@ -55,10 +77,15 @@ impl Tree {
 /// The home directory and the whole machine.
 #[component]
 pub fn Folders(tree: Tree, documents: Documents) -> impl IntoView {
+    let outer = move |path: String| view! { <Folder path=path.clone() name=path tree documents /> };
+
     view! {
         <div class="tree">
             <ul aria-label="Files of the machine">
-                <Folder path=HOME.into() name="~".into() meaning="Home" tree documents />
+                <Show when=move || tree.shows(HOME)>
+                    <Folder path=HOME.into() name="~".into() meaning="Home" tree documents />
+                </Show>
+                <For each=move || tree.outer_folders() key=String::clone children=outer />
                 <Folder path="/".into() name="/".into() meaning="Whole machine" tree documents />
             </ul>
         </div>
@@ -82,10 +109,12 @@ fn Folder(
     let names = Memo::new(move |_| {
         let listed = tree.listed.read();
         let (_, names) = listed.iter().find(|(of, _)| *of == *path.read_value()).filter(|_| is_open.get())?;
-        Some(names.clone())
+        let is_shown = |name: &str| tree.shows(&format!("{}/{name}", path.read_value()));
+        Some(names.iter().filter(|(name, _)| is_shown(name)).cloned().collect::<Names>())
     });
     let shown = move || names.get().into_iter().flatten().take(SHOWN_MAX);
     let remark = move || match names.read().as_ref()?.len() {
+        0 if !tree.roots.read().is_empty() => Some("Nothing to show yet".to_owned()),
         0 => Some("Empty".to_owned()),
         count => (count > SHOWN_MAX).then(|| format!("{} more: use ls", count - SHOWN_MAX)),
     };

@@ -34,6 +34,25 @@ pub(crate) fn lazy_insides() -> LazyView {
     Ok(ViewFn::from(Insides))
 }
 
+#[wasm_split(insides, fallible)]
+pub(crate) fn lazy_lesson_inside(target: Target) -> LazyView {
+    Ok(ViewFn::from(move || view! { <LessonInside target=target.clone() /> }))
+}
+
+/// An inside as the picture of a lesson: only its latest decision, with a sentence.
+#[component]
+fn LessonInside(target: Target) -> impl IntoView {
+    let component = target.component;
+    let inside = Inside::new(RwSignal::new(Some(target)), Pane::Cluster);
+    inside.allows_example.set(false);
+
+    view! {
+        <section class="lesson-inside" aria-label="Inside the component">
+            <Slide inside component setting=Setting::Figure />
+        </section>
+    }
+}
+
 /// The inside that has the place of the diagram.
 #[component]
 fn Insides() -> impl IntoView {

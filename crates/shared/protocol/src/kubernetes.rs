@@ -30,6 +30,9 @@ pub const DELETED_SECONDS: u64 = 20;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContainerView {
     pub name: String,
+    pub image: String,
+    /// The published ports: that of the machine, and that of the container.
+    pub ports: Vec<(u16, u16)>,
     pub is_running: bool,
 }
 

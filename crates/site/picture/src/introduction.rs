@@ -23,7 +23,6 @@ impl Introduction {
             Control::Power(_) => section("power-switch", Family::Node),
             Control::Fold(Fold::SystemPods(_)) => section("system-pods", Family::Node),
             Control::Fold(Fold::Objects) => section("object", Family::Node),
-            Control::Fold(Fold::Components) => section("controlplane", Family::Node),
             Control::Arrow(Arrow::Call { from, to }) => Self::Arrow(explanation::of_call(from, to, &[], 0)),
             Control::Arrow(Arrow::Visitors) => Self::Arrow(explanation::of_visitors(None)),
         }

@@ -5,7 +5,6 @@ use super::{
     labels::{STRONG, first_fitting},
     layout::{ABOVE, Agents, Density, EDGE, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
     pods::ONE_ROW,
-    shapes::fold_width,
     switches, workers,
 };
 use protocol::{Nodes, Part, Program};
@@ -33,7 +32,7 @@ pub const CONTROLS: &[&str] = &["watches objects,\nchanges them", "changes objec
 pub const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds pods", "binds"];
 pub const STORES: &[&str] = &["stores objects", "stores\nobjects", "stores"];
 /// The label of a line between etcd members, while one of them leads.
-const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
+pub const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
 
 struct Town<'a> {
     nodes: Nodes,
@@ -55,15 +54,10 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
         Density::Tight if picture.is_flat() && !wants.has_stuck_pod => 16.0,
         Density::Tight if height < LOW => 20.0,
         Density::Tight => 22.0,
-        Density::Omitted => 6.0,
     };
 
     let mut town = Town { nodes, members, wants, is_wide, reach, picture };
-    let (name, hub, bottom) = match wants.density {
-        Density::Omitted => town.folded(),
-        _ if nodes.is_highly_available() => town.several(),
-        _ => town.single(),
-    };
+    let (name, hub, bottom) = if nodes.is_highly_available() { town.several() } else { town.single() };
 
     let mut picture = town.picture;
     let band = wants.band.max(TOOLS.1);
@@ -141,35 +135,6 @@ impl Town<'_> {
         self.put_learner(you);
         self.picture.arrow(&Part::Learner, name, ASKS, way);
         self.picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
-    }
-
-    /// Places the control plane as a line without its components. Returns its place and its bottom.
-    fn folded(&mut self) -> (Part, Rect, f32) {
-        let (target, width) = (self.picture.target, self.picture.width);
-        let you = Rect::new(EDGE, EDGE, 108.0, target + 4.0);
-        let left = you.right() + GAP;
-        let frame = Rect { x: left, w: (width - EDGE - left).min(310.0), ..you };
-        let button = fold_width("components");
-        let title = Rect { w: frame.w - button - 10.0, ..frame.inset(2.0) };
-        self.put_learner(you);
-        self.picture.put(&Part::Node(Nodes::FIRST.into()), "Control plane", "", Look::Node(title), frame);
-        self.picture.omitted = Some(Rect { x: title.right() + 2.0, w: button, ..title });
-
-        self.picture.rooms.push(Room {
-            node: Nodes::FIRST.into(),
-            pods: Rect { h: 0.0, ..frame },
-            fold: None,
-            trunk: None,
-        });
-
-        let high = if self.wants.has_stuck_pod { ONE_ROW - 8.0 } else { target };
-        let pods = if self.is_wide {
-            Rect::new(frame.right() + GAP, EDGE, width - EDGE - frame.right() - GAP, high)
-        } else {
-            Rect::new(EDGE, frame.bottom() + 4.0, width - 2.0 * EDGE, high)
-        };
-        self.picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
-        (Program::ApiServer.all(), frame, frame.bottom().max(pods.bottom()))
     }
 
     /// Places the name of a control plane node, its pods, and etcd members that the learner has started, in the left
@@ -406,7 +371,6 @@ mod tests {
             let open = ["controlplane".into()];
             let picture = cluster(control_planes, workers, size, &open, Density::Easy);
             check(&cluster(control_planes, workers, size, &[], Density::Tight), &about);
-            check(&cluster(1, 2, size, &[], Density::Omitted), &about);
             check(&picture, &about);
             for room in picture.rooms.iter().filter(|room| !room.node.is_empty()) {
                 let own = Part::Node(room.node.clone());

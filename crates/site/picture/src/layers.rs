@@ -7,10 +7,7 @@ use super::{
     shapes::{self, rect, text},
     switches,
 };
-use crate::{
-    element::el,
-    press::{Fold, Node},
-};
+use crate::{element::el, press::Node};
 use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
 
@@ -25,10 +22,7 @@ pub fn structure(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec
     fixed.extend(picture.outlines.iter().map(outline::draw));
 
     let parts = |is_wanted| parts(picture, scene, spotlight, is_wanted);
-    let mut buttons: Vec<Node> = picture.switches.iter().map(|switch| switches::draw(switch, &scene.known)).collect();
-    buttons.extend(
-        picture.omitted.map(|at| shapes::fold(at, Fold::Components, "Show the components", "components", false)),
-    );
+    let buttons: Vec<Node> = picture.switches.iter().map(|switch| switches::draw(switch, &scene.known)).collect();
     vec![
         el("g", "backdrop").kids(frames(false)),
         el("g", "nodes").kids(parts(|look| matches!(look, Look::Node(_) | Look::Tile))),

@@ -72,8 +72,6 @@ pub enum Density {
     Easy,
     /// Low boxes and short arrows.
     Tight,
-    /// None: only nodes, pods and objects are drawn.
-    Omitted,
 }
 
 /// The appearance of a component.
@@ -168,8 +166,8 @@ pub struct Picture {
     pub is_long: bool,
     /// The least height of what you can press.
     pub target: f32,
-    /// The button that brings back omitted components.
-    pub omitted: Option<Rect>,
+    /// Whether it only has the parts that a lesson names, and no tools or hints.
+    pub is_excerpt: bool,
 }
 
 impl Picture {
@@ -257,7 +255,7 @@ impl Picture {
         forward(from, to).or_else(back).or_else(|| {
             // A kubelet calls the API server even before there is one, and the node cannot stand in for that.
             let is_absent = |part: &Part| part.program() == Some(Program::ApiServer) && self.find(part).is_none();
-            if is_absent(from) || is_absent(to) {
+            if self.is_excerpt || is_absent(from) || is_absent(to) {
                 return None;
             }
 

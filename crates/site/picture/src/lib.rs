@@ -14,7 +14,6 @@ pub mod diagram;
 pub mod element;
 pub mod emblem;
 pub mod explanation;
-mod first_machine;
 pub mod insides;
 pub mod introduction;
 pub mod kinds;

@@ -24,8 +24,6 @@ pub enum Fold {
     SystemPods(String),
     /// The objects, and the details of objects, for which the pane has no room.
     Objects,
-    /// The idle components, which have made room for the objects in the spotlight.
-    Components,
 }
 
 /// A line that explains itself.

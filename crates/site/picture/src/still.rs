@@ -46,7 +46,14 @@ pub struct Still<'a> {
 
 /// The ground of that cluster.
 pub fn ground(size: Point) -> Ground {
-    Ground { size, nodes: Nodes::FEW, members: vec![Nodes::FIRST.into()], started: Vec::new(), assembled: None }
+    Ground {
+        size,
+        nodes: Nodes::FEW,
+        members: vec![Nodes::FIRST.into()],
+        started: Vec::new(),
+        assembled: None,
+        cast: None,
+    }
 }
 
 impl Still<'_> {

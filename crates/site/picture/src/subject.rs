@@ -132,6 +132,7 @@ pub fn describe(targets: &[Target]) -> String {
 
 fn name_of(target: &Target) -> String {
     match target {
+        Target::Keys(prefix) => format!("the keys that begin with {prefix}"),
         Target::File(path) => path.replacen("/root", "~", 1),
         Target::Objects(Objects { kind, name, .. }) => {
             let kind = if matches!(kind.as_str(), "Pod" | "Node") { kind.to_lowercase() } else { kind.clone() };

@@ -24,9 +24,9 @@ const TILE: f32 = 40.0;
 /// The space between the edge of a tray and its pods.
 const TRAY: f32 = 4.0;
 
-const REPORTS: &[&str] =
+pub const REPORTS: &[&str] =
     &["watches its pods,\nreports status", "watches pods, reports", "watches,\nreports", "reports"];
-const WATCHES: &[&str] = &["watches\nServices", "watches"];
+pub const WATCHES: &[&str] = &["watches\nServices", "watches"];
 const ALL_REPORT: &[&str] = &["each kubelet watches\nits pods, reports status", "kubelets\nreport", "kubelets report"];
 const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatch", "proxies watch"];
 
@@ -34,7 +34,7 @@ const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatc
 #[derive(Clone, Copy)]
 struct Heights {
     margin: f32,
-    /// Those of its components, and of the arrow from the runtime to the pods; 0 if they are omitted.
+    /// Those of its components, and of the arrow from the runtime to the pods.
     chip: f32,
     reach: f32,
     pods: f32,
@@ -45,7 +45,6 @@ impl Heights {
     fn of(picture: &Picture, wants: &Wants) -> Self {
         let title = picture.target;
         let (margin, chip, reach) = match wants.density {
-            Density::Omitted => (4.0, 0.0, 0.0),
             Density::Tight if picture.is_flat() => (3.0, title, 8.0),
             Density::Tight => (4.0, title, 11.0),
             Density::Easy if picture.is_roomy(wants) => (12.0, TWO_LINES, 28.0),
@@ -80,9 +79,7 @@ pub fn place(picture: &mut Picture, nodes: Nodes, wants: &Wants, within: Rect, (
                 (rect.right() + GUTTER / 2.0).min(within.right() - 2.0)
             };
             let callers = worker(picture, &node(index), rect, heights, is_mirrored, Some(trunk));
-            for ((part, from), words) in
-                Program::ON_EVERY_NODE.iter().zip(callers.into_iter().flatten()).zip([REPORTS, WATCHES])
-            {
+            for ((part, from), words) in Program::ON_EVERY_NODE.iter().zip(callers).zip([REPORTS, WATCHES]) {
                 let (x, lane) = (from.center().0, within.y - 8.0);
                 let end = x.clamp(hub.x + 12.0, hub.right() - 12.0);
                 let bend = if end == x { vec![] } else { vec![(x, lane), (end, lane)] };
@@ -114,7 +111,7 @@ pub fn place(picture: &mut Picture, nodes: Nodes, wants: &Wants, within: Rect, (
 }
 
 /// Places a worker: its components at the top, its pods below them, and its name at the bottom, where no arrow passes.
-/// Returns the places of the kubelet and of kube-proxy, unless they are omitted.
+/// Returns the places of the kubelet and of kube-proxy.
 fn worker(
     picture: &mut Picture,
     node: &str,
@@ -122,7 +119,7 @@ fn worker(
     heights: Heights,
     is_mirrored: bool,
     trunk: Option<f32>,
-) -> Option<[Rect; 2]> {
+) -> [Rect; 2] {
     let inner = rect.inset(if rect.w < BROAD { 4.0 } else { heights.margin });
     let line = Rect::new(rect.x + 3.0, rect.bottom() - heights.title - 1.0, rect.w - 6.0, heights.title);
     let wide = match rect.w {
@@ -139,9 +136,6 @@ fn worker(
     let pods = Rect { h: tray.h - TRAY, ..tray.inset(TRAY) };
     picture.frames.push(("tray", tray));
     picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold), trunk });
-    if heights.chip == 0.0 {
-        return None;
-    }
 
     let at = |x: f32, w: f32| {
         Rect::new(if is_mirrored { inner.right() - x - w } else { inner.x + x }, inner.y, w, heights.chip)
@@ -161,7 +155,7 @@ fn worker(
     picture.arrow(&names[0], &names[2], &["directs"], way);
     let way = vec![(runtime.center().0, runtime.bottom()), (runtime.center().0, top)];
     picture.arrow(&names[2], &Part::Pods(Some(node.into())), &["runs containers", "runs"], way);
-    Some([kubelet, proxy])
+    [kubelet, proxy]
 }
 
 /// Places the components of [`Program::ON_EVERY_NODE`], and returns their names.

@@ -2,10 +2,9 @@
 
 use crate::base::{island::Place, layout::Layout};
 use crate::link::world_link::{Narrator, NoteFacet};
-use crate::views::hooks::use_is_in_view;
 use leptos::prelude::*;
 use lesson::data::StepData;
-use lesson::spotlight::Spotlight;
+use lesson::spotlight::{Spotlight, View};
 use page::reading::{StepState, StepsStatus};
 use picture::subject::describe;
 
@@ -16,7 +15,7 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
     let layout: Layout = expect_context();
 
     let steps = StoredValue::new(steps);
-    let shown = use_shown_step(steps, status);
+    let shown = Memo::new(move |_| status.with(|status| status.step_with_card().or(status.current.checked_sub(1))));
     let cue = Memo::new(move |_| status.read().cue);
     let subject = Memo::new(move |previous: Option<&Option<Spotlight>>| {
         // The picture does not visit each step that the page does on the way to a later one.
@@ -24,15 +23,24 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
             return previous.cloned().flatten();
         }
 
-        let index = shown.get()?;
-        let draw = status.read().draw;
-        steps.read_value().get(index).and_then(|(_, step)| step.spotlights.iter().cycle().nth(draw).cloned())
+        let (status, steps, index) = (status.read(), steps.read_value(), shown.get()?);
+        let (_, step) = steps.get(index)?;
+        let mut subject = step.spotlights.iter().cycle().nth(status.draw)?.clone();
+
+        // A highlight would be a clue for the prediction. A drawing needs its targets to draw anything.
+        let is_obeyed = status.done.get(index) == Some(&true) || status.cue.is_some_and(|cue| cue.step == index);
+        if step.prediction.is_some() && !is_obeyed && !matches!(subject.view, Some(View::Mechanism(_) | View::Files)) {
+            subject.targets.clear();
+        }
+        Some(subject)
     });
 
     Effect::new(move |previous: Option<(_, Option<_>)>| {
         let (last_cue, last_view) = previous.unwrap_or_default();
         let view = subject.read().as_ref().and_then(|subject| subject.view.clone());
+        let was_away = world.spotlight.shows_all.get_untracked();
         world.spotlight.set(Narrator::Step, subject.get());
+        let has_returned = was_away && !world.spotlight.shows_all.get_untracked();
 
         // What the reader has opened only gives way to the result of a step.
         let is_obeyed = cue.get().is_some() && cue.get() != last_cue;
@@ -43,8 +51,7 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
             world.selected.set(None);
             world.spotlight.shows_all.set(false);
         }
-        let is_untouched = left_open.is_some_and(|view| layout.is_showing(&view))
-            && world.selected.read_untracked().is_none()
+        let is_untouched = (has_returned || left_open.is_some_and(|view| layout.is_showing(&view)))
             && world.spotlight.narrator.get_untracked() != Some(Narrator::Player);
         if let Some(view) = view.as_ref().filter(|_| is_obeyed || is_untouched) {
             layout.show(view);
@@ -53,22 +60,10 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
     });
     on_cleanup(move || world.spotlight.set(Narrator::Step, None));
 
-    let sentence = move || subject.get().map(|subject| format!("The picture shows {}.", describe(&subject.targets)));
+    let sentence = move || {
+        let subject =
+            subject.get().filter(|subject| subject.view != Some(View::None) && !subject.drawn().is_empty())?;
+        Some(format!("The picture shows {}.", describe(subject.drawn())))
+    };
     view! { <p class="visually-hidden" aria-live="polite">{sentence}</p> }
-}
-
-/// The step whose subject the picture shows: the current one, and the first one only once it has been on the screen.
-/// A step with a prediction waits until it is obeyed, so that its subject is no clue.
-fn use_shown_step(steps: StoredValue<Vec<(Place, StepData)>>, status: ReadSignal<StepsStatus>) -> Memo<Option<usize>> {
-    let sees_first = steps.read_value().first().map(|(place, _)| use_is_in_view(place.element()));
-    let has_seen_first = Memo::new(move |has_seen| has_seen == Some(&true) || sees_first.is_some_and(|it| it.get()));
-
-    Memo::new(move |_| {
-        let status = status.read();
-        let is_due = |index: &usize| {
-            let is_obeyed = status.done[*index] || status.cue.is_some_and(|cue| cue.step == *index);
-            is_obeyed || steps.read_value()[*index].1.prediction.is_none() && (*index > 0 || has_seen_first.get())
-        };
-        status.step_with_card().filter(is_due).or(status.current.checked_sub(1))
-    })
 }

@@ -1,8 +1,8 @@
 //! Reads the drawn elements, as a browser gets them.
 
-use picture::camera::Camera;
+use picture::camera::scrolled_to;
 use picture::diagram::{Planner, Sight};
-use picture::layout::{Picture, Point, Rect, ZOOM_MIN};
+use picture::layout::{Picture, Point, Rect};
 use picture::press::{Control, Node};
 use picture::routes::Route;
 use picture::still::ground;
@@ -59,10 +59,10 @@ impl Drawing {
         lighting.put_cards_first(&drawn);
 
         let Picture { width, height, is_long, .. } = self.picture;
-        let camera = Camera { picture: (width, height), window, is_long, magnifies: false, least_scale: ZOOM_MIN };
-        let Some(frame) = camera.frame(&lighting.boxes, None) else { return Vec::new() };
+        let shown_height = if is_long { window.1 * width / window.0 } else { height };
+        let visible = scrolled_to(&lighting.boxes, Rect::new(0.0, 0.0, width, shown_height));
 
-        drawn.retain(|(part, area)| sight.spotlight.contains(part) && !camera.visible(frame).contains(area.inset(1.0)));
+        drawn.retain(|(part, area)| sight.spotlight.contains(part) && !visible.contains(area.inset(1.0)));
         let is_card = |part: &Part| {
             self.shape(&part.to_string()).is_some_and(|it| it.has_class("item") || it.has_class("within"))
         };

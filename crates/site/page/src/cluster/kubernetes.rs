@@ -42,7 +42,7 @@ pub fn diagram_query(spotlight: &Spotlight) -> ObjectsQuery {
         Target::Objects(objects) if objects.kind != "Pod" => Some((objects.namespace.clone()?, true)),
         _ => None,
     };
-    let open = spotlight.targets.iter().filter_map(opened).filter(|(namespace, _)| namespace != "default").collect();
+    let open = spotlight.drawn().iter().filter_map(opened).filter(|(namespace, _)| namespace != "default").collect();
     ObjectsQuery { open, selected: None, is_calm: true }
 }
 

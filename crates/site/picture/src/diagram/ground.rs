@@ -1,6 +1,7 @@
 //! What the layout of a diagram depends on.
 
 use crate::layout::Point;
+use lesson::spotlight::{Cast, is_meant};
 use page::cluster::Known;
 use protocol::{MemberView, Nodes, Part, Power, Program};
 
@@ -16,6 +17,8 @@ pub struct Ground {
     pub started: Vec<(u32, Part)>,
     /// In the essay: the components that the reader has started. Elsewhere, a missing one is a fault.
     pub assembled: Option<Vec<Part>>,
+    /// What the lesson beside it wants to have drawn.
+    pub cast: Option<Cast>,
 }
 
 /// What is known about a world before it has reported anything.
@@ -32,7 +35,17 @@ impl Ground {
         let started = if nodes.is_plain() { started(nodes, members, known) } else { Vec::new() };
 
         let assembled = is_essay.then(|| assembled(members, known));
-        Self { size, nodes, members: member_names(beginning, members), started, assembled }
+        Self { size, nodes, members: member_names(beginning, members), started, assembled, cast: None }
+    }
+
+    /// Whether a part exists yet, which is only in question in the essay.
+    pub(super) fn has(&self, part: &Part) -> bool {
+        let Some(assembled) = &self.assembled else { return true };
+        match part {
+            Part::Node(node) => node == Nodes::FIRST || assembled.contains(&Program::Kubelet.on(node)),
+            Part::Process(..) | Part::Member(_) => assembled.iter().any(|started| is_meant(part, started)),
+            _ => true,
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! The whole diagram of a moment: it shares the height of the pane between components, pods and objects.
 
 pub mod backlog;
+mod excerpt;
 mod ground;
 pub mod keys;
 pub mod pointing;
@@ -11,16 +12,15 @@ mod tests;
 pub use ground::{Beginning, Ground};
 pub use sight::Sight;
 
-use crate::component::is_meant;
 use crate::layout::{Agents, Density, EDGE, Picture, Wants};
-use crate::objects::band::{Band, Budget};
+use crate::objects::band::{Band, Budget, ROW};
 use crate::objects::choice::{self, Choice};
 use crate::pods::{Census, Contents, Filling, Homes, ONE_ROW, is_own};
 use crate::press::{Fold, Node};
 use crate::routes::Routes;
 use crate::state::State;
-use crate::{first_machine, kubernetes, layers, machines, outline};
-use lesson::spotlight::Target;
+use crate::{kubernetes, layers, machines, outline};
+use excerpt::Excerpt;
 use protocol::{Nodes, Part, PodView, Program};
 use std::sync::Arc;
 
@@ -57,82 +57,49 @@ struct Share {
 /// Makes the plans for one ground. It keeps the layout of the components as long as that fits.
 pub struct Planner {
     ground: Ground,
+    excerpt: Option<Excerpt>,
     latest: Option<(Wants, Picture)>,
 }
 
 impl Ground {
     /// The layout without labels.
     fn lay_out(&self, wants: &Wants) -> Picture {
-        let mut nodes = self.nodes;
-        if nodes.is_plain() {
-            return machines::picture(nodes, &self.started, wants);
-        }
-        let Some(assembled) = &self.assembled else { return kubernetes::picture(&self.members, nodes, wants) };
-
-        let is_agent = |part: &Part| part.program().is_some_and(|program| Program::ON_EVERY_NODE.contains(&program));
-        if assembled.iter().all(is_agent) {
-            return first_machine::picture(self.size, assembled.contains(&Program::Kubelet.on(Nodes::FIRST)));
-        }
-        let has_kubelet = |node: &str| assembled.contains(&Program::Kubelet.on(node));
-        if !(1..nodes.count()).any(|index| has_kubelet(&nodes.name(index))) {
-            nodes.workers = 0;
+        if self.nodes.is_plain() {
+            return machines::picture(self.nodes, &self.started, wants);
         }
 
-        let mut picture = kubernetes::picture(&self.members, nodes, wants);
-        if let Some(strip) = picture.strip.filter(|_| nodes.workers == 0) {
-            picture.height = strip.bottom() + EDGE;
-        }
-        outline::apply(&mut picture, &|part| match part {
-            Part::Node(node) => node == Nodes::FIRST || has_kubelet(node),
-            Part::Process(..) | Part::Member(_) => assembled.iter().any(|started| is_meant(part, started)),
-            _ => true,
-        });
-        // The essay introduces each part when you need it.
-        picture.outlines.clear();
+        let mut picture = kubernetes::picture(&self.members, self.nodes, wants);
+        outline::apply(&mut picture, &|part| self.has(part));
         picture
-    }
-
-    /// Whether the components can make room: the spotlight is only on objects, and no component is in trouble.
-    fn can_omit_components(&self, sight: &Sight, wants: &Wants) -> bool {
-        let is_object =
-            |part: &Part| matches!(part, Part::Pod { .. } | Part::Service { .. } | Part::Object(_) | Part::Other(_));
-        let is_about_objects = sight.spotlight.targets.iter().all(|target| match target {
-            Target::Part(part) => is_object(part),
-            Target::Objects(_) | Target::File(_) => true,
-        });
-        let scene = sight.scene;
-        let mut parts =
-            scene.known.components.iter().map(|it| it.part.clone()).chain(scene.members.iter().map(|it| it.part()));
-
-        !self.nodes.is_plain()
-            && !self.nodes.is_highly_available()
-            && self.nodes.workers <= 3
-            && !sight.spotlight.is_whole_cluster()
-            && is_about_objects
-            && sight.spotlight.acting.as_ref().is_none_or(is_object)
-            && wants.open.is_empty()
-            && wants.explained.is_empty()
-            && !sight.unfolded.contains(&Fold::Components)
-            && !parts.any(|part| State::of(&part, scene).is_broken())
     }
 }
 
 impl Planner {
     pub fn new(ground: Ground) -> Self {
-        Self { ground, latest: None }
+        Self { excerpt: Excerpt::new(&ground), ground, latest: None }
     }
 
     pub fn plan(&mut self, sight: &Sight) -> Plan {
+        if let Some(excerpt) = &mut self.excerpt {
+            return excerpt.plan(&self.ground, sight);
+        }
+
         let lead = choice::lead(sight);
-        let (choice, census) = (Choice::of(sight, self.ground.assembled.is_some()), Census::of(sight, lead));
+        let (mut choice, census) = (Choice::of(sight, self.ground.assembled.is_some()), Census::of(sight, lead));
         let least = self.least_wants(sight);
-        let share = if sight.is_step {
+        choice.is_steady = sight.is_step && self.can_reserve(&least);
+        let share = if choice.is_steady {
             self.steady_share(least, sight, &choice, &census)
         } else {
             self.best_share(least, sight, &choice, &census)
         };
 
-        let picture = self.picture(share.wants);
+        let mut picture = self.picture(share.wants);
+        // Beside a lesson, it shrinks instead of scrolling, except on a phone, where it would be illegible.
+        if self.ground.cast.is_some() && picture.is_wide() && sight.unfolded.is_empty() {
+            picture.is_long = false;
+        }
+
         let band = picture.strip.map_or_else(Band::default, |strip| share.band.moved_to(strip));
         let rooms = picture.rooms.iter().zip(share.contents);
         let rooms: Vec<Filling> = rooms.map(|(room, contents)| Filling::of(&picture, room, contents)).collect();
@@ -147,6 +114,13 @@ impl Planner {
 
     fn room_for_band(&self, wants: &Wants) -> f32 {
         self.squeezed(wants).strip.map_or(0.0, |strip| Picture::for_wants(wants).height - EDGE - strip.y)
+    }
+
+    /// Whether a story can keep two rows free for its cards. A phone's picture scrolls, so it always can.
+    fn can_reserve(&self, least: &Wants) -> bool {
+        let more_pods = PODS_MAX.0 - ONE_ROW - STEP_SQUEEZE;
+        let smallest = Wants { has_stuck_pod: true, is_zoomed_out: true, more_pods, ..least.clone() };
+        !Picture::for_wants(least).is_wide() || self.room_for_band(&smallest) >= 2.0 * ROW
     }
 
     /// Reserves room for whatever a story may show, so that only the pane decides where nodes and components are.
@@ -201,20 +175,13 @@ impl Planner {
             room.node.is_empty() && contents.occupants.iter().any(|occupant| occupant.alarm.is_some())
         });
 
-        let mut most = self.room_for_band(&wants);
-        let is_cramped = Band::named_height(choice, &probe) + best - least > most;
-        if is_cramped && self.ground.can_omit_components(sight, &wants) {
-            wants.density = Density::Omitted;
-            most = self.room_for_band(&wants);
-        }
-
-        let ease = if wants.density == Density::Tight { EASE } else { 0.0 };
-        let budget = Budget { spare: most - ease - (best - least), most };
+        let most = self.room_for_band(&wants);
+        let budget = Budget { spare: most - EASE - (best - least), most };
         let band = Band::arrange(choice, &probe, budget, sight.unfolded.contains(&Fold::Objects));
         wants.band = band.height;
 
         let easy = Wants { density: Density::Easy, ..wants.clone() };
-        if wants.density == Density::Tight && band.height + best - least <= self.room_for_band(&easy) {
+        if band.height + best - least <= self.room_for_band(&easy) {
             wants = easy;
         }
         Share { fits: band.height <= most && band.has_all_of(choice), wants, band, contents }

@@ -1,7 +1,7 @@
 //! Everything that the diagram knows about a moment.
 
 use crate::press::Fold;
-use lesson::spotlight::Spotlight;
+use lesson::spotlight::{Cast, Spotlight};
 use page::cluster::Scene;
 use protocol::objects::{Card, CardRole, LinkState, ObjectsView, Space, Workload};
 use protocol::{Flow, Part, ServiceView};
@@ -54,8 +54,17 @@ impl<'a> Sight<'a> {
         }
     }
 
-    /// Whether a part is in the spotlight, or at an end of the leg that a story shows.
+    /// What a lesson has chosen to draw; `None` for the whole cluster.
+    pub fn cast(&self) -> Option<&'a Cast> {
+        self.spotlight.cast.as_ref().filter(|cast| !cast.targets.is_empty())
+    }
+
+    /// Whether a lesson draws a part. Elsewhere: whether it is in the spotlight, or at an end of a story's leg.
     pub fn names(&self, part: &Part) -> bool {
+        if let Some(cast) = self.cast() {
+            return cast.contains(part);
+        }
+
         let is_end = |leg: &protocol::Leg| leg.from == *part || leg.to.as_ref() == Some(part);
         self.spotlight.contains(part) || self.scene.known.leg.as_ref().is_some_and(is_end)
     }
@@ -74,9 +83,9 @@ impl<'a> Sight<'a> {
         self.cards().find(|card| card.subject == subject)
     }
 
-    /// What "Why?" has found on a pod or a node. In a story, the captions tell that.
+    /// What "Why?" has found on a pod or a node. In a story or a lesson, the text tells that.
     pub fn cause(&self, part: &Part) -> Option<&'a str> {
-        if !self.tells_causes || self.is_step || self.troubled.is_empty() {
+        if !self.tells_causes || self.is_step || self.cast().is_some() || self.troubled.is_empty() {
             return None;
         }
         let subject = part.subject()?;

@@ -266,19 +266,6 @@ fn only_the_part_that_acts_is_filled() {
 }
 
 #[test]
-fn idle_components_make_room_for_the_objects_in_the_spotlight() {
-    let mut cluster = Cluster::with_workloads(4);
-    let owners = cluster.objects.spaces[0].apps.iter().flat_map(|app| &app.workloads).flat_map(|it| &it.card);
-    cluster.spotlight = Spotlight::on(owners.map(|card| Part::of(&card.subject)));
-    let has_scheduler = |cluster: &Cluster, size| cluster.plan(size).picture.find(&Program::Scheduler.all()).is_some();
-    assert!(!has_scheduler(&cluster, LOW) && has_scheduler(&cluster, (1_220.0, 832.0)));
-    assert_eq!(cluster.words(LOW).matches("wants 2, counts 2").count(), 3);
-
-    cluster.unfolded.push(Fold::Components);
-    assert!(has_scheduler(&cluster, LOW));
-}
-
-#[test]
 fn hundreds_of_pods_become_numbers_and_system_pods_a_line() {
     let mut cluster = Cluster::first();
     (0..297).for_each(|number| cluster.put(running_pod("default", &format!("web-x{number:03}"), "worker1")));
@@ -286,6 +273,15 @@ fn hundreds_of_pods_become_numbers_and_system_pods_a_line() {
 
     let words = cluster.words(LOW);
     assert!(words.contains("300 pods: 299 ready, 1 failing") && words.contains("2 system pods"), "{words}");
+}
+
+#[test]
+fn a_story_fits_the_pane_beside_a_text() {
+    let cluster = Cluster::first();
+    let mut sight = cluster.sight();
+    sight.is_step = true;
+
+    assert!(!Planner::new(ground((835.0, 340.0))).plan(&sight).picture.is_long);
 }
 
 #[test]

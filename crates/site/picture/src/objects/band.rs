@@ -77,6 +77,8 @@ struct Packer<'a> {
     sizes: Vec<[Point; 2]>,
     forms: Vec<Form>,
     width: f32,
+    /// The width of the tools in the corner.
+    tools: f32,
     target: f32,
     is_unfolded: bool,
 }
@@ -111,9 +113,10 @@ impl Band {
         Self { cards, arrows, more, is_unfolded, target: picture.target, height: lowest }
     }
 
-    /// The height that the cards in the spotlight need.
-    pub fn named_height(choice: &Choice, picture: &Picture) -> f32 {
-        Packer::new(choice, picture, false).height_down_to(Rank::Named)
+    /// The width of its longest row, before it is moved.
+    pub fn width(&self) -> f32 {
+        let rects = self.shown().map(|card| card.rect).chain(self.more.iter().map(|(rect, _)| *rect));
+        rects.map(Rect::right).fold(0.0, f32::max)
     }
 
     /// Moves the band to its place in the picture.
@@ -182,7 +185,8 @@ impl<'a> Packer<'a> {
         }
 
         let forms = vec![Form::Whole; choice.cards.len()];
-        let mut packer = Self { choice, sizes, forms, width, target, is_unfolded };
+        let tools = if picture.is_excerpt { 0.0 } else { TOOLS.0 };
+        let mut packer = Self { choice, sizes, forms, width, tools, target, is_unfolded };
         if packer.is_steady() {
             packer.reserve_widths();
         }
@@ -279,7 +283,7 @@ impl<'a> Packer<'a> {
             let (order, rects) = self.steady_rows();
             return self.shelve(&order, rects, self.width);
         }
-        let (whole, narrow) = (self.pack_within(self.width), self.pack_within(self.width - TOOLS.0));
+        let (whole, narrow) = (self.pack_within(self.width), self.pack_within(self.width - self.tools));
         if narrow.height < whole.height { narrow } else { whole }
     }
 
@@ -347,7 +351,8 @@ impl<'a> Packer<'a> {
 
         let all = || rects.iter().chain(more.iter().map(|(rect, _)| rect));
         let height = all().map(|rect| rect.bottom()).fold(0.0, f32::max);
-        let under_tools = all().filter(|rect| rect.right() > self.width - TOOLS.0).map(|rect| rect.bottom() + TOOLS.1);
+        let under_tools =
+            all().filter(|rect| rect.right() > self.width - self.tools).map(|rect| rect.bottom() + TOOLS.1);
         let height = under_tools.fold(height, f32::max);
         Packing { rects, more, height }
     }

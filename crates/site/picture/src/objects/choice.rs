@@ -1,7 +1,7 @@
 //! Which objects the diagram shows, in which order, and how much each matters.
 
 use super::look::Style;
-use super::summary::{Summary, name_server_part};
+use super::summary::Summary;
 use crate::diagram::Sight;
 use crate::pods::is_system_namespace;
 use protocol::facts::{Facts, NameServer};
@@ -61,7 +61,8 @@ pub fn lead<'a>(sight: &Sight<'a>) -> Option<&'a ServiceView> {
         let is_add_on = service.namespace != "default";
         let id = sight.card(&service.part()).map(|card| card.id);
         let age = sight.cards().position(|card| Some(card.id) == id);
-        (!sight.names(&service.part()), !sight.is_visited(service), is_quiet, is_add_on, age)
+        let is_aside = (!sight.names(&service.part()), !sight.spotlight.contains(&service.part()));
+        (is_aside, !sight.is_visited(service), is_quiet, is_add_on, age)
     })
 }
 
@@ -97,8 +98,7 @@ impl Choice {
             chains.for_each(|chain| chooser.chain(chain));
         }
 
-        let is_known =
-            |server: &&NameServer| !is_growing || !server.pods.is_empty() || sight.names(&name_server_part());
+        let is_known = |server: &&NameServer| !is_growing || !server.pods.is_empty();
         if let Some(server) = sight.objects.name_server.as_ref().filter(is_known) {
             chooser
                 .add(Summary::of_name_server(server), if server.lookups.is_empty() { Rank::Minor } else { Rank::Main });
@@ -197,7 +197,8 @@ impl Chooser<'_> {
         }
         let flow = self.sight.flow.filter(|_| self.sight.is_visited(view));
         let visitors = flow.and_then(|flow| self.add(Summary::of_visitors(flow), Rank::Visited));
-        let rank = if flow.is_some() { Rank::Visited } else { Rank::Main };
+        let is_cast = self.sight.cast().is_some_and(|cast| cast.contains(&view.part()));
+        let rank = if flow.is_some() || is_cast { Rank::Visited } else { Rank::Main };
         let Some(service) = self.add(Summary::of_service(card, view, self.sight), rank) else { return };
 
         let all_fail = flow.is_some_and(|flow| flow.failed > 0 && flow.answered == 0);

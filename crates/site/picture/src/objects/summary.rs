@@ -234,15 +234,16 @@ impl Summary {
         }
         summary.lines.extend(more.map(Line::plain));
 
-        // The card remembers a failure for longer than the visitors do.
-        let is_over = sight.is_visited(view) && sight.flow.is_some_and(|flow| flow.failed == 0);
+        // The card remembers a failure for longer than the visitors do, and even after a lesson has repaired it.
+        let is_over =
+            sight.cast().is_some() || sight.is_visited(view) && sight.flow.is_some_and(|flow| flow.failed == 0);
         let failure = card.and_then(|card| card.meter.as_ref()).filter(|_| !is_over).map_or("", |meter| &meter.failure);
         let stale = stale_rules(view, card).unwrap_or_default();
         let troubles = [
             (stale.as_str(), Health::Bad),
             (&view.trouble, Health::Bad),
             (failure, Health::Bad),
-            card.map_or(("", Health::Plain), |card| (&card.trouble, card.health)),
+            card.filter(|_| sight.cast().is_none()).map_or(("", Health::Plain), |card| (&card.trouble, card.health)),
         ];
         if let Some((trouble, health)) = troubles.into_iter().find(|(trouble, _)| !trouble.is_empty()) {
             (summary.trouble, summary.health) = (trouble.to_owned(), health);

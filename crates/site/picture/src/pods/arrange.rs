@@ -73,6 +73,8 @@ pub struct Filling {
     /// The size of a pod that is only a mark.
     pub cell: f32,
     pub target: f32,
+    /// See [`Picture::is_excerpt`].
+    pub is_excerpt: bool,
 }
 
 /// The size of a pod that is only a mark. On a phone, a finger has to hit it.
@@ -82,7 +84,13 @@ fn cell(picture: &Picture) -> f32 {
 
 /// The words above the pods without a node.
 pub fn caption(contents: &Contents) -> String {
-    if contents.more > 0 { format!("+ {} more pods", contents.more) } else { "no node yet".into() }
+    if contents.more > 0 {
+        format!("+ {} more pods", contents.more)
+    } else if contents.occupants.is_empty() {
+        "no pod is waiting".into()
+    } else {
+        "no node yet".into()
+    }
 }
 
 /// The lines of the cause above the pods of a node. A node in a crowd has no room for them.
@@ -119,7 +127,15 @@ impl Filling {
         let flow = Flow { occupants: &contents.occupants, area, picture, has_rails: room.trunk.is_some() };
         let attempts = ATTEMPTS.into_iter().filter(|_| area.h > DOTS).filter_map(|attempt| flow.slots(attempt));
         let slots = attempts.into_iter().find(|slots| flow.height(slots) <= area.h + 0.5).unwrap_or_default();
-        Self { room: room.clone(), area, slots, cell: cell(picture), target: picture.target, contents }
+        Self {
+            room: room.clone(),
+            area,
+            slots,
+            cell: cell(picture),
+            target: picture.target,
+            is_excerpt: picture.is_excerpt,
+            contents,
+        }
     }
 
     /// The heights that the pods of a worker need: to keep their names and causes, and to say everything.
@@ -168,7 +184,8 @@ impl Flow<'_> {
     /// The tiles, however long they get; `None` if one is too wide.
     fn slots(&self, (detail, least): (Detail, f32)) -> Option<Vec<Slot>> {
         let columns = ((self.area.w + GAP) / (least + GAP)).floor().max(1.0);
-        let column = ((self.area.w + GAP) / columns - GAP).min(240.0);
+        let widest = if self.picture.is_excerpt { self.area.w } else { 240.0 };
+        let column = ((self.area.w + GAP) / columns - GAP).min(widest);
         if self.area.w < 80.0 || (detail != Detail::Workload && self.occupants.len() > TILES_MAX) {
             return None;
         }

@@ -37,7 +37,8 @@ impl Filling {
         let (room, occupants) = (&self.room, &self.contents.occupants);
         let mut drawn = Vec::new();
         if room.node.is_empty() {
-            if occupants.is_empty() && self.contents.more == 0 {
+            let has_frame = self.is_excerpt && room.pods.h > 0.0;
+            if occupants.is_empty() && self.contents.more == 0 && !has_frame {
                 return hints(room.pods);
             }
             drawn.push(text("caption", (room.pods.x + 2.0, room.pods.y + 13.0), &caption(&self.contents)));
@@ -48,10 +49,13 @@ impl Filling {
         let (across, down) = ((self.area.w / self.cell) as usize, (self.area.h / self.cell) as usize);
         if self.area.h <= DOTS {
             drawn.extend(self.dots());
-        } else if occupants.is_empty() && !room.node.is_empty() && self.area.h >= 2.0 * LINE {
+        } else if occupants.is_empty() && !self.is_excerpt && !room.node.is_empty() && self.area.h >= 2.0 * LINE {
             let (x, y) = self.area.center();
-            let words = if room.fold.is_some() { "none of your pods" } else { "what you start will run here" };
-            drawn.push(text("caption middle", (x, y + 3.0), first_fitting(&[words, ""], SMALL, self.area.w)));
+            drawn.push(text(
+                "caption middle",
+                (x, y + 3.0),
+                first_fitting(&["none of your pods", ""], SMALL, self.area.w),
+            ));
         } else if !self.slots.is_empty() {
             drawn.extend(self.slots.iter().flat_map(|slot| self.slot(slot)));
         } else if occupants.len() > across * down {

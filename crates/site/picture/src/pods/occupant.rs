@@ -6,7 +6,7 @@ use crate::layout::Room;
 use crate::objects::look::Mark;
 use crate::press::Fold;
 use crate::state::State;
-use lesson::spotlight::Target;
+use lesson::spotlight::{Detail, Target};
 use protocol::facts::Facts;
 use protocol::objects::{Card, Health, LinkState};
 use protocol::{CauseKind, ContainerView, Part, PodPhase, PodState, PodView, Power, Program, ServiceView};
@@ -133,7 +133,7 @@ impl<'a> Census<'a> {
             let alarm = Some((DELETED.into(), Health::Bad));
             occupants.insert(at, Occupant { alarm, ..Occupant::plain(pod.clone().into(), Kind::Trace, Mark::Missing) });
         }
-        occupants.extend(known.containers_on(&room.node).iter().map(Occupant::of_container));
+        occupants.extend(known.containers_on(&room.node).iter().map(|it| Occupant::of_container(it, self.sight)));
 
         Contents { occupants, system, is_unfolded, cause, more: if room.node.is_empty() { known.more } else { 0 } }
     }
@@ -232,10 +232,14 @@ impl<'a> Census<'a> {
         notes.extend(self.call(card));
         notes.extend(facts.claims.first().map(|claim| (format!("mounts {claim}"), Health::Plain)));
         let is_compared = self.lead.is_some_and(|service| self.needs_labels(service, pod));
-        if self.sight.tells_labels && (self.is_subject(pod) || is_compared) {
-            let words = facts.address.iter().chain(facts.labels.first()).cloned().collect::<Vec<_>>().join(" · ");
-            notes.extend((!words.is_empty()).then_some((words, Health::Plain)));
-        }
+        let [has_address, has_label] = match self.sight.cast() {
+            Some(cast) => [cast.has(Detail::Addresses), cast.has(Detail::Labels)],
+            None => [self.sight.tells_labels && (self.is_subject(pod) || is_compared); 2],
+        };
+
+        let address = facts.address.iter().filter(|_| has_address);
+        let words = address.chain(facts.labels.first().filter(|_| has_label)).cloned().collect::<Vec<_>>().join(" · ");
+        notes.extend((!words.is_empty()).then_some((words, Health::Plain)));
         notes
     }
 
@@ -244,7 +248,7 @@ impl<'a> Census<'a> {
         self.sight.spotlight.targets.iter().any(|target| match target {
             Target::Objects(objects) => objects.kind == "Pod" && target.contains(&pod.part()),
             Target::Part(part) => matches!(part, Part::Pods(_)),
-            Target::File(_) => false,
+            Target::File(_) | Target::Keys(_) => false,
         })
     }
 
@@ -292,12 +296,20 @@ impl Occupant {
         Self { pod, kind, mark, alarm, notes, latest_revision: 0, shares_prefix: false, is_fenced: false }
     }
 
-    fn of_container(container: &ContainerView) -> Self {
+    fn of_container(container: &ContainerView, sight: &Sight) -> Self {
         let (mark, status) =
             if container.is_running { (Mark::Ready, "container, up") } else { (Mark::Failing, "container, down") };
         let (name, namespace) = (container.name.clone(), "default".into());
         let pod = PodView { workload: name.clone(), name, namespace, status: status.into(), ..PodView::default() };
-        Self::plain(pod.into(), Kind::Container, mark)
+
+        let mut notes = Vec::new();
+        if sight.cast().is_some_and(|cast| cast.has(Detail::Images)) {
+            notes.extend(container.image.rsplit('/').next().map(|name| (format!("image {name}"), Health::Plain)));
+        }
+        if sight.cast().is_some_and(|cast| cast.has(Detail::Ports)) {
+            notes.extend(container.ports.iter().map(|(from, to)| (format!("port {from} → {to}"), Health::Plain)));
+        }
+        Self { notes, ..Self::plain(pod.into(), Kind::Container, mark) }
     }
 
     /// `None` unless it is a pod that exists.

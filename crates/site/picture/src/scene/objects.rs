@@ -44,7 +44,8 @@ pub(super) fn draw(scene: &Scene, run: &Run, heights: &mut Heights) -> Option<No
 
     let mut plan = if names_component(&scene.spotlight) {
         let members = run.cluster.members.iter().map(|member| member.name.clone()).collect();
-        Planner::new(Ground { size: DIAGRAM, nodes, members, started: Vec::new(), assembled: None }).plan(&sight)
+        Planner::new(Ground { size: DIAGRAM, nodes, members, started: Vec::new(), assembled: None, cast: None })
+            .plan(&sight)
     } else {
         let width = if scene.sides.len() == 1 { WIDTH } else { HALF };
         Layout { sight: &sight, run, nodes, width }.plan(heights)

@@ -68,7 +68,12 @@ impl Podman for Engine {
         let state = self.state.borrow();
         let records = state.records.iter();
         records
-            .map(|record| protocol::ContainerView { name: record.name.clone(), is_running: record.is_running() })
+            .map(|record| protocol::ContainerView {
+                name: record.name.clone(),
+                image: record.image.0.clone(),
+                ports: record.ports.clone(),
+                is_running: record.is_running(),
+            })
             .collect()
     }
 

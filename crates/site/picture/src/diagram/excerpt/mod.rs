@@ -1,0 +1,112 @@
+//! The diagram beside a lesson: only the parts that its author has named, as large as the pane allows.
+//!
+//! Places and scale follow from those names, and not from what exists or stands out, so they last for a section.
+
+mod control_plane;
+mod nodes;
+mod roster;
+mod sheet;
+#[cfg(test)]
+mod tests;
+
+use super::{Ground, Plan, Sight};
+use crate::layout::{EDGE, Picture, Rect};
+use crate::objects::band::{Band, Budget, ROW};
+use crate::objects::choice::{self, Choice};
+use crate::pods::{Census, Contents, Filling, Kind};
+use crate::routes::Routes;
+use crate::state::State;
+use lesson::spotlight::Target;
+use protocol::{PodState, PodView, Program};
+use roster::Roster;
+use sheet::{Needs, Sheet};
+
+pub struct Excerpt {
+    roster: Roster,
+    /// The most that it has needed so far, so that nothing moves back and forth.
+    needs: Needs,
+    picture: Picture,
+}
+
+impl Excerpt {
+    /// `None` if the ground needs the whole diagram.
+    pub fn new(ground: &Ground) -> Option<Self> {
+        let roster = Roster::new(ground)?;
+        let needs = Needs { band: if roster.has_cards { ROW } else { 0.0 }, has_queue: roster.has_queue };
+        let picture = Sheet::fitted(&roster, ground, needs);
+        Some(Self { roster, needs, picture })
+    }
+
+    pub fn plan(&mut self, ground: &Ground, sight: &Sight) -> Plan {
+        let band = self.cards(ground, sight);
+        let mut pods = sight.scene.known.pods.iter();
+        let needs = Needs {
+            band: self.needs.band.max(band.height),
+            has_queue: self.needs.has_queue || pods.any(|pod| is_stuck(pod, sight) && is_drawn(pod, sight)),
+        };
+        if needs != self.needs {
+            self.needs = needs;
+            self.picture = Sheet::fitted(&self.roster, ground, needs);
+        }
+
+        let picture = self.picture.clone();
+        let strip = picture.strip.unwrap_or_default();
+        let spare = strip.w - band.width();
+        let band = band.moved_to(Rect { x: strip.x + spare / 2.0, ..strip });
+
+        let lead = choice::lead(sight).filter(|service| sight.names(&service.part()));
+        let census = Census::of(sight, lead);
+        let mut rooms = Vec::new();
+        for room in &picture.rooms {
+            let mut contents = Contents::default();
+            if room.pods.h > 0.0 {
+                let pods = sight.scene.known.pods.iter().filter(|pod| pod.node == room.node && is_drawn(pod, sight));
+                contents = census.contents(room, pods.cloned().collect());
+                contents.occupants.retain(|it| it.kind != Kind::Trace || is_drawn(&it.pod, sight));
+                contents.system.clear();
+
+                // A pod that is gone must not cost the others their details.
+                if Filling::ease(&picture, room, &contents) > room.pods.h {
+                    contents.occupants.retain(|it| it.kind != Kind::Trace);
+                }
+            }
+            rooms.push(Filling::of(&picture, room, contents));
+        }
+
+        let routes = Routes::of(sight, &picture, &rooms, &band, lead);
+        Plan { picture, rooms, band, routes }
+    }
+
+    fn cards(&self, ground: &Ground, sight: &Sight) -> Band {
+        let Some(strip) = self.picture.strip.filter(|_| self.roster.has_cards) else { return Band::default() };
+        let choice = Choice::of(sight, ground.assembled.is_some()).only_subject();
+        let room = Picture {
+            width: strip.w + 2.0 * EDGE,
+            target: self.picture.target,
+            is_excerpt: true,
+            ..Picture::default()
+        };
+
+        let budget = Budget { spare: strip.h, most: strip.h };
+        Band::arrange(&choice, &room, budget, sight.unfolded.contains(&crate::press::Fold::Objects))
+    }
+}
+
+/// Whether the author has named a pod, its owner, or a Service that leads to it. CoreDNS has a card instead of its pods.
+fn is_drawn(pod: &PodView, sight: &Sight) -> bool {
+    let part = pod.part();
+    let names = |target: &Target| !matches!(target, Target::Part(protocol::Part::Other(_))) && target.contains(&part);
+    let mut services = sight.scene.known.services.iter().filter(|service| service.namespace == pod.namespace);
+
+    sight.spotlight.drawn().iter().any(names)
+        || services.any(|service| service.pods.contains(&pod.name) && sight.names(&service.part()))
+}
+
+/// Every new pod is without a node for a moment, which is not worth a place of its own.
+fn is_stuck(pod: &PodView, sight: &Sight) -> bool {
+    let parts = sight.scene.known.components.iter().map(|component| &component.part);
+    let mut schedulers = parts.filter(|part| part.program() == Some(Program::Scheduler));
+
+    pod.node.is_empty()
+        && (pod.state == PodState::Unschedulable || !schedulers.any(|it| State::of(it, sight.scene) == State::Running))
+}
