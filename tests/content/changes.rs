@@ -20,7 +20,12 @@ impl Changes {
         let mut changes = Self { paths: Vec::new(), record: String::new() };
 
         for path in FOLDERS.into_iter().flat_map(|folder| files(content, folder)) {
-            let checksum = fnv1a::Fnv64::of(&fs::read(content.join(&path)).expect(&path));
+            let mut text = fs::read_to_string(content.join(&path)).expect(&path);
+            if path.starts_with("labs/") {
+                text = without_picture(&text);
+            }
+
+            let checksum = fnv1a::Fnv64::of(text.as_bytes());
             let line = format!("{checksum:016x} {path}\n");
             if !proved.contains(&line) {
                 changes.paths.push(path);
@@ -53,6 +58,15 @@ impl Changes {
             );
         }
     }
+}
+
+/// A lab without the lines of its header that choose its picture, which no proof looks at.
+fn without_picture(lab: &str) -> String {
+    let Some((header, body)) = lab.split_once("\n---\n") else { return lab.to_owned() };
+
+    let is_picture = |line: &str| ["view:", "show:", "details:", "focus:"].iter().any(|key| line.starts_with(key));
+    let kept: Vec<&str> = header.lines().filter(|line| !is_picture(line)).collect();
+    format!("{}\n---\n{body}", kept.join("\n"))
 }
 
 fn files(content: &Path, path: &str) -> Vec<String> {
