@@ -3,6 +3,7 @@
 use super::call::{Call, file_name, is_among, is_same_word, is_variable};
 use super::fit::{Brief, Deed, Fit, code};
 use super::purpose::other_command;
+use protocol::record::Effect;
 
 /// The options of a solution that only keep it quiet, or from waiting.
 const INCIDENTAL: &str = "max-time rm show-error silent";
@@ -118,7 +119,7 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         return Fit::Possible;
     }
 
-    if let Some(fit) = compare_containers(own, model, brief) {
+    if let Some(fit) = compare_containers(own, model, brief).or_else(|| compare_folders(deed, model, brief)) {
         return fit;
     }
 
@@ -144,6 +145,26 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     };
     let has_option = |(name, value): &(String, String)| own.has_value(name, value) || is_variable(value);
     if has_operands && model.options.iter().all(has_option) { host.unwrap_or(Fit::Same) } else { Fit::Possible }
+}
+
+/// Notices a change of a file that has the right name, but is in another folder.
+fn compare_folders(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> {
+    let wanted = model.operands.last().filter(|path| path.starts_with('/') && !is_variable(path))?;
+    if model.is_look() || deed.call.operands.contains(wanted) {
+        return None;
+    }
+
+    let mut namesake = None;
+    for effect in &deed.line.effects {
+        let Effect::File { path, program } = effect else { continue };
+        if path.starts_with(wanted.trim_end_matches('/')) {
+            return None;
+        }
+        if *program == deed.call.program && file_name(path) == file_name(wanted) {
+            namesake = Some(path);
+        }
+    }
+    Some(Fit::Differs(brief.contrast("You changed the file", namesake?, wanted)))
 }
 
 /// Compares the images and the container that two calls of `docker` name.

@@ -39,6 +39,27 @@ fn judge(task: &Task, line: &str, exit_code: i32, output: &str) -> Judgment {
 }
 
 #[test]
+fn a_file_of_the_same_name_in_another_folder_is_a_mistake() {
+    let remove = task("Delete `/etc/a.yaml`.", "rm /etc/a.yaml", "");
+    let reply = |path: &str| {
+        let lines = [record("rm a.yaml", 0, vec![Effect::File { path: path.to_owned(), program: "rm".to_owned() }])];
+        Judgment::of(&remove, &[Entry { lines: &lines, output: Some("") }], true).reply("", false)
+    };
+
+    assert_eq!(reply("/root/a.yaml"), Reply::Wrong("You changed the file `/root/a.yaml`, not `/etc/a.yaml`.".into()));
+    assert!(matches!(reply("/etc/a.yaml"), Reply::Waiting(_)));
+}
+
+#[test]
+fn a_help_text_is_not_another_format() {
+    let examine = task("Examine `a.db`.", "etcdutl snapshot status a.db -w table", "TOTAL KEYS");
+    let accepts = |output| judge(&examine, "etcdctl snapshot status a.db", 0, output).has_other_format;
+
+    assert!(accepts("1f2e, 5, 3, 20 kB"));
+    assert!(!accepts("USAGE:\n\tetcdctl snapshot <subcommand> [flags]"));
+}
+
+#[test]
 fn a_failed_command_hears_which_part_differs() {
     let send = task("Send `a.yaml`.", "kubectl apply -f a.yaml", "");
     let update = task("Give the container `app` of `web` `nginx:2`.", "kubectl set image deploy/web app=nginx:2", "");

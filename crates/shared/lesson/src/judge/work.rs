@@ -241,6 +241,11 @@ impl<'a> Work<'a> {
             };
         }
 
+        // A tool that lacks a subcommand prints its help, and succeeds.
+        if output.lines().any(|line| line.trim().eq_ignore_ascii_case("usage:")) {
+            return false;
+        }
+
         let forbidden = Task { forbidden: self.task.forbidden.clone(), ..Task::default() };
         if output.trim().is_empty() || self.task.expected.is_empty() || forbidden.mismatch(&output).is_some() {
             return false;

@@ -263,7 +263,7 @@ impl Attempt {
         }
 
         if self.is_untried() && text.is_proved() {
-            self.update_reply(step, transcript.now);
+            self.update_reply(step, transcript);
         }
         effects
     }
@@ -289,7 +289,15 @@ impl Attempt {
     }
 
     /// A try that differs from the solution may still reach the goal, so its reply waits for the check.
-    fn update_reply(&mut self, step: Step<'_>, now: u64) {
+    fn update_reply(&mut self, step: Step<'_>, transcript: &Transcript) {
+        // Without a check or an expected output, the judge has nothing to compare.
+        let is_literal = step.task.check.is_none() && !step.task.reads_output();
+        if is_literal && transcript.entries.last().is_some_and(|entry| !is_part_of(step.task, entry)) {
+            self.reply = Some(Reply::Open("This step waits for its commands, exactly as they are written.".to_owned()));
+            return;
+        }
+
+        let now = transcript.now;
         let is_checked = step.task.check.is_some() && !self.is_refused() && !self.lacks_output(step.task, step.text);
         if is_checked && (!self.is_verdict_fresh || self.is_reached) {
             return;
