@@ -5,12 +5,16 @@ use std::ops::Range;
 
 /// A line with more cells is not a table that anybody reads, and each cell costs the page an element.
 const CELLS_MAX: usize = 24;
+/// A cell with so many words is a sentence.
+const MESSAGE_WORDS: usize = 5;
 
 /// Whether a line belongs to a table. Wrapping would make that unreadable, so it scrolls. Indented columns, or only two,
-/// are a description or a help text, whose sentences have to wrap.
+/// are a description or a help text, whose sentences have to wrap. So does a message in the last column.
 pub fn is_row(line: &str, follows_table: bool) -> bool {
     let columns_min = if follows_table { 2 } else { 3 };
-    is_ruled(line) || !line.starts_with(' ') && cells(line).is_some_and(|cells| cells.len() >= columns_min)
+    let is_message = |cell: &&str| cell.split_whitespace().count() >= MESSAGE_WORDS;
+    let has_columns = |cells: Vec<&str>| cells.len() >= columns_min && !cells.last().is_some_and(is_message);
+    is_ruled(line) || !line.starts_with(' ') && cells(line).is_some_and(has_columns)
 }
 
 fn is_ruled(line: &str) -> bool {

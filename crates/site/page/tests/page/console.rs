@@ -119,6 +119,7 @@ fn progress_is_told_from_errors() {
 fn a_list_of_kubectl_is_a_table_and_a_description_is_not() {
     assert!(is_row("NAME   READY   STATUS", false));
     assert!(is_row("data   Pending", true));
+    assert!(!is_row("5s   Warning   Unhealthy   Pod/web   Liveness probe failed with statuscode: 404", true));
     assert!(!is_row("Name:   web", false));
     assert!(!is_row("  Warning  Failed  5s  kubelet  Failed to pull image", true));
 }
