@@ -56,13 +56,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
         (bar.state == TaskState::Wrong).then_some(bar.reply)
     });
     let to_undo = Memo::new(move |_| mistake.get().and_then(|_| untrack(|| world.latest_deed())));
-    let bar = Signal::derive(move || {
-        let mut bar = situation.read().bar(step.title.get(), to_undo.read().is_some());
-        if has_typed_on.get() {
-            "Try what you like. The lesson goes on when you choose Next.".clone_into(&mut bar.reply);
-        }
-        bar
-    });
+    let bar = Signal::derive(move || situation.read().bar(step.title.get(), to_undo.read().is_some()));
 
     let on_press = Callback::new(move |offer: Offer| {
         if let Some(request) = offer.request(step.index) {
@@ -115,6 +109,9 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
                 {parts.result.map(|_| view! { <span class="visually-hidden">"Done."</span> })}
                 {step.judgment.map(|judgment| view! { <Verdict judgment /> })}
                 <Moved part=parts.result />
+                <Show when=move || has_typed_on.get()>
+                    <p class="step-aside">"Try what you like. Commands count for the next step once you choose Next."</p>
+                </Show>
             </Show>
         }
     };
@@ -154,6 +151,7 @@ fn Guess(step: StepHandle, is_done: Memo<bool>) -> impl IntoView {
                 <span inner_html=question.text use:decorate></span>
             </p>
             <div class="step-choices" role="group" aria-labelledby="step-guess" hidden=is_done>{choices}</div>
+            <p class="step-aside">"Choose one, or type its number and press Enter."</p>
         </div>
     })
 }
