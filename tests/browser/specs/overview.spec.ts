@@ -30,6 +30,7 @@ test('the picture follows the text, the text follows a click, and commands run i
 
   await page.locator('.diagram').getByRole('button', { name: /^pod default/ }).first().click();
   await expect(page.locator('.pane-console .panel').getByText('Running').first()).toBeInViewport({ ratio: 1 });
+  await expect(page.getByRole('heading', { name: 'The scheduler picks a node' })).toBeInViewport();
 
   const scheduler = page.locator('.diagram').getByRole('button', { name: /^kube-scheduler/ });
   await page.keyboard.press('Escape');

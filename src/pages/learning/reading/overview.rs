@@ -204,7 +204,8 @@ impl Sections {
         });
     }
 
-    /// Scrolls to the section of a part that the reader opens in the picture, or that the address names.
+    /// Scrolls to the section of an inside that the reader opens in the picture, or that the address names. A panel
+    /// has its own words, and leaves the text in place.
     fn follow_picture(self) {
         // A command or a link in the text also opens parts, and must not cost the reader their place.
         let is_in_picture = StoredValue::new(false);
@@ -212,7 +213,7 @@ impl Sections {
         dom::listen(document(), ev::pointerdown, move |event| locate(&event));
         dom::listen(document(), ev::focusin, move |event| locate(&event));
 
-        let open = Memo::new(move |_| self.open_part());
+        let open = Memo::new(move |_| self.layout.inside.get().map(|target| part_of(target.component)));
         let has_anchor = !expect_context::<Router>().fragment.get_untracked().is_empty();
         Effect::new(move |earlier: Option<()>| {
             let is_addressed = earlier.is_none() && !has_anchor;
