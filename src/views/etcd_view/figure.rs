@@ -21,10 +21,11 @@ pub(super) fn EtcdFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView
     let world = EtcdFacet::from_context();
     let layout: Layout = expect_context();
     // The messages that you follow run between the members.
-    let has_store = move || layout.view.get() == ClusterView::Keys && world.playback.story.read().is_none();
+    let is_following = move || world.playback.story.read().is_some();
+    let has_store = move || layout.view.get() == ClusterView::Keys && !is_following();
 
     view! {
-        <div class="etcd-figure">
+        <div class="etcd-figure" class:is-following=is_following>
             <Show when=has_store fallback=move || view! { <MembersFigure shown cast /> }>
                 <StoreFigure shown cast />
             </Show>
@@ -51,7 +52,7 @@ fn StoreFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
     on_cleanup(move || _ = asked.try_set(KeysQuery::default()));
 
     let scene = Memo::new(move |_| match &*report.read() {
-        Some(view) => figure::scene(view, &topic.read(), &query.read().prefix, now.get()),
+        Some(view) => figure::scene(view, &topic.read(), &cast.read(), now.get()),
         None => Scene::loading(),
     });
     let (frame, sentences, label) = (NodeRef::<Div>::new(), NodeRef::<Div>::new(), NodeRef::<Div>::new());

@@ -19,7 +19,7 @@ pub fn stations(chain: &RestoreChain) -> Vec<Station> {
     let mut all = Vec::new();
 
     if let Some(restored) = &chain.restored {
-        all.push(station("Snapshot", &format!("revision {}", restored.revision), "a file"));
+        all.push(station("Snapshot", &format!("revision {}", restored.revision), "once restored"));
         all.push(station("Restored data", &restored.path, "on the node"));
     }
 
@@ -48,8 +48,8 @@ pub fn stations(chain: &RestoreChain) -> Vec<Station> {
 /// The chain that is worth drawing: a broken one, unless a server outside of a pod already serves restored data. The
 /// others beside such a server are meant to keep theirs.
 pub fn most_telling(chains: Vec<RestoreChain>) -> Option<RestoreChain> {
-    let has_restored_server = chains.iter().any(|chain| chain.breaks.is_empty() && !chain.is_pod);
-    chains.into_iter().min_by_key(|chain| chain.breaks.is_empty() != has_restored_server)
+    let newest_server = chains.iter().rfind(|chain| chain.breaks.is_empty() && !chain.is_pod).cloned();
+    newest_server.or_else(|| chains.into_iter().min_by_key(|chain| chain.breaks.is_empty()))
 }
 
 /// What the member serves.
@@ -101,7 +101,8 @@ mod tests {
         let server = RestoreChain { is_pod: false, ..whole.clone() };
 
         assert_eq!(most_telling(vec![whole, broken.clone()]), Some(broken.clone()));
-        assert_eq!(most_telling(vec![broken, server.clone()]), Some(server));
+        let earlier = RestoreChain { member: "earlier".into(), ..server.clone() };
+        assert_eq!(most_telling(vec![broken, earlier, server.clone()]), Some(server));
     }
 
     #[test]

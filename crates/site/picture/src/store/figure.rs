@@ -1,11 +1,12 @@
 //! The store as the figure of a lesson: one server, and only what your last command was about.
 
 use super::words::{count, shown};
-use super::{Folding, Scene, Tone};
+use super::{Folding, Panel, Scene, Tone, account};
 use crate::element::{Node, button, el};
 use crate::restore::verdict;
 use lesson::spotlight::{Cast, Target};
 use protocol::Part;
+use protocol::mechanisms::Detail;
 use protocol::restore::RestoreChain;
 use protocol::store::{KeysQuery, KeysView};
 
@@ -42,9 +43,12 @@ pub fn query(cast: &Cast, topic: &Topic) -> KeysQuery {
     query
 }
 
-/// The sentences and tables. `prefix` is that of the query, and `now` the world time in microseconds.
-pub fn scene(view: &KeysView, topic: &Topic, prefix: &[u8], now: u64) -> Scene {
-    let mut scene = Scene::new(view, prefix, now);
+/// The sentences and tables. `now` is the world time in microseconds.
+pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, now: u64) -> Scene {
+    let mut account = account::tell(view);
+    account.shows_versions |= cast.has(Detail::Versions);
+
+    let mut scene = Scene::within(view, &query(cast, topic).prefix, now, account);
     if let Topic::RestoredKeys(chain) = topic {
         scene.title = verdict(chain).trim_end_matches('.').to_owned();
         scene.details.clear();
@@ -53,11 +57,11 @@ pub fn scene(view: &KeysView, topic: &Topic, prefix: &[u8], now: u64) -> Scene {
         // That the server has stopped is the news, and explains a failed command too.
         scene = Scene::at_rest(view, now);
     }
-    scene.notes.clear();
 
-    if scene.is_large() || !prefix.is_empty() {
-        scene.others.clear();
-    }
+    scene.notes.clear();
+    scene
+        .others
+        .retain(|panel| matches!(panel, Panel::Table { rows, .. } if rows.iter().any(|row| row.mark.is_some())));
     if scene.is_large() && scene.has_anchors() {
         scene = scene.folded(Folding::Unmarked(0), &KeysQuery::default());
     }

@@ -17,7 +17,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 mod users;
-mod words;
+pub(crate) mod words;
 
 pub use fold::Folding;
 pub use table::{KeyLine, Line, LineKind, VersionChip, VersionState};
@@ -170,7 +170,10 @@ pub struct Scene {
 impl Scene {
     /// The store with what has happened last. `prefix` is that of the query, and `now` the world time in microseconds.
     pub fn new(view: &KeysView, prefix: &[u8], now: u64) -> Self {
-        let mut account = account::tell(view);
+        Self::within(view, prefix, now, account::tell(view))
+    }
+
+    fn within(view: &KeysView, prefix: &[u8], now: u64, mut account: Account) -> Self {
         if !prefix.is_empty() {
             // A key that is filtered out must not look as if it did not exist.
             account.marks.retain(|mark| mark.key.starts_with(prefix));

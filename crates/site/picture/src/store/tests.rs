@@ -3,6 +3,7 @@
 use super::*;
 use crate::element::Node;
 use calendar::micros::SECOND;
+use lesson::spotlight::Cast;
 use protocol::TerminalId;
 use protocol::store::{
     Action, Changes, Comparison, Deed, Field, LastCommand, LeaseView, Operation, Progress, Queue, Read, ReadForm,
@@ -249,7 +250,7 @@ fn a_figure_of_a_large_store_has_your_key_under_one_folder() {
         Row { depth: 2, ..row("/a/c/2", "y", 3) },
     ];
     let view = KeysView { rows, ..after(Action::Keys(put("/a/c/1", "x")), Progress::Done(9)) };
-    let scene = figure::scene(&view, &figure::Topic::Command, &[], 0);
+    let scene = figure::scene(&view, &figure::Topic::Command, &Cast::default(), 0);
 
     assert_eq!(describe_lines(&scene), ["/a/c/", "/a/c/1 [written]", "+41"]);
     assert_eq!(Vec::from_iter(scene.lines.iter().map(|line| line.depth)), [0, 1, 0]);
@@ -258,7 +259,10 @@ fn a_figure_of_a_large_store_has_your_key_under_one_folder() {
 #[test]
 fn a_figure_tells_of_a_stopped_server_instead_of_an_earlier_write() {
     let view = KeysView { running: false, ..after(Action::Keys(put("color", "blue")), Progress::Done(9)) };
-    assert_eq!(figure::scene(&view, &figure::Topic::Command, &[], 0).title, "The server `etcd-0` is not running");
+    assert_eq!(
+        figure::scene(&view, &figure::Topic::Command, &Cast::default(), 0).title,
+        "The server `etcd-0` is not running"
+    );
 }
 
 #[test]
