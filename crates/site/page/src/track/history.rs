@@ -201,14 +201,15 @@ impl<'a> History<'a> {
         self.course.syllabus.chapter(id.strip_prefix("notes/")?)
     }
 
-    /// What the steps of a chapter add up to, once you have done its last one or gone past it.
+    /// What the steps of a chapter add up to, once you have begun it, and done its last one or gone past that.
     fn of_chapter(&self, note: &NoteEntry, chapter: &Chapter) -> Standing {
+        let steps = &note.steps[chapter.steps.clone()];
         let from_last = &note.steps[chapter.steps.end - 1..];
-        if from_last.iter().all(|step| self.learning.levels.of_step(&note.slug, &step.id).is_none()) {
+        let is_new = |step: &StepEntry| self.learning.levels.of_step(&note.slug, &step.id).is_none();
+        if steps.iter().all(is_new) || from_last.iter().all(is_new) {
             return Standing::New;
         }
 
-        let steps = &note.steps[chapter.steps.clone()];
         let is_own_work = |step: &StepEntry| self.learning.levels.of_step(&note.slug, &step.id) >= Some(Level::Helped);
         let can_be_alone = steps.iter().any(|step| step.is_asked) && steps.iter().all(is_own_work);
 

@@ -66,6 +66,38 @@ fn what_has_become_a_chapter_finishes_only_that_chapter() {
 }
 
 #[test]
+fn the_etcd_chapters_of_e58ecbd3_stay_finished_unless_they_have_new_tasks() {
+    let mut levels = String::new();
+    for (note, steps) in [
+        ("key-value-store", "put get banana prefix range delete"),
+        ("etcd-quick-start", "download extract ports-in-use start put get health"),
+        ("etcdctl", "set version api-2 translate keys"),
+        ("what-kubernetes-keeps", "certificates in-pod all-keys pods secret read-secret"),
+        ("etcd-deployment", "unit start pod manifest etcd-servers advertised health"),
+        ("backup-and-restore", "save status second-order disaster restore serve read bump"),
+    ] {
+        levels.extend(steps.split(' ').map(|step| format!("helped notes/{note}#{step}\n")));
+    }
+
+    with_history(&course(), &[(Kind::Levels, &levels)], |history| {
+        for (chapter, expected) in [
+            ("how-etcd-works#chapter-install-etcd-and-store-a-key", "done"),
+            ("how-etcd-works#chapter-a-snapshot-brings-the-data-back", "done"),
+            ("etcd-in-kubernetes#chapter-kubernetes-runs-etcd-in-a-pod", "done"),
+            ("etcdctl#chapter-tell-etcd-s-two-api-versions-apart", "done"),
+            ("what-kubernetes-keeps#chapter-how-a-value-looks", "done"),
+            ("etcd-deployment#chapter-the-options-that-matter", "done"),
+            ("backup-and-restore#chapter-what-changes-in-the-cluster", "done"),
+            // Half of this one is new, and all of the next.
+            ("how-etcd-works#chapter-programs-share-their-keys", "begun"),
+            ("how-etcd-works#chapter-the-leader-fails", "not yet"),
+        ] {
+            assert_eq!(history.of_page(&format!("notes/{chapter}")).words(), expected, "{chapter}");
+        }
+    });
+}
+
+#[test]
 fn a_scene_keeps_its_tick_in_a_moved_note() {
     with_history(&course(), &[(Kind::Levels, "alone notes/cluster-in-brief#scene-a")], |history| {
         assert_eq!(history.learning.level(&format!("notes/{OVERVIEW}#scene-a")), Some(Level::Alone));

@@ -271,3 +271,29 @@ fn the_end_of_a_chapter_only_claims_the_steps_that_you_have_done() {
         assert!(bar(Some(&chapters[0]), &status).reply.starts_with(reply), "{levels:?}");
     }
 }
+
+#[test]
+fn the_cluster_of_a_removed_note_opens_beside_the_chapters_that_replace_it() {
+    let (_, story) = crate::drills::CONTENT.notes.iter().find(|(_, note)| note.slug == "how-etcd-works").unwrap();
+    // The world that both notes had in e58ecbd3, with a step whose ID the story has too.
+    let text = "---\ntitle: Old\nsummary: S.\nsection: etcd\netcd: current\n---\n\
+        ```step put\nStore\n--- do\netcdctl put mine x\n--- check effects\n```\n";
+
+    for slug in ["etcd-tour", "etcd-quick-start"] {
+        let browser = Browser::start();
+        let mut old = crate::window::Window::load(browser, &lesson::parse_note(&format!("{slug}.md"), text).unwrap());
+        old.rest(30);
+        old.tab.enter("etcdctl put mine x");
+        old.rest(30);
+        let id = old.listing().items[0].entry.id.clone();
+        old.tab.close();
+
+        let mut reader = Reader::at_chapter(browser, story, 0);
+        assert_ne!(reader.tab.core().entry().id, id);
+
+        let draft = run(reader.tab.store.open(&id)).unwrap().unwrap();
+        reader.tab.act(|core| core.open_stored(draft)).unwrap();
+        reader.turn(Some(0));
+        assert_eq!(reader.keys(), "mine", "{slug}");
+    }
+}
