@@ -53,6 +53,10 @@ fn a_fault_shows_without_its_cause_until_it_is_repaired_and_a_request_passes_its
     let repaired = after(&mut page, "kubectl set selector service website app=web");
     assert!(repaired.trip.is_none() && repaired.items.iter().all(|item| item.health == Health::Good));
 
+    page.run("kubectl run client --image=nginx; kubectl wait --for=condition=Ready pod/client");
+    let series = after(&mut page, "kubectl exec client -- sh -c 'for i in 1 2 3; do curl -s website; done'");
+    assert_eq!(series.trip.iter().flat_map(|trip| &trip.ways).filter_map(|way| way.count).sum::<u32>(), 3);
+
     page.run(&format!("kubectl apply -f {INGRESS_NGINX}"));
     page.run("kubectl -n ingress-nginx rollout status deployment ingress-nginx-controller; sleep 2");
     page.run("kubectl create ingress shop --class=nginx --rule='shop.example/*=website:80'; sleep 5");

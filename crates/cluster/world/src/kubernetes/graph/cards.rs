@@ -91,6 +91,9 @@ fn describe(stored: &Stored, facts: Facts) -> Card {
         }
         "NetworkPolicy" => card.lines = policy(object),
         "ConfigMap" | "Secret" => card.lines.push(count(size("/data") + size("/binaryData"), "key")),
+        "PersistentVolumeClaim" if size("/status/capacity") > 0 => {
+            volume(&mut card, object, "/status/capacity/storage");
+        }
         "PersistentVolumeClaim" => volume(&mut card, object, "/spec/resources/requests/storage"),
         "PersistentVolume" => volume(&mut card, object, "/spec/capacity/storage"),
         "StorageClass" => card.lines.push(object.text("/provisioner").into()),

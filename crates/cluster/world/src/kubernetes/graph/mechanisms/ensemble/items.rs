@@ -5,7 +5,7 @@ use super::{Reader, Stored, is_workload, node_of, owners, pod_spec, slices_of};
 use crate::kubernetes::graph::cards::{self, count, first, plain};
 use crate::kubernetes::graph::facts::{is_chosen, pairs, requirements};
 use crate::kubernetes::graph::{space, workloads::revision_of};
-use crate::kubernetes::objects::node_view;
+use crate::kubernetes::objects::{node_view, summary};
 use crate::kubernetes::services::endpoints;
 use json::Value;
 use protocol::facts::{Endpoint, Facts, RouteRule, ServiceAddress, ServiceFacts};
@@ -68,6 +68,10 @@ fn summarize(item: &mut Item, reader: &Reader, stored: &Stored, facts: &Facts) {
         (_, Facts::Pod(pod)) => {
             // The last line is its node.
             item.notes.pop();
+            // Its card takes an image that you have built for a stand-in.
+            if item.health == Health::Good {
+                item.state = Some(summary(object).reason);
+            }
             item.is_replica = owners(reader, stored).next().is_some();
             item.cause = pod.cause.as_ref().map(|cause| cause.words.clone());
         }

@@ -15,7 +15,9 @@ const WIRING: [&str; 7] = ["Service", "EndpointSlice", "NetworkPolicy", "Ingress
 /// The labels with which the pod of a proxy names its Gateway.
 const GATEWAY_LABELS: [&str; 2] =
     ["gateway.networking.k8s.io/gateway-name", "gateway.envoyproxy.io/owning-gateway-name"];
-/// How much of the traffic that no command has sent is shown.
+/// The journal does not know the command behind a request from a pod. There, a pause this long ends a series.
+const PAUSE: u64 = SECOND / 2;
+/// How much of traffic that is still going on is shown.
 const RECENT: u64 = 5 * SECOND;
 /// How many of the following requests are searched for the one that a proxy has passed on.
 const LOOK_AHEAD: usize = 16;
@@ -38,8 +40,12 @@ impl Trips {
             self.since = looked_at;
         }
 
-        let requests = traffic::requests(&reader.world.cluster, self.since);
-        if let Some(trip) = failed_lookup(reader, &requests) {
+        let mut requests = traffic::requests(&reader.world.cluster, self.since);
+        // The address that an application calls in vain can be the answer to a lab.
+        if reader.world.history.as_ref().is_some_and(|history| history.is_lab) {
+            requests.retain(|it| it.client().is_none() || it.is_routed() || is_from_bare_pod(it, items));
+        }
+        if let Some(trip) = failed_lookup(reader, &requests, items) {
             return Some(trip);
         }
 
@@ -51,13 +57,17 @@ impl Trips {
 
         // A request of yours that misses every object still ends the one before it.
         let (last_index, last) = ended().rfind(|(index, it)| command(it) != 0 || !stops_of(*index).is_empty())?;
-        let is_counted = command(last) != 0;
+        let is_counted = command(last) != 0 || last.client().is_some() && last.at() + PAUSE < reader.now;
         let mut trip = Trip { client: client(last), address: address(last), ways: Vec::new() };
 
         let mut counts: BTreeMap<(Vec<usize>, Answer), u32> = BTreeMap::new();
-        for (index, request) in ended().take_while(|(index, _)| *index <= last_index) {
-            let belongs = command(request) == command(last) && (is_counted || request.at() + RECENT > last.at());
+        let mut began_at = last.at();
+        for (index, request) in ended().rev().skip_while(|(index, _)| *index > last_index) {
+            let has_begun =
+                if is_counted { request.at() + PAUSE > began_at } else { request.at() + RECENT > last.at() };
+            let belongs = command(request) == command(last) && (command(last) != 0 || has_begun);
             if belongs && client(request) == trip.client && address(request) == trip.address {
+                began_at = request.at();
                 *counts.entry((stops_of(index), answer(request))).or_default() += 1;
             }
         }
@@ -69,8 +79,8 @@ impl Trips {
 }
 
 /// A trip without any way, if your latest request has not got past the name server.
-fn failed_lookup(reader: &Reader, requests: &[Request]) -> Option<Trip> {
-    let index = requests.iter().rposition(|request| command(request) != 0)?;
+fn failed_lookup(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<Trip> {
+    let index = requests.iter().rposition(|request| command(request) != 0 || is_from_bare_pod(request, items))?;
     let client = Some(&requests[index]).filter(|request| request.is_query()).map(client)?;
     let lookup =
         name_server::lookups(&name_server::of(reader.stock)?, reader.stock, &requests[..=index], reader.now).pop()?;
@@ -85,6 +95,12 @@ fn is_visit(request: &Request) -> bool {
     // Every client names a host, but the controller of a Gateway does not when it configures its proxy.
     let is_internal = matches!(&request.first.passage.question, Question::Http { host, .. } if host.is_empty());
     !(is_for_component || is_internal || request.is_query() || request.is_routed() || request.stays_in_pod())
+}
+
+/// Whether its client is in the picture and has no owner, like the pods in which you try things.
+fn is_from_bare_pod(request: &Request, items: &[Item]) -> bool {
+    let client = client(request);
+    client.kind == "Pod" && items.iter().any(|item| item.subject == client && !item.is_replica)
 }
 
 fn command(request: &Request) -> u64 {
