@@ -47,7 +47,8 @@ fn Drawing() -> impl IntoView {
     let size = RwSignal::new((0.0_f32, 0.0_f32));
     use_resize_observer(host, move |entries, _| {
         if let Some(pane) = entries.last().map(|entry| entry.target()) {
-            size.set((pane.client_width() as f32, pane.client_height() as f32));
+            // The browser rounds these, and half a pixel too much would bring a scroll bar.
+            size.set((pane.client_width() as f32 - 1.0, pane.client_height() as f32 - 1.0));
         }
     });
 

@@ -68,7 +68,7 @@ pub(super) fn draw(canvas: &mut Canvas, all: &[Access], shot: Shot) {
         // A lesson's pane is low, and a chain without a credential is short enough for any.
         let is_wide = canvas.is_wide() || !shot.is_scene && access.credential.is_none();
         chain(canvas, access, &context, is_wide);
-        verdicts(canvas, access, &context);
+        verdicts(canvas, access, &context, shot.is_scene);
     }
 }
 
@@ -218,7 +218,7 @@ fn words(Permission { verb, resource, namespace }: &Permission) -> String {
     format!("{verb} {resource}{place}")
 }
 
-fn verdicts(canvas: &mut Canvas, access: &Access, context: &Context) {
+fn verdicts(canvas: &mut Canvas, access: &Access, context: &Context, is_scene: bool) {
     let (mut x, mut y) = (0.0, canvas.bottom + GAP);
     for (request, is_allowed) in &access.verdicts {
         let answer = match (is_allowed, access.is_authenticated) {
@@ -239,7 +239,8 @@ fn verdicts(canvas: &mut Canvas, access: &Access, context: &Context) {
             (x, y) = (0.0, canvas.bottom + GAP / 2.0);
         }
 
-        let card = Card::new(Tone::of(*is_allowed != is_unwanted)).says(text);
+        let tone = if is_scene || *is_allowed { Tone::of(*is_allowed != is_unwanted) } else { Tone::Rule };
+        let card = Card::new(tone).says(text);
         let area = card.at((x, y), width);
         canvas.rect("band", card.tone, area, 14.0);
         canvas.write(&card, area);

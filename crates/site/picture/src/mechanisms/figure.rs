@@ -114,10 +114,10 @@ fn shown(film: &Film) -> Option<&Facts> {
 fn nothing_of(query: &Query) -> String {
     let words = |objects: &Objects| match objects.name.as_deref() {
         None | Some("*") => ensemble::plural(&objects.kind),
-        Some(name) => format!("{} {name}", objects.kind),
+        Some(name) => format!("the {} {name}", objects.kind),
     };
-    let nodes = query.nodes.iter().map(|node| format!("node {node}"));
+    let nodes = query.nodes.iter().map(|node| format!("the node {node}"));
     let names: Vec<String> = query.objects.iter().map(words).chain(nodes).collect();
 
-    format!("Nothing here now. This picture shows: {}.", names.join(", "))
+    format!("This is where {} will appear.", crate::store::words::list(&names))
 }

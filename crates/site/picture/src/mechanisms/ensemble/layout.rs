@@ -1,7 +1,7 @@
 //! The sizes and the places of the boxes.
 
 use super::blocks::{Blocks, Column};
-use super::text::Text;
+use super::text::{Format, Text};
 use crate::layout::{Point, Rect};
 
 /// The room before the first column for the arrow of a request from outside the picture.
@@ -24,7 +24,7 @@ pub struct Layout<'a> {
     pub blocks: &'a Blocks<'a>,
     pub texts: &'a [Text],
     pub grid: Grid,
-    pub is_dense: bool,
+    pub format: Format,
 }
 
 /// The blocks of a column, placed from its corner.
@@ -58,12 +58,12 @@ impl Layout<'_> {
 
     /// The space between two blocks, and inside a frame.
     fn gap(&self) -> f32 {
-        if self.is_dense { 5.0 } else { 10.0 }
+        if self.format.is_dense { 5.0 } else { 10.0 }
     }
 
     /// The space between two columns.
     fn lane(&self) -> f32 {
-        if self.is_dense { 22.0 } else { 42.0 }
+        if self.format.is_dense { (self.format.width / 7.0).clamp(16.0, 56.0) } else { 42.0 }
     }
 
     fn size_of(&self, block: usize) -> Point {
@@ -89,7 +89,8 @@ impl Layout<'_> {
     /// A table, whose cells are as wide as their column and as high as their row.
     fn stack(&self, column: &Column) -> Stack {
         let has_frames = column.blocks.iter().any(|block| self.blocks.all[*block].can_hold());
-        let across = match (column.is_wired, has_frames) {
+        let has_chains = column.blocks.iter().any(|block| self.blocks.all[*block].columns.len() > 2);
+        let across = match (column.is_wired || has_chains, has_frames) {
             (true, _) => 1,
             (false, true) => self.grid.frames,
             (false, false) => self.grid.cards,
@@ -104,7 +105,9 @@ impl Layout<'_> {
 
             for (index, block) in row.iter().enumerate() {
                 let cell = Rect::new(x, y, width_at(index), height);
-                stack.cells.push((*block, cell));
+                let is_card_among_frames = has_frames && !self.blocks.all[*block].can_hold();
+                let own_height = if is_card_among_frames { sizes[index].1 } else { height };
+                stack.cells.push((*block, Rect::centered(cell.center(), cell.w, own_height)));
                 stack.size = (stack.size.0.max(cell.right()), cell.bottom());
                 x = cell.right() + self.gap();
             }

@@ -8,8 +8,8 @@ use geometry::{HEAD, arrowhead};
 use protocol::mechanisms::Trip;
 use protocol::objects::LinkState;
 
-/// How near a line passes a box that it has nothing to do with.
-const CLEARANCE: f32 = 2.5;
+/// How near a line passes a box that it has nothing to do with: if there is room, and otherwise.
+const CLEARANCES: [f32; 2] = [14.0, 2.5];
 
 pub fn draw(canvas: &mut Canvas, blocks: &Blocks, places: &[Rect]) {
     for tie in &blocks.ties {
@@ -84,10 +84,11 @@ pub fn course(blocks: &Blocks, places: &[Rect], from: usize, to: usize) -> Vec<P
     let mut between: Vec<Rect> = places.iter().copied().filter(|it| it.x > left && it.right() < right).collect();
     between.sort_by_key(|it| it.x as i32);
 
+    let bottom = places.iter().map(|it| it.bottom()).fold(0.0, f32::max) + super::RING;
     let mut points = vec![start, (left, start.1)];
     while let Some(&first) = between.first() {
         let column: Vec<Rect> = between.extract_if(.., |it| it.x < first.right()).collect();
-        let level = free_level(&column, end.1);
+        let level = free_level(&column, end.1, bottom);
         points.extend([(first.x, level), (column.iter().map(|it| it.right()).fold(0.0, f32::max), level)]);
     }
     points.extend([(right, end.1), end]);
@@ -95,10 +96,14 @@ pub fn course(blocks: &Blocks, places: &[Rect], from: usize, to: usize) -> Vec<P
 }
 
 /// The height nearest to the wanted one at which no box of a column is in the way.
-fn free_level(column: &[Rect], wanted: f32) -> f32 {
-    let is_free = |level: &f32| column.iter().all(|it| *level < it.y - 1.0 || *level > it.bottom() + 1.0);
-    let edges = column.iter().flat_map(|it| [it.y - CLEARANCE, it.bottom() + CLEARANCE]);
-    edges.chain([wanted]).filter(is_free).min_by_key(|level| (level - wanted).abs() as u32).unwrap_or(wanted)
+fn free_level(column: &[Rect], wanted: f32, bottom: f32) -> f32 {
+    let nearest = |clearance: f32| {
+        let is_free = |level: &f32| column.iter().all(|it| (it.y - level).max(level - it.bottom()) > clearance - 1.0);
+        let edges = column.iter().flat_map(|it| [it.y - clearance, it.bottom() + clearance]);
+        let levels = edges.chain([wanted]).filter(|level| (0.0..=bottom).contains(level));
+        levels.filter(is_free).min_by_key(|level| (level - wanted).abs() as u32)
+    };
+    CLEARANCES.into_iter().find_map(nearest).unwrap_or(wanted)
 }
 
 /// Each piece leaves and arrives level.

@@ -1,5 +1,5 @@
-//! The picture of the objects that a lesson names. It always fits its pane: it first gets smaller and denser, then folds
-//! long lists, and only then leaves out details.
+//! The picture of the objects that a lesson names. To fit its pane, it first gets smaller and denser, then folds
+//! long lists, and only then leaves out details. With more columns than a phone has room for, it scrolls.
 
 mod blocks;
 mod caption;
@@ -53,7 +53,7 @@ pub(super) fn draw(ensemble: &Ensemble, query: &Query, focus: &[Target], pane: P
     let plan = plan(ensemble, query, pane);
     let blocks = Blocks::of(ensemble, query, plan.limits);
     let texts = text::of(&blocks, plan.format);
-    let layout = Layout { blocks: &blocks, texts: &texts, grid: plan.grid, is_dense: plan.format.is_dense };
+    let layout = Layout { blocks: &blocks, texts: &texts, grid: plan.grid, format: plan.format };
 
     let (width, height) = layout.size();
     let mut canvas = Canvas::sized(width + 2.0 * RING, height + 2.0 * RING);
@@ -64,7 +64,7 @@ pub(super) fn draw(ensemble: &Ensemble, query: &Query, focus: &[Target], pane: P
         draw_block(&mut canvas, &blocks.all[index], text, places[index], highlighted.contains(&index));
     }
     lines::draw(&mut canvas, &blocks, &places);
-    (canvas, plan.scale)
+    (canvas, plan.scale.max(LEGIBLE))
 }
 
 /// The largest drawing with the first limits, and the first arrangement of frames, that leave it legible.
@@ -86,7 +86,7 @@ fn plan(ensemble: &Ensemble, query: &Query, pane: Pane) -> Plan {
                     break;
                 }
                 for grid in Grid::CARDS.map(|cards| Grid { cards, frames }) {
-                    let (width, height) = Layout { blocks: &blocks, texts, grid, is_dense: format.is_dense }.size();
+                    let (width, height) = Layout { blocks: &blocks, texts, grid, format: *format }.size();
                     let scale = pane.scale_for((width + 2.0 * RING, height + 2.0 * RING));
                     if scale > best.scale {
                         best = Plan { limits, format: *format, grid, scale };

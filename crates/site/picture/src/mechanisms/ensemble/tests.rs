@@ -44,7 +44,7 @@ fn assert_is_tidy(ensemble: &Ensemble, size: Point) {
     let Plan { limits, format, grid, scale } = plan(ensemble, &query, Pane::new(size));
     let blocks = Blocks::of(ensemble, &query, limits);
     let texts = text::of(&blocks, format);
-    let places = Layout { blocks: &blocks, texts: &texts, grid, is_dense: format.is_dense }.places((RING, RING));
+    let places = Layout { blocks: &blocks, texts: &texts, grid, format }.places((RING, RING));
     assert!(scale >= LEGIBLE, "{} objects have the scale {scale} in {size:?}", ensemble.items.len());
 
     let pane = Rect::new(0.0, 0.0, size.0 / scale, size.1 / scale);

@@ -18,7 +18,7 @@ const ROOMY_MIN: f32 = 120.0;
 #[derive(Clone, Copy)]
 pub struct Format {
     /// The longest line in a frame, and in a card outside all frames, which has more height to spare.
-    width: f32,
+    pub width: f32,
     width_outside: f32,
     /// Whether all phrases after the name share their lines.
     is_flowing: bool,
@@ -28,12 +28,13 @@ pub struct Format {
 
 impl Format {
     /// The best one first.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self { is_flowing: false, ..Self::roomy(250.0, 250.0) },
         Self::roomy(320.0, 320.0),
         Self::roomy(320.0, 170.0),
         Self::roomy(200.0, 200.0),
         Self::roomy(150.0, 150.0),
+        Self::dense(460.0, 170.0),
         Self::dense(460.0, 360.0),
         Self::dense(320.0, 170.0),
         Self::dense(220.0, 125.0),
@@ -77,6 +78,7 @@ pub fn of(blocks: &Blocks, format: Format) -> Vec<Text> {
 
         let format = match (block.can_hold(), block.parent) {
             (true, _) if !format.is_flowing => Format::ALL[1],
+            (true, _) if block.columns.len() > 1 => Format { width: 2.0 * format.width, ..format },
             (false, None) => Format { width: format.width_outside, ..format },
             _ => format,
         };
