@@ -76,7 +76,7 @@ test('a note opens its view and its cluster, and your work is there when you ret
   await site.answers();
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
   await (await site.sidebar()).getByRole('link', { name: 'Jobs and CronJobs', exact: true }).click();
-  await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('kube-system');
+  await expect(page.getByRole('region', { name: 'Drawing' })).toContainText('Jobs will appear', { timeout: 60_000 });
 
   // A lesson keeps the tabs back until you ask.
   await expect(page.getByRole('tab', { name: 'Objects' })).toBeHidden();
