@@ -36,7 +36,7 @@ fn role(part: &Part) -> Role {
 }
 
 /// The started components, and the others where the names of the machines suggest them.
-fn planned(nodes: Nodes, started: &[(u32, Part)]) -> Vec<(u32, Part)> {
+pub(crate) fn planned(nodes: Nodes, started: &[(u32, Part)]) -> Vec<(u32, Part)> {
     let is_called = |index: u32, prefixes: &[&str]| prefixes.iter().any(|prefix| nodes.name(index).starts_with(prefix));
     let has_control_plane =
         |index: &u32| started.iter().any(|(machine, part)| machine == index && role(part) > Role::Worker);

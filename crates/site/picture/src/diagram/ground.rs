@@ -38,8 +38,12 @@ impl Ground {
         Self { size, nodes, members: member_names(beginning, members), started, assembled, cast: None }
     }
 
-    /// Whether a part exists yet, which is only in question in the essay.
+    /// Whether a part exists yet, which is only in question in the essay and on plain machines.
     pub(super) fn has(&self, part: &Part) -> bool {
+        if self.nodes.is_plain() && matches!(part, Part::Process(..) | Part::Member(_)) {
+            return self.started.iter().any(|(_, started)| is_meant(part, started));
+        }
+
         let Some(assembled) = &self.assembled else { return true };
         match part {
             Part::Node(node) => node == Nodes::FIRST || assembled.contains(&Program::Kubelet.on(node)),

@@ -12,7 +12,7 @@ mod tests;
 pub use ground::{Beginning, Ground};
 pub use sight::Sight;
 
-use crate::layout::{Agents, Density, EDGE, Picture, Wants};
+use crate::layout::{Agents, Density, EDGE, Picture, Wants, ZOOM_MIN};
 use crate::objects::band::{Band, Budget, ROW};
 use crate::objects::choice::{self, Choice};
 use crate::pods::{Census, Contents, Filling, Homes, ONE_ROW, is_own};
@@ -95,8 +95,8 @@ impl Planner {
         };
 
         let mut picture = self.picture(share.wants);
-        // Beside a lesson, it shrinks instead of scrolling, except on a phone, where it would be illegible.
-        if self.ground.cast.is_some() && picture.is_wide() && sight.unfolded.is_empty() {
+        // Beside a lesson, it shrinks instead of scrolling, as long as it stays legible.
+        if self.ground.cast.is_some() && picture.height * ZOOM_MIN <= self.ground.size.1 {
             picture.is_long = false;
         }
 

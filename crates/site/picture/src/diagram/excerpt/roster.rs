@@ -34,7 +34,7 @@ pub struct Roster {
 
 impl Roster {
     pub fn new(ground: &Ground) -> Option<Self> {
-        let cast = ground.cast.as_ref().filter(|cast| !cast.targets.is_empty() && !ground.nodes.is_plain())?;
+        let cast = ground.cast.as_ref().filter(|cast| !cast.targets.is_empty())?;
         let (mut parts, mut kinds) = (Vec::new(), Vec::new());
         for target in &cast.targets {
             match target {
@@ -54,7 +54,7 @@ impl Roster {
         let (mut control_plane, mut nodes) = (Vec::new(), Vec::new());
         for name in node_names(ground.nodes) {
             let is_framed = framed.contains(&name);
-            let mut own = components_on(ground.nodes, &name);
+            let mut own = components_on(ground, &name);
             own.retain(|part| (is_framed || !is_agent(part)) && parts.iter().any(|said| is_meant(said, part)));
 
             let is_alone = is_framed && framed.len() == 1 && Nodes::is_control_plane(&name);
@@ -102,14 +102,23 @@ fn framed_nodes(ground: &Ground, parts: &[Part], has_pods: bool, has_all_workers
     let named: Vec<&str> = on_nodes.filter_map(Part::node).collect();
     let has_workers = has_all_workers || named.is_empty() && (has_pods || parts.iter().any(is_agent));
 
-    let is_worker = |name: &str| !Nodes::is_control_plane(name) && ground.has(&Part::Node(name.into()));
+    let is_worker =
+        |name: &str| components_on(ground, name).iter().all(is_agent) && ground.has(&Part::Node(name.into()));
     node_names(ground.nodes).filter(|name| named.contains(&name.as_str()) || has_workers && is_worker(name)).collect()
 }
 
 /// From left to right, as in the whole diagram.
-fn components_on(nodes: Nodes, name: &str) -> Vec<Part> {
+fn components_on(ground: &Ground, name: &str) -> Vec<Part> {
+    let nodes = ground.nodes;
     let mut parts = Vec::new();
-    if Nodes::is_control_plane(name) {
+    if nodes.is_plain() {
+        for (machine, part) in crate::machines::planned(nodes, &ground.started) {
+            if nodes.name(machine) == name && !is_agent(&part) {
+                parts.push(part);
+            }
+        }
+        parts.sort_by_key(|part| part.member().is_some());
+    } else if Nodes::is_control_plane(name) {
         let programs = [Program::ControllerManager, Program::Scheduler, Program::ApiServer];
         parts.extend(programs.map(|program| nodes.part(program, name)));
         parts.push(Part::Member(name.into()));

@@ -72,3 +72,15 @@ fn a_pod_that_finds_no_node_gets_a_place() {
     let rooms = plan(&showing("pods"), &scene, ground(LAPTOP)).rooms;
     assert!(rooms.iter().any(|filling| filling.room.node.is_empty() && filling.slots.len() == 1));
 }
+
+#[test]
+fn on_plain_machines_what_has_not_run_yet_is_an_outline() {
+    let server = Program::ApiServer.on("control");
+    let nodes = Nodes::plain("control,node-a").unwrap();
+    let ground = Ground { nodes, started: vec![(0, server.clone())], ..ground(LAPTOP) };
+    let picture = plan(&showing("kube-apiserver, kubelet"), &Scene::default(), ground).picture;
+
+    let outlines: Vec<&Part> = picture.outlines.iter().map(|outline| &outline.part).collect();
+    assert!(picture.find(&server).is_some());
+    assert_eq!(outlines, [&Program::Kubelet.on("node-a")]);
+}
