@@ -19,9 +19,9 @@ pub fn stop_at(root: &Element, button: &Element) {
 /// Gives the diagram a tab stop if it has none, because it is new or its pod is gone.
 pub fn keep_a_stop(root: &Element) {
     if dom::query(root, STOP).is_none()
-        && let Some(learner) = dom::query(root, "[data-component=learner]")
+        && let Some(first) = dom::query(root, "[data-component=learner]").or_else(|| dom::query(root, BUTTONS))
     {
-        dom::set(&learner, "tabindex", "0");
+        dom::set(&first, "tabindex", "0");
     }
 }
 
