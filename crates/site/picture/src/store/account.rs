@@ -21,6 +21,8 @@ pub(super) struct Account {
     pub marks: Vec<KeyMark>,
     /// Whether the command concerns more keys than have marks.
     pub has_unlisted_keys: bool,
+    /// How many keys it has deleted.
+    pub deleted_count: u64,
     /// The key with which the command has joined a queue.
     pub claimed_key: Option<Vec<u8>>,
     /// Whether the command has read keys without their values.

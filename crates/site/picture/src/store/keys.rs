@@ -182,6 +182,7 @@ fn mark(view: &KeysView, operation: &Operation, revision: i64, account: &mut Acc
         Operation::Delete { deleted, count, .. } => {
             account.marks.extend(deleted.iter().map(|version| KeyMark::deleted(version, "deleted")));
             account.has_unlisted_keys |= *count > deleted.len() as u64;
+            account.deleted_count += *count;
         }
         Operation::Read(Read { span: Span::Key(key), count: 0, .. }) => account.marks.push(not_found(key)),
         Operation::Read(read) => mark_read(view, read, revision, account),

@@ -217,6 +217,10 @@ fn place_marks(lines: &mut Vec<Line>, account: &Account) {
         }
     }
 
+    if absent_count == ABSENT_MAX && hidden.is_empty() && account.prefix.is_empty() {
+        count_further_deletions(lines, account.deleted_count.saturating_sub(ABSENT_MAX as u64));
+    }
+
     for line in lines.iter_mut().filter(|line| matches!(line.kind, LineKind::Folder { .. } | LineKind::Omitted { .. }))
     {
         let mut inside: Vec<&KeyMark> =
@@ -226,6 +230,16 @@ fn place_marks(lines: &mut Vec<Line>, account: &Account) {
 
         let is_countable = !account.has_unlisted_keys && inside.iter().all(|other| other.mark.text == *text);
         line.add(Mark::new(*tone, if is_countable { format!("{text}: {}", inside.len()) } else { text.clone() }));
+    }
+}
+
+/// Adds a line for the deleted keys that have no rows.
+fn count_further_deletions(lines: &mut Vec<Line>, keys: u64) {
+    let last = lines.iter().rposition(|line| matches!(line.kind, LineKind::Absent { .. }));
+    if let Some(last) = last.filter(|_| keys > 0) {
+        let mut line = Line::new(&lines[last].key, lines[last].depth, LineKind::Omitted { keys });
+        line.add(Mark::new(Tone::Delete, "deleted too"));
+        lines.insert(last + 1, line);
     }
 }
 

@@ -114,6 +114,14 @@ fn deleted_and_missing_keys_keep_their_place_in_the_order() {
 }
 
 #[test]
+fn a_long_deletion_counts_the_keys_that_have_no_row() {
+    let deleted = (10..30).map(|number| version(&format!("b{number}"), "old", 4)).collect();
+    let delete = Operation::Delete { span: Span::Prefix("b".into()), deleted, count: 50 };
+    let lines = lines(&after(Action::Keys(delete), Progress::Done(9)));
+    assert_eq!(lines[14..17], ["-b21 [deleted]", "+38 [deleted too]", "end of the prefix"]);
+}
+
+#[test]
 fn a_write_is_only_marked_where_it_has_happened() {
     let write = || Action::Keys(put("color", "blue"));
     assert_eq!(lines(&after(write(), Progress::Done(9)))[2], "color [written]");
