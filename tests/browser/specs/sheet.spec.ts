@@ -105,7 +105,7 @@ async function* playLab(site: Site, path: string) {
 function returnToTask() {
   const buttons = [...document.querySelectorAll<HTMLButtonElement>('.lent button')];
   buttons.find((button) => button.textContent?.trim() === 'Back to your cluster')?.click();
-  document.querySelector(':is(.note-step, .lab-page) .task-bar')?.scrollIntoView({ block: 'center' });
+  document.querySelector(':is(.note-step, .lab-page) .task-bar')?.scrollIntoView({ block: 'end' });
 
   // A phone has the picture above the console.
   document.querySelector<HTMLElement>('#tab-pane-console[aria-selected=false]')?.click();
