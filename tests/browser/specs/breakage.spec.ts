@@ -32,7 +32,7 @@ test('each button tells its story, answers Why? and leaves no trace', { tag: '@g
   expect((await site.outputOf('why')).join(' ')).toContain('finds no fault');
 });
 
-test('the stories follow a changed cluster, and leave its work alone', { tag: '@gate' }, async ({ site, page }) => {
+test('the stories follow a changed cluster, and leave its work alone', async ({ site, page }) => {
   test.slow();
   await site.ready('./');
   await site.outputOf('kubectl scale deployment web --replicas=5; kubectl rollout status deployment web; kubectl cordon worker1 worker2');

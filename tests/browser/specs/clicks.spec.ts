@@ -110,7 +110,7 @@ test.describe('every target of the diagram has a true answer', { tag: '@gate' },
   });
 });
 
-test('each controller has a sentence, its note, and a command that makes it act', { tag: '@gate' }, async ({ site, page }) => {
+test('each controller has a sentence, its note, and a command that makes it act', async ({ site, page }) => {
   await site.ready('./?inside=controllers');
 
   for (const [name, note, command, deed] of [

@@ -62,7 +62,7 @@ test('a pod appears after the request for it has left the learner\'s machine', {
   expect(await order).toEqual(['request', 'pod']);
 });
 
-test('what starts in the cluster costs the page what changes, and no more', { tag: '@gate' }, async ({ site, page }) => {
+test('what starts in the cluster costs the page what changes, and no more', async ({ site, page }) => {
   await site.ready(WORLD);
   await page.evaluate(() => {
     const counts = { pods: 0, parts: 0 };

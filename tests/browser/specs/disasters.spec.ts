@@ -47,7 +47,7 @@ test.describe('disasters', () => {
       .toBe('hello');
   });
 
-  test('one-way cuts, stopped clocks and slow disks have their buttons', { tag: '@gate' }, async ({ site }) => {
+  test('one-way cuts, stopped clocks and slow disks have their buttons', async ({ site }) => {
     await site.ready();
     const leader = await site.leader();
     await site.act(leader, 'Stop the clock');

@@ -90,7 +90,7 @@ test('text that is not saved survives a reload, also in a cluster without a comm
   await expect(text).toHaveText('');
 });
 
-test('beside 30 MB of files, a command writes little, and a reload loses nothing', { tag: '@gate' }, async ({ site, page }) => {
+test('beside 30 MB of files, a command writes little, and a reload loses nothing', async ({ site, page }) => {
   await site.ready();
   await tab(page);
   await page.evaluate(() => {

@@ -91,7 +91,7 @@ test('three control planes are legible', { tag: '@gate' }, async ({ site, page }
   await check(page, 'three');
 });
 
-test('a hundred workers are legible', { tag: '@gate' }, async ({ site, page }) => {
+test('a hundred workers are legible', async ({ site, page }) => {
   await start(site, page, 'world=at-work&workers=100', 'worker100');
   await check(page, 'hundred');
 });

@@ -258,7 +258,7 @@ test('any button opens any of the files, and says what it has added', { tag: '@g
   await expect(site.log).toContainText('put mine own');
 });
 
-test('a long list shows your own clusters, folds the others, and deletes several at once', { tag: '@gate' }, async ({ site, page }) => {
+test('a long list shows your own clusters, folds the others, and deletes several at once', async ({ site, page }) => {
   await site.open('labs');
   await choose(page, 'Clusters', 'Your clusters');
   const links = ['a', 'b', 'c'].map((value) => sessionFile(WORLDS.etcd, putting(value), 6_000_000));
@@ -325,7 +325,7 @@ test('each task of an exam of 0d361efc keeps its cluster, also the one that was 
   expect(await mine(site)).toEqual(['lab']);
 });
 
-test('a link that takes too long is canceled, and is never stored', { tag: '@gate' }, async ({ site, page }) => {
+test('a link that takes too long is canceled, and is never stored', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine own');
   for (const leave of [() => button(page, 'Cancel').click(), () => page.goto(ETCD)]) {

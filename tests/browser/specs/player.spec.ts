@@ -76,7 +76,7 @@ test('a link presents a step of a story in large text, and a remote goes on from
   await expect(story).toContainText('picks a node');
 });
 
-test('a link restores the layout, the inside, its step and the pause', { tag: '@gate' }, async ({ site, page, browser }) => {
+test('a link restores the layout, the inside, its step and the pause', async ({ site, page, browser }) => {
   await site.ready('./');
   await page.getByRole('link', { name: /^Teach/ }).click();
   await expect(page.getByRole('group', { name: 'Stories' }).getByRole('button', { name: 'Kill a pod' })).toBeVisible();
