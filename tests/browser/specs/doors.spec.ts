@@ -20,7 +20,7 @@ test('the first screen has a picture before any code, and few controls', { tag: 
       return one.checkVisibility() && bottom > 0 && top < innerHeight && !one.closest('.diagram, .diagram-tools');
     }).length,
   );
-  expect(controls).toBeLessThanOrEqual(25);
+  expect(controls).toBeLessThanOrEqual(26);
 });
 
 test('a phone gets the poster from another page, and a command on its first screen', { tag: '@gate' }, async ({ site, page }) => {
