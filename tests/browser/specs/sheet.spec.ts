@@ -69,7 +69,7 @@ async function* playNote(site: Site, path: string) {
   const { page } = site;
   await turnTo(page, `${path}#one-page`);
 
-  const steps = await page.locator('.note-step').elementHandles();
+  const steps = await page.$$('.note-step');
   if (steps.length === 0) {
     await site.answers();
     yield 'start';
