@@ -144,7 +144,7 @@ test("run blocks in a lab's text and hints have the session's values", async ({ 
   await expect(frame.getByRole('log')).toContainText('hint 42');
 });
 
-test('a tutorial gets its manifest, Run buttons, a live figure and run()', { tag: '@gate' }, async ({ page, baseURL, site: _ }) => {
+test('a tutorial gets its manifest, Run buttons, a live figure and run()', async ({ page, baseURL, site: _ }) => {
   files.set('/app.yaml', 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: menu\ndata:\n  price: $5\n');
   await publish(page, `${script(baseURL)}
     <pre><code class="language-console">$ kubectl get configmap menu \\\n  -o jsonpath={.data.price}\nnot a command</code></pre>

@@ -52,13 +52,13 @@ test('the stories follow a changed cluster, and leave its work alone', async ({ 
   await expect(button(page, 'Bring it back')).toBeVisible();
 });
 
-test('a first visit has traffic, which does not count as work', { tag: '@gate' }, async ({ site, page }) => {
+test('a first visit has traffic, which does not count as work', async ({ site, page }) => {
   await site.open('./');
   await expect(page.getByRole('group', { name: 'Timeline' })).toContainText('answered requests', SLOW);
   expect(await page.evaluate(() => localStorage.getItem('kubarium.current'))).toBeNull();
 });
 
-test('the next page gets a cluster that works', { tag: '@gate' }, async ({ site, page }) => {
+test('the next page gets a cluster that works', async ({ site, page }) => {
   await site.ready('./');
   await press(page, 'etcd');
   await next(card(page));
@@ -68,7 +68,7 @@ test('the next page gets a cluster that works', { tag: '@gate' }, async ({ site,
   expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
 });
 
-test('on a phone, an inside tells what happens without it, with caption and picture in view', { tag: '@gate' }, async ({ site, page }) => {
+test('on a phone, an inside tells what happens without it, with caption and picture in view', async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('./?inside=scheduler');
   await button(page, 'What happens without it?').click(SLOW);

@@ -81,11 +81,11 @@ const compare = (answers: string[], reference: string) => expect(`${answers.join
 
 test.use({ contextOptions: { reducedMotion: 'reduce' } });
 
-test.describe('every target of the diagram has a true answer', { tag: '@gate' }, () => {
+test.describe('every target of the diagram has a true answer', () => {
   test.use({ viewport: { width: 1600, height: 1100 } });
   test.slow();
 
-  test('in a healthy cluster', async ({ site }) => {
+  test('in a healthy cluster', { tag: '@gate' }, async ({ site }) => {
     await site.open('./');
     await expect(site.page.locator('.diagram [data-component="Deployment web"]')).toBeVisible({ timeout: 120_000 });
     compare(await clickEverything(site), 'clicks-healthy.txt');
@@ -136,7 +136,7 @@ test('each controller has a sentence, its note, and a command that makes it act'
   await expect(site.log).not.toContainText(/error/i);
 });
 
-test('beside the architecture, each inside fits and is about the application', { tag: '@gate' }, async ({ site, page }) => {
+test('beside the architecture, each inside fits and is about the application', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 700 });
   await site.open('notes/cluster-architecture');
   await expect(site.component('kube-scheduler')).toBeVisible({ timeout: 120_000 });

@@ -41,7 +41,7 @@ test('a command is replayed as a story, and the diagram shows each moment', { ta
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
 });
 
-test('a pod appears after the request for it has left the learner\'s machine', { tag: '@gate' }, async ({ site, page }) => {
+test('a pod appears after the request for it has left the learner\'s machine', async ({ site, page }) => {
   await site.ready(WORLD);
   await expect(page.getByRole('button', MACHINE)).toBeVisible();
   const order = page.evaluate(
@@ -89,7 +89,7 @@ test('what starts in the cluster costs the page what changes, and no more', asyn
   expect(parts).toBe(0);
 });
 
-test('a link leads to a step of a followed command, with the whole page for diagram and caption', { tag: '@gate' }, async ({ site, page, context }) => {
+test('a link leads to a step of a followed command, with the whole page for diagram and caption', async ({ site, page, context }) => {
   await site.ready(WORLD);
   await site.run('kubectl create deployment api --image=nginx --replicas=2');
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
@@ -124,7 +124,7 @@ test('a link leads to a step of a followed command, with the whole page for diag
   await room.close();
 });
 
-test('an arrow says what it carried, and a switch cuts the power of a node', { tag: '@gate' }, async ({ site, page }) => {
+test('an arrow says what it carried, and a switch cuts the power of a node', async ({ site, page }) => {
   await site.ready(WORLD);
   await site.outputOf('kubectl run solo --image=nginx');
   await button(page, 'Explain the arrows').press('Enter');
@@ -141,7 +141,7 @@ test('an arrow says what it carried, and a switch cuts the power of a node', { t
   await expect(site.component('worker2')).not.toContainText('no power');
 });
 
-test('the console ends with the power of the first node, and returns with it', { tag: '@gate' }, async ({ site, page }) => {
+test('the console ends with the power of the first node, and returns with it', async ({ site, page }) => {
   await site.ready(WORLD);
   await site.outputOf('echo kept > file');
   await button(page, 'Switch controlplane off').click();

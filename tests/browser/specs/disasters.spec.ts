@@ -9,7 +9,7 @@ function member(name: string, client: number, peer: number, more: string): strin
 }
 
 test.describe('disasters', () => {
-  test('a terminal of its own for a server, and one to work in', { tag: '@gate' }, async ({ site, page }) => {
+  test('a terminal of its own for a server, and one to work in', async ({ site, page }) => {
     await site.ready();
     await site.run(member('lone', 12379, 12380, ''));
     await expect(site.log).toContainText('ready to serve client requests', { timeout: 30_000 });
@@ -66,7 +66,7 @@ test.describe('disasters', () => {
     await expect.poll(() => site.outputOf(`etcdctl ${ALL_ENDPOINTS} put quick disk`)).toContain('OK');
   });
 
-  test('a database with zeros in it keeps a member from starting', { tag: '@gate' }, async ({ site }) => {
+  test('a database with zeros in it keeps a member from starting', async ({ site }) => {
     await site.ready();
     await site.act('etcd-1', 'Kill');
     await site.outputOf('dd if=/dev/zero of=/var/lib/etcd/etcd-1.etcd/member/snap/db bs=4096 count=2 2>/dev/null');

@@ -23,7 +23,7 @@ test('the first screen has a picture before any code, and few controls', { tag: 
   expect(controls).toBeLessThanOrEqual(26);
 });
 
-test('a phone gets the poster from another page, and a command on its first screen', { tag: '@gate' }, async ({ site, page }) => {
+test('a phone gets the poster from another page, and a command on its first screen', async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   const come = await hold(page, /start-worker/);
   await site.open('learn');
@@ -42,7 +42,7 @@ test('a phone gets the poster from another page, and a command on its first scre
   await expect(site.log.getByText('OK', { exact: true })).toBeVisible();
 });
 
-test('a press before the code has loaded is remembered', { tag: '@gate' }, async ({ site, page }) => {
+test('a press before the code has loaded is remembered', async ({ site, page }) => {
   const come = await hold(page, /site.*\.wasm/);
   await hold(page, /story-pod\.json/);
   await page.goto('', { waitUntil: 'domcontentloaded' });
@@ -52,7 +52,7 @@ test('a press before the code has loaded is remembered', { tag: '@gate' }, async
   await expect(site.log).toContainText(/pod "web-\S+" deleted/, { timeout: 60_000 });
 });
 
-test('the anchors of the tour still work on the front page, and Back returns to your place', { tag: '@gate' }, async ({ site, page }) => {
+test('the anchors of the tour still work on the front page, and Back returns to your place', async ({ site, page }) => {
   await site.ready('#step-5');
   await expect(page.getByRole('heading', { name: 'Stop a worker' })).toBeInViewport();
   await (await site.sidebar()).getByRole('link', { name: 'Pods', exact: true }).click();
@@ -67,7 +67,7 @@ test('the anchors of the tour still work on the front page, and Back returns to 
   await expect(heading).toBeInViewport();
 });
 
-test('a note opens its view and its cluster, and your work is there when you return', { tag: '@gate' }, async ({ site, page }) => {
+test('a note opens its view and its cluster, and your work is there when you return', async ({ site, page }) => {
   await site.open('');
   await expect(site.input).toBeEditable();
   await door(page, 'Learn').click();
@@ -88,7 +88,7 @@ test('a note opens its view and its cluster, and your work is there when you ret
   await expect(site.log).toContainText('member list');
 });
 
-test('the address decides the cluster and the view, whichever way you come', { tag: '@gate' }, async ({ site, page }) => {
+test('the address decides the cluster and the view, whichever way you come', async ({ site, page }) => {
   await site.ready('./');
   await site.outputOf('etcdctl put greeting hello');
   await door(page, 'etcdctl').click();
@@ -106,7 +106,7 @@ test('the address decides the cluster and the view, whichever way you come', { t
   await expect(page.locator('#view-etcd')).toBeHidden();
 });
 
-test('a page without a cluster starts none, and the front page has its own', { tag: '@gate' }, async ({ site, page }) => {
+test('a page without a cluster starts none, and the front page has its own', async ({ site, page }) => {
   await site.ready();
   await site.open('labs');
   await expect(page.getByText(/\d+ solved$/)).toBeVisible();
@@ -116,7 +116,7 @@ test('a page without a cluster starts none, and the front page has its own', { t
   await expect(site.log).toContainText(/pod "web-\S+" deleted/, { timeout: 60_000 });
 });
 
-test('the Playground shows the application of the manifest in its editor, also during a lab', { tag: '@gate' }, async ({ site, page }) => {
+test('the Playground shows the application of the manifest in its editor, also during a lab', async ({ site, page }) => {
   await site.open('labs/first-steps');
   await labIsReady(page);
   await site.answers();

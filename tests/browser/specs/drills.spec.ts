@@ -76,7 +76,7 @@ test('a drill says so if the storage is full, and starts no Kubernetes for etcdc
   expect(requested.join()).not.toContain('cluster-kubernetes');
 });
 
-test('a drill stays recorded if another tab writes its progress at the same instant', { tag: '@gate' }, async ({ page, context }) => {
+test('a drill stays recorded if another tab writes its progress at the same instant', async ({ page, context }) => {
   await remember(page, 'keys/get');
   await page.goto('drills#keys/get');
   const [key] = await task(page, /^Read the key/);

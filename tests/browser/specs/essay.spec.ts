@@ -47,7 +47,7 @@ test.describe('on a phone', () => {
   });
 });
 
-test('a chapter opens in its state, leads to the next, and is ticked off on Learn', { tag: '@gate' }, async ({ site, page }) => {
+test('a chapter opens in its state, leads to the next, and is ticked off on Learn', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.open(`${ESSAY}#chapter-etcd-remembers-what-should-run`);
   const headings = page.locator('.chapter').getByRole('heading', { level: 2 });

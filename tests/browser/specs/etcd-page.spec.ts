@@ -2,7 +2,7 @@
 import { next, player, playToEnd } from '../support/player';
 import { button, expect, test, violations } from '../support/site';
 
-test('the etcd playground tells a story without loading Kubernetes', { tag: '@gate' }, async ({ site, page }) => {
+test('the etcd playground tells a story without loading Kubernetes', async ({ site, page }) => {
   const requested: string[] = [];
   page.context().on('request', (request) => requested.push(request.url()));
   await site.ready('etcd');
@@ -71,7 +71,7 @@ test('a line that waits for a story is at the prompt after a reload', async ({ s
   await expect(site.input).toHaveValue('etcdctl put mine 1');
 });
 
-test('in a lab with only etcd, Follow shows the members, and then the keys again', { tag: '@gate' }, async ({ site, page }) => {
+test('in a lab with only etcd, Follow shows the members, and then the keys again', async ({ site, page }) => {
   await site.open('labs/first-steps');
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
   await site.answers();
@@ -86,7 +86,7 @@ test('in a lab with only etcd, Follow shows the members, and then the keys again
   await expect(sentence).toBeInViewport();
 });
 
-test('a restore puts its chain in sight, with the broken link', { tag: '@gate' }, async ({ site, page }) => {
+test('a restore puts its chain in sight, with the broken link', async ({ site, page }) => {
   await site.ready('notes/restore-a-control-plane');
   await site.outputOf('etcdutl snapshot restore /opt/backup.db --data-dir /var/lib/etcd-new');
   const broken = page.locator('.restore-chain .is-broken:visible');
@@ -100,7 +100,7 @@ test('a restore puts its chain in sight, with the broken link', { tag: '@gate' }
   await expect(broken).toHaveCount(0);
 });
 
-test('a watch offers a second terminal, in which a wide table scrolls', { tag: '@gate' }, async ({ site, page }) => {
+test('a watch offers a second terminal, in which a wide table scrolls', async ({ site, page }) => {
   await site.ready('etcd');
   await site.run('etcdctl --endpoints=$ENDPOINTS watch color');
   await button(page, 'Open a second terminal').click({ timeout: 30_000 });
@@ -131,7 +131,7 @@ test('a click cuts a link, and another one repairs it', { tag: '@gate' }, async 
   await expect(button(page, 'Cut the link between etcd-0 and etcd-1')).toBeVisible();
 });
 
-test('the etcd playground starts the release that you choose, and keeps it', { tag: '@gate' }, async ({ site, page }) => {
+test('the etcd playground starts the release that you choose, and keeps it', async ({ site, page }) => {
   const release = (name: string) => page.getByRole('group', { name: 'Release of etcd' }).getByRole('button', { name });
   await site.ready('etcd');
   await expect(release('3.6')).toHaveAttribute('aria-pressed', 'true');
@@ -150,7 +150,7 @@ test('the etcd playground starts the release that you choose, and keeps it', { t
   await expect(release('3.3')).toHaveAttribute('aria-pressed', 'true');
 });
 
-test('the front page and the Playground lead to the etcd playground, and that leads on', { tag: '@gate' }, async ({ page }) => {
+test('the front page and the Playground lead to the etcd playground, and that leads on', async ({ page }) => {
   for (const [path, onward, address] of [
     ['', 'Learn etcd step by step', /tracks\/etcd$/],
     ['playground', 'Do the etcdctl drills', /drills#etcdctl$/],
@@ -164,7 +164,7 @@ test('the front page and the Playground lead to the etcd playground, and that le
   }
 });
 
-test('a line of a cheat sheet has its output, and leads to its drill', { tag: '@gate' }, async ({ page }) => {
+test('a line of a cheat sheet has its output, and leads to its drill', async ({ page }) => {
   await page.goto('docs/etcdctl-cheat-sheet');
   await expect(page.locator('#shell')).toHaveCount(0);
   const line = page.locator('[id="leases/lease-grant"]');
@@ -175,7 +175,7 @@ test('a line of a cheat sheet has its output, and leads to its drill', { tag: '@
   await expect(page.locator('.drills')).toContainText('Create a lease', { timeout: 60_000 });
 });
 
-test('a report quotes its tip, and has the session only if you agree', { tag: '@gate' }, async ({ site, page }) => {
+test('a report quotes its tip, and has the session only if you agree', async ({ site, page }) => {
   await site.ready('etcd');
   await expect(button(page, 'Explain')).toBeAttached({ timeout: 30_000 });
   await site.run('etcdctl get a --prefx');

@@ -5,7 +5,7 @@ import { button, excess, expect, Site, test, violations } from '../support/site'
 
 const outcome = (name: string | RegExp) => ({ level: 2, name });
 
-test('an exam keeps the work on each task, and scores the final state, whatever a second tab does', { tag: '@gate' }, async ({ site, page, context }) => {
+test('an exam keeps the work on each task, and scores the final state, whatever a second tab does', async ({ site, page, context }) => {
   test.slow();
   // With a pool of two tasks, the test knows what is drawn.
   let fetches = 0;

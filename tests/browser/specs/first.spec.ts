@@ -4,7 +4,7 @@ import type { Page } from '@playwright/test';
 
 const pods = (page: Page) => page.getByRole('button', { name: /^pod default\/web-[\w-]+, Running$/ });
 
-test('the first page shows a cluster at work, and the tour can be walked', { tag: '@gate' }, async ({ site, page }) => {
+test('the first page shows a cluster at work, and the tour can be walked', async ({ site, page }) => {
   await site.ready('tour');
   await expect(pods(page)).toHaveCount(3);
   const listed = await site.outputOf('kubectl get pods --no-headers');
@@ -24,7 +24,7 @@ test('the first page shows a cluster at work, and the tour can be walked', { tag
   expect(names.match(/pod\/web-/g)).toHaveLength(3);
 });
 
-test('etcd dies and comes back while the pods run on', { tag: '@gate' }, async ({ site }) => {
+test('etcd dies and comes back while the pods run on', async ({ site }) => {
   await site.ready('tour');
   await site.act('etcd controlplane', 'Kill');
   await site.outputOf('until kubectl get pods > pods 2> /dev/null; do sleep 1; done');
@@ -42,7 +42,7 @@ test('a shell in a container shows what is typed there', { tag: '@gate' }, async
   await site.answers();
 });
 
-test('a block runs in the cluster of its page, wherever you came from', { tag: '@gate' }, async ({ site, page }) => {
+test('a block runs in the cluster of its page, wherever you came from', async ({ site, page }) => {
   await site.ready();
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
   // Only other people's pages link to the tour.
@@ -52,7 +52,7 @@ test('a block runs in the cluster of its page, wherever you came from', { tag: '
   await expect(site.log).toContainText(/web-\S+ +1\/1 +Running/, { timeout: 60_000 });
 });
 
-test('a cluster without the application of the tour is offered it', { tag: '@gate' }, async ({ site, page }) => {
+test('a cluster without the application of the tour is offered it', async ({ site, page }) => {
   await site.ready('tour');
   await newCluster(page, /^Kubernetes/);
   const block = page.locator('.run').first();
@@ -65,7 +65,7 @@ test('a cluster without the application of the tour is offered it', { tag: '@gat
   await expect(pods(page)).toHaveCount(3);
 });
 
-test('the choice of clusters is grouped', { tag: '@gate' }, async ({ site, page }) => {
+test('the choice of clusters is grouped', async ({ site, page }) => {
   await site.ready('tour');
   await choose(page, 'Clusters', 'New cluster');
   const groups = page.getByRole('dialog', { name: 'New cluster' }).getByRole('group');

@@ -23,7 +23,7 @@ test('the ring shows who leads, and the logs stand side by side', { tag: '@gate'
   await site.inspect(leader);
 });
 
-test('an election whose vote requests are dropped by keys comes to nothing until the next', { tag: '@gate' }, async ({ site, page }) => {
+test('an election whose vote requests are dropped by keys comes to nothing until the next', async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
   const raft = await view(page);
@@ -49,7 +49,7 @@ test('an election whose vote requests are dropped by keys comes to nothing until
   await site.leader(MEMBERS.filter((name) => name !== leader));
 });
 
-test('a key tells its history with differences, and a lease runs down', { tag: '@gate' }, async ({ site, page }) => {
+test('a key tells its history with differences, and a lease runs down', async ({ site, page }) => {
   await site.ready();
   await site.leader();
   const spec = (replicas: number) => `'{"kind":"ReplicaSet","spec":{"replicas":${replicas},"paused":false}}'`;
@@ -83,7 +83,7 @@ test('a key tells its history with differences, and a lease runs down', { tag: '
   await expect(row(key)).toBeHidden();
 });
 
-test('a watch is drawn, and listed at the member', { tag: '@gate' }, async ({ site, page }) => {
+test('a watch is drawn, and listed at the member', async ({ site, page }) => {
   await site.ready();
   await site.leader();
   await site.run('etcdctl watch --prefix /registry/ &');
@@ -93,7 +93,7 @@ test('a watch is drawn, and listed at the member', { tag: '@gate' }, async ({ si
   await expect(panel.getByRole('list', { name: 'Watch streams' })).toContainText('your machine watches /registry/… at etcd-0');
 });
 
-test('the views have no violations and fit, also on a phone', { tag: '@gate' }, async ({ site, page }) => {
+test('the views have no violations and fit, also on a phone', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put /registry/a one; etcdctl put /registry/a two; etcdctl lease grant 60 > /dev/null');
   await page.goto('cluster');
@@ -111,7 +111,7 @@ test('the views have no violations and fit, also on a phone', { tag: '@gate' }, 
   }
 });
 
-test('the only member of a cluster leaves room for the store, and keeps its log when it is stopped', { tag: '@gate' }, async ({ site, page }) => {
+test('the only member of a cluster leaves room for the store, and keeps its log when it is stopped', async ({ site, page }) => {
   await site.ready('tour');
   const etcd = await view(page);
   await expect(etcd.getByRole('table', { name: 'Keys' }).getByText(/^(written|deleted)$/).first()).toBeInViewport();
@@ -121,7 +121,7 @@ test('the only member of a cluster leaves room for the store, and keeps its log 
   await expect(etcd.getByRole('cell', { name: 'on its disk' }).first()).toBeInViewport();
 });
 
-test('the worker waits for a page that does not read its messages', { tag: '@gate' }, async ({ site, page }) => {
+test('the worker waits for a page that does not read its messages', async ({ site, page }) => {
   await site.ready();
   // No message reaches the page from here on, so it answers none.
   const sent = await page.workers()[0].evaluateHandle(() => {

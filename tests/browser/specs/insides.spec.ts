@@ -22,7 +22,7 @@ const onMap = (page: Page, name: string) =>
 const caption = (page: Page) => page.locator('.insides .player-caption');
 
 for (const [path, subject] of [['./', /web/], ['notes/taking-it-apart', /dns/]] as const) {
-  test(`each inside at ${path} begins with its definition, its note and an example`, { tag: '@gate' }, async ({ site, page }) => {
+  test(`each inside at ${path} begins with its definition, its note and an example`, async ({ site, page }) => {
     await page.setViewportSize({ width: 1366, height: 650 });
     await site.open(`${path}?inside=apiserver`);
     await expect(site.inside.locator('.in-example')).toBeVisible(SLOW);
@@ -48,7 +48,7 @@ for (const [path, subject] of [['./', /web/], ['notes/taking-it-apart', /dns/]] 
   });
 }
 
-test('a box grows into its inside, whose presentation has no text under 16 px', { tag: '@gate' }, async ({ site, page }) => {
+test('a box grows into its inside, whose presentation has no text under 16 px', async ({ site, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await page.emulateMedia({ reducedMotion: 'no-preference' });
   await site.open('./');
@@ -71,7 +71,7 @@ test('a box grows into its inside, whose presentation has no text under 16 px', 
   }
 });
 
-test('an example goes stage by stage, and gives way to what you do', { tag: '@gate' }, async ({ site, page }) => {
+test('an example goes stage by stage, and gives way to what you do', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 768 });
   await site.ready('./?inside=scheduler');
   const pod = site.inside.locator('.in-traveler');
@@ -123,7 +123,7 @@ test('a click opens an inside with an address, and Escape and Back return', asyn
   await expect.poll(() => site.saysOf('kube-scheduler')).toContain('stopped');
 });
 
-test('each inside tells what its component does about a command, without scrolling', { tag: '@gate' }, async ({ site, page }) => {
+test('each inside tells what its component does about a command, without scrolling', async ({ site, page }) => {
   test.slow();
   await page.setViewportSize({ width: 1366, height: 650 });
   // The pictures then show their results at once.
@@ -152,7 +152,7 @@ test('each inside tells what its component does about a command, without scrolli
   expect((await savePicture(page, 'PNG')).name).toMatch(/^[a-z]+(-[a-z\d]+)+\.png$/);
 });
 
-test('etcd has one view, in which a write reaches a majority', { tag: '@gate' }, async ({ site, page }) => {
+test('etcd has one view, in which a write reaches a majority', async ({ site, page }) => {
   await site.ready();
   await site.component(await site.leader()).click();
   await expect(page.getByRole('tab', { name: 'etcd', selected: true })).toBeVisible();

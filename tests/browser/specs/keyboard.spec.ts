@@ -12,7 +12,7 @@ test('a skip link leads to the console, and Shift+Tab out of it', async ({ site,
   await expect(site.input).not.toBeFocused();
 });
 
-test('a member is killed and restarted by keys alone', { tag: '@gate' }, async ({ site, page }) => {
+test('a member is killed and restarted by keys alone', async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
   const member = MEMBERS.find((name) => name !== leader) ?? '';

@@ -29,7 +29,7 @@ async function node_says(page: Page, node: string): Promise<string> {
   return ((await described.textContent()) ?? '').toLowerCase();
 }
 
-test('a deployment becomes pods on the diagram, and a dead kubelet a node that is not ready, without violations', { tag: '@gate' }, async ({ site, page }) => {
+test('a deployment becomes pods on the diagram, and a dead kubelet a node that is not ready, without violations', async ({ site, page }) => {
   await begin(site, page);
   await site.answers();
   const nodes = await site.outputOf('kubectl get nodes');
@@ -64,7 +64,7 @@ test('a deployment becomes pods on the diagram, and a dead kubelet a node that i
   await expect.poll(() => node_says(page, 'worker1'), { timeout: 60_000 }).toMatch(/node, ready$/);
 });
 
-test('its modules are fetched for it alone, what was done is there after a reload, and etcd comes back with its own', { tag: '@gate' }, async ({ site, page }) => {
+test('its modules are fetched for it alone, what was done is there after a reload, and etcd comes back with its own', async ({ site, page }) => {
   const fetched: string[] = [];
   page.on('request', (request) => fetched.push(request.url()));
   const modules = () => fetched.filter((url) => url.includes('-kubernetes'));
@@ -88,7 +88,7 @@ test('its modules are fetched for it alone, what was done is there after a reloa
   expect(await site.outputOf('kubectl; echo code $?')).toContain('code 127');
 });
 
-test('a component is cut off and connected again by keys alone', { tag: '@gate' }, async ({ site, page }) => {
+test('a component is cut off and connected again by keys alone', async ({ site, page }) => {
   await begin(site, page);
   await page.getByRole('tab', { name: 'Diagram', exact: true }).focus();
   await arrowTo(page, 'kube-scheduler');
@@ -115,7 +115,7 @@ test('a component is cut off and connected again by keys alone', { tag: '@gate' 
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
-  test('the cluster fits the screen, and a pod is opened by a tap', { tag: '@gate' }, async ({ site, page }) => {
+  test('the cluster fits the screen, and a pod is opened by a tap', async ({ site, page }) => {
     await begin(site, page, 'cluster');
     await page.getByRole('tab', { name: 'Console', exact: true }).tap();
     await site.answers();

@@ -135,7 +135,7 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
   await expect(page.getByRole('heading', { level: 1, name: 'Labs' })).toBeVisible();
 });
 
-test('going back keeps a copy, and work is given up only when asked twice', { tag: '@gate' }, async ({ site, page }) => {
+test('going back keeps a copy, and work is given up only when asked twice', async ({ site, page }) => {
   await site.open('labs/first-steps');
   await labIsReady(page);
   await site.answers();
@@ -309,7 +309,7 @@ test('progress is taken along as a file, and other files are refused in words', 
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('There is no such page');
 });
 
-test('two tabs keep the progress of each other', { tag: '@gate' }, async ({ site, page, context }) => {
+test('two tabs keep the progress of each other', async ({ site, page, context }) => {
   const other = new Site(await context.newPage());
   await other.open('labs/ranges');
   await labIsReady(other.page);
@@ -323,7 +323,7 @@ test('two tabs keep the progress of each other', { tag: '@gate' }, async ({ site
   expect(await progress()).toContain('started first-steps');
 });
 
-test('a lab opens with the values that you read, draws others when you start over, and keeps them', { tag: '@gate' }, async ({ site, page }) => {
+test('a lab opens with the values that you read, draws others when you start over, and keeps them', async ({ site, page }) => {
   await site.open('labs/find-the-key');
   const values = async () => (await page.locator('.lab-page [data-value]').allTextContents()).join(' ');
   await labIsReady(page);
@@ -373,7 +373,7 @@ test.describe('on a phone', () => {
 test.describe('when the page of a lab changes', () => {
   test.use({ serviceWorkers: 'block' });
 
-  test('a running attempt keeps its goal and its check, and a new one gets the new ones', { tag: '@gate' }, async ({ site, page }) => {
+  test('a running attempt keeps its goal and its check, and a new one gets the new ones', async ({ site, page }) => {
     await page.goto('labs/first-steps');
     await labIsReady(page);
     await site.outputOf('echo begun');

@@ -49,7 +49,7 @@ async function start(site: Site, page: Page, world: string, node: string) {
   await expect.poll(() => site.saysOf(node), { timeout: 90_000 }).toContain('node, ready');
 }
 
-test('the first cluster is legible through a rollout, a stuck rollout and a lost node', { tag: '@gate' }, async ({ site, page }) => {
+test('the first cluster is legible through a rollout, a stuck rollout and a lost node', async ({ site, page }) => {
   await site.ready('tour');
   await expect(pods(page)).toHaveCount(3);
   await check(page, 'first');
@@ -84,7 +84,7 @@ test('twelve workloads fit a laptop, each with its card, and a failing one says 
   await expect(page.getByRole('button', { name: /^replicaset default\// })).toHaveCount(12);
 });
 
-test('three control planes are legible', { tag: '@gate' }, async ({ site, page }) => {
+test('three control planes are legible', async ({ site, page }) => {
   await start(site, page, 'world=ha', 'worker2');
   await site.act('kube-apiserver controlplane2', 'Stop');
   await button(page, 'Close the details').click();
@@ -96,7 +96,7 @@ test('a hundred workers are legible', async ({ site, page }) => {
   await check(page, 'hundred');
 });
 
-test('an election is legible', { tag: '@gate' }, async ({ site, page }) => {
+test('an election is legible', async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
   const isLegible = (message: string) => expect.soft.poll(() => page.evaluate(flawsBesideDiagram), { message }).toEqual([]);
@@ -108,7 +108,7 @@ test('an election is legible', { tag: '@gate' }, async ({ site, page }) => {
   await atEachSize(page, 'election', isLegible);
 });
 
-test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', { tag: '@gate' }, async ({ site, page }) => {
+test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', async ({ site, page }) => {
   await site.ready('tour');
   await site.component('etcd controlplane').hover();
   await expect(page.locator('.part[data-lit] .label')).toHaveText(['kube-apiserver', 'etcd']);

@@ -56,7 +56,7 @@ test('two links leave your cluster, which you can rename, open, export, delete a
   expect(await mine(site)).toEqual(['own']);
 });
 
-test('a second tab says so, and catches up when it takes over', { tag: '@gate' }, async ({ site, page, context }) => {
+test('a second tab says so, and catches up when it takes over', async ({ site, page, context }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine first');
   await written(page);
@@ -80,7 +80,7 @@ test('a second tab says so, and catches up when it takes over', { tag: '@gate' }
   await expect(elsewhere(page)).toBeVisible();
 });
 
-test('without locks, an idle tab replaces nothing, and two tabs that type keep a cluster each', { tag: '@gate' }, async ({ site, page, context }) => {
+test('without locks, an idle tab replaces nothing, and two tabs that type keep a cluster each', async ({ site, page, context }) => {
   await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'locks'));
   await site.ready();
   await site.outputOf('etcdctl put mine first');
@@ -114,7 +114,7 @@ test('without locks, an idle tab replaces nothing, and two tabs that type keep a
   await listed(page, 2);
 });
 
-test('a full storage is reported with the download, until a write succeeds', { tag: '@gate' }, async ({ site, page }) => {
+test('a full storage is reported with the download, until a write succeeds', async ({ site, page }) => {
   await site.ready();
   await page.evaluate(() => {
     const { put } = IDBObjectStore.prototype;
@@ -137,7 +137,7 @@ test('a full storage is reported with the download, until a write succeeds', { t
   await listed(page, 2);
 });
 
-test('without a database, a hidden page leaves its work, and one that cannot asks and exports it', { tag: '@gate' }, async ({ site, page }) => {
+test('without a database, a hidden page leaves its work, and one that cannot asks and exports it', async ({ site, page }) => {
   await page.addInitScript(() => Reflect.deleteProperty(window, 'indexedDB'));
   await site.ready();
   await site.outputOf('etcdctl put mine left');
@@ -167,7 +167,7 @@ test('without a database, a hidden page leaves its work, and one that cannot ask
   expect(atob(session)).toContain('put mine refused');
 });
 
-test('a tab that dies between the two halves of a write leaves the session before it', { tag: '@gate' }, async ({ site, page, context }) => {
+test('a tab that dies between the two halves of a write leaves the session before it', async ({ site, page, context }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine whole');
   await written(page);
@@ -283,7 +283,7 @@ test('a long list shows your own clusters, folds the others, and deletes several
   await expect(dialog(page).getByRole('listitem')).toHaveText([/put mine b/, /First steps/]);
 });
 
-test('two tabs of the editor for labs keep a draft each', { tag: '@gate' }, async ({ page, context, site: _ }) => {
+test('two tabs of the editor for labs keep a draft each', async ({ page, context, site: _ }) => {
   const editor = (tab: Page) => tab.getByRole('textbox', { name: 'The lab in Markdown' });
   await page.goto('robots.txt');
   await page.evaluate(() => localStorage.setItem('kubarium.draft', 'old'));
@@ -337,7 +337,7 @@ test('a link that takes too long is canceled, and is never stored', async ({ sit
   await listed(page, 1);
 });
 
-test('a page that is frozen for the Back button gives up its transaction, and loses no work', { tag: '@gate' }, async ({ site, page }) => {
+test('a page that is frozen for the Back button gives up its transaction, and loses no work', async ({ site, page }) => {
   await site.ready();
 
   // Chromium does not freeze such a page, so the test sends Safari's events, in the middle of the next write.

@@ -57,7 +57,7 @@ function check(page: Page, scene: string) {
   });
 }
 
-test('traffic reaches the pods of a Service until a policy blocks it', { tag: '@gate' }, async ({ site, page }) => {
+test('traffic reaches the pods of a Service until a policy blocks it', async ({ site, page }) => {
   await site.ready('tour');
   const view = await objects(page);
   const service = view.getByRole('button', { name: /^Service website,/ });

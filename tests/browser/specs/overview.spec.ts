@@ -13,7 +13,7 @@ async function expectTwoPages(page: Page) {
 
 test.use({ viewport: { width: 1366, height: 700 } });
 
-test('the picture follows the text, the text follows a click, and commands run in any order', { tag: '@gate' }, async ({ site, page }) => {
+test('the picture follows the text, the text follows a click, and commands run in any order', async ({ site, page }) => {
   await site.ready(PATH);
   const bar = page.getByRole('navigation', { name: 'On this page' });
   const subject = page.locator('.diagram [data-emphasis="subject"]');
@@ -56,7 +56,7 @@ test('the picture follows the text, the text follows a click, and commands run i
   await expectTwoPages(page);
 });
 
-test('on a phone, a tap in the diagram leads to the section of its part', { tag: '@gate' }, async ({ site, page }) => {
+test('on a phone, a tap in the diagram leads to the section of its part', async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open(PATH);
   await expect(page.getByRole('button', { name: 'Print' })).toBeInViewport({ ratio: 0.99, timeout: 60_000 });

@@ -60,7 +60,7 @@ test('the list of notes opens and closes on request', async ({ site, page }) => 
   await expect(link).toBeHidden();
 });
 
-test('no field corrects what you type, or makes iOS zoom in', { tag: '@gate' }, async ({ site, page }) => {
+test('no field corrects what you type, or makes iOS zoom in', async ({ site, page }) => {
   const fields = page.locator('textarea:not([readonly]), input:is([type=text], [type=search], :not([type]))');
 
   for (const [path, last] of [['etcd', '.store-filters input'], ['drills#keys/put', '#drill-input'], ['write', '#lab-text'], ['your-notes', '#pasted-notes']]) {

@@ -1,7 +1,7 @@
 // The diagram's poster, its traffic, and what it says about pods and elections.
 import { expect, test } from '../support/site';
 
-test('the poster shows the first cluster, and the traffic follows its pods', { tag: '@gate' }, async ({ site, page }) => {
+test('the poster shows the first cluster, and the traffic follows its pods', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.ready('');
   const visitors = page.getByRole('img', { name: /^Visitors of website/ });
@@ -22,7 +22,7 @@ test('the poster shows the first cluster, and the traffic follows its pods', { t
   await expect(page.locator('.packets .k-visit.lost').first()).toBeAttached();
 });
 
-test('a low pane shows the Services, and a hidden diagram is not drawn', { tag: '@gate' }, async ({ site, page }) => {
+test('a low pane shows the Services, and a hidden diagram is not drawn', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.ready('tour');
   await expect(site.component('service default/website')).toBeInViewport({ ratio: 1 });
@@ -35,7 +35,7 @@ test('a low pane shows the Services, and a hidden diagram is not drawn', { tag: 
   await expect(tile).toContainText('1/1 Running');
 });
 
-test('the scheduler that holds the Lease is the active one', { tag: '@gate' }, async ({ site, page }) => {
+test('the scheduler that holds the Lease is the active one', async ({ site, page }) => {
   await site.ready('embed.htm?page=tour&world=ha');
   const schedulers = page.getByRole('button', { name: /^kube-scheduler / });
   await expect(schedulers.filter({ hasText: 'active' })).toHaveCount(1, { timeout: 60_000 });

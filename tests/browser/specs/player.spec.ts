@@ -54,7 +54,7 @@ test('a story waits for you, goes back, leaves the console working, and is saved
   await expect(notReady).toBeVisible();
 });
 
-test('a link presents a step of a story in large text, and a remote goes on from there', { tag: '@gate' }, async ({ site, page }) => {
+test('a link presents a step of a story in large text, and a remote goes on from there', async ({ site, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await site.open('./?story=pod&step=2&present');
   const story = player(page, 'Kill a pod');
@@ -102,7 +102,7 @@ test('a link restores the layout, the inside, its step and the pause', async ({ 
   await room.close();
 });
 
-test('Follow leaves the console its room, keeps the path on the map, and ends with your next command', { tag: '@gate' }, async ({ site, page }) => {
+test('Follow leaves the console its room, keeps the path on the map, and ends with your next command', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.open('tour');
   await expect(site.input).toBeEditable();

@@ -30,7 +30,7 @@ const hasCheckpoint = (page: Page) =>
     return count > 0;
   });
 
-test('a long session reopens and goes back without its replay, and with it if the checkpoint is gone', { tag: '@gate' }, async ({ site, page }) => {
+test('a long session reopens and goes back without its replay, and with it if the checkpoint is gone', async ({ site, page }) => {
   const reports = await countReports(page);
   await site.open(sessionLink(WORLDS.atWork, LINES, HOUR / 4));
   await site.answers();
@@ -56,7 +56,7 @@ test('a long session reopens and goes back without its replay, and with it if th
   expect(await site.outputOf('echo $colour')).toEqual(['blue']);
 });
 
-test('a browser that stores no Blobs still has checkpoints', { tag: '@gate' }, async ({ site, page }) => {
+test('a browser that stores no Blobs still has checkpoints', async ({ site, page }) => {
   await site.ready();
   await page.workers()[0].evaluate(() => {
     const { put } = IDBObjectStore.prototype;
@@ -74,7 +74,7 @@ test('a browser that stores no Blobs still has checkpoints', { tag: '@gate' }, a
   expect(await reports()).toBeLessThan(4);
 });
 
-test('Ctrl-C ends a command even if the simulation hangs', { tag: '@gate' }, async ({ site, page }) => {
+test('Ctrl-C ends a command even if the simulation hangs', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put before hang');
   await site.run('sleep 12345');

@@ -19,7 +19,7 @@ test('reloading restores cluster, console and faults', { tag: '@gate' }, async (
   expect(await site.saysOf(victim)).not.toContain('follower');
 });
 
-test('a stored session that is none is refused in words, and the cluster starts', { tag: '@gate' }, async ({ site, page }) => {
+test('a stored session that is none is refused in words, and the cluster starts', async ({ site, page }) => {
   await site.ready();
   for (const [what, stored] of [
     ['no session', '{"not":"a session"}'],
@@ -41,7 +41,7 @@ test('a stored session that is none is refused in words, and the cluster starts'
 test.describe('when the worker dies', () => {
   test.use({ expectedComplaints: [/planned/] });
 
-  test('the page says so, and starting again loses nothing', { tag: '@gate' }, async ({ site, page }) => {
+  test('the page says so, and starting again loses nothing', async ({ site, page }) => {
     await site.ready();
     await site.leader();
     await site.outputOf('etcdctl put before crash');
@@ -61,7 +61,7 @@ test.describe('when the worker dies', () => {
 test.describe('when the simulation panics', () => {
   test.use({ expectedComplaints: [/planned/] });
 
-  test('only the command that ran is lost, and the page names it', { tag: '@gate' }, async ({ site, page }) => {
+  test('only the command that ran is lost, and the page names it', async ({ site, page }) => {
     await site.ready();
     await site.leader();
     await site.outputOf('etcdctl put before panic');
@@ -82,7 +82,7 @@ test.describe('when the simulation panics', () => {
 test.describe('when the worker does not come', () => {
   test.use({ expectedComplaints: [/Failed to load|ERR_FAILED|wasm|fetch/i] });
 
-  test('the page says so, and the notes can be read', { tag: '@gate' }, async ({ site, page }) => {
+  test('the page says so, and the notes can be read', async ({ site, page }) => {
     for (const [what, file, body] of [
       ['its script is missing', 'start-worker.js'],
       ['the script of its module is missing', 'kubarium-cluster-etcd.js'],
@@ -103,7 +103,7 @@ test.describe('when the worker does not come', () => {
   });
 });
 
-test('a worker whose requests fail takes its module from the copy for offline use', { tag: '@gate' }, async ({ page }) => {
+test('a worker whose requests fail takes its module from the copy for offline use', async ({ page }) => {
   const [site, module] = [new Site(page), '**/worker-*/kubarium-cluster-etcd_bg.wasm'];
   const request = page.waitForRequest(module);
   await site.open();

@@ -35,7 +35,7 @@ test('a link holds the whole session, and is copied', { tag: '@gate' }, async ({
   await elsewhere.context().close();
 });
 
-test('opening a link puts what was done here aside, from where it is brought back', { tag: '@gate' }, async ({ site, page }) => {
+test('opening a link puts what was done here aside, from where it is brought back', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine first');
   const first = await link(page);
@@ -55,7 +55,7 @@ test('opening a link puts what was done here aside, from where it is brought bac
   expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['second']);
 });
 
-test('a link that is no session is refused in words, and nothing changes', { tag: '@gate' }, async ({ site, page }) => {
+test('a link that is no session is refused in words, and nothing changes', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine kept');
   for (const [fragment, words] of [
@@ -69,7 +69,7 @@ test('a link that is no session is refused in words, and nothing changes', { tag
   expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['kept']);
 });
 
-test('a session goes out as a file and comes back', { tag: '@gate' }, async ({ site, page }) => {
+test('a session goes out as a file and comes back', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine kept');
   await choose(page, 'Clusters', 'Share');

@@ -148,7 +148,7 @@ test('your prediction outlasts a reload', async ({ site, page }) => {
   await expect(taskBar(page).getByRole('button', { pressed: true })).toContainText(choice, { timeout: 60_000 });
 });
 
-test('a note skips to a step, and lands there after a reload', { tag: '@gate' }, async ({ site, page }) => {
+test('a note skips to a step, and lands there after a reload', async ({ site, page }) => {
   await site.ready('notes/pods');
   const third = page.locator('.note-step').nth(2);
   await third.getByRole('button', { name: 'Skip to here' }).click();

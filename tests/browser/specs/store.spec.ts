@@ -48,7 +48,7 @@ for (const path of ['./', 'notes/cluster-architecture', 'playground']) {
 }
 
 for (const [device, viewport] of [['laptop', { width: 1366, height: 700 }], ['phone', { width: 390, height: 664 }]] as const) {
-  test(`the marked rows of /etcd are in view with the prompt on a ${device}`, { tag: '@gate' }, async ({ site, page }) => {
+  test(`the marked rows of /etcd are in view with the prompt on a ${device}`, async ({ site, page }) => {
     await page.setViewportSize(viewport);
     await site.ready('etcd');
     await site.outputOf('for key in a b c d e f g h i j k l; do etcdctl put $key 1; done; etcdctl put l 2');
@@ -82,7 +82,7 @@ test("the front page's suggestion shows its result across a phone", async ({ sit
   expect((await page.locator('.pane-cluster').boundingBox())?.width).toBeGreaterThan(350);
 });
 
-test('Tab leads to the prompt of /etcd past its folded tables', { tag: '@gate' }, async ({ site, page }) => {
+test('Tab leads to the prompt of /etcd past its folded tables', async ({ site, page }) => {
   await site.ready('etcd');
   await button(page, 'Details').focus();
   await tabTo(page, 'Console input', 'Tab', 25);

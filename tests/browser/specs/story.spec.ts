@@ -20,7 +20,7 @@ test('a write survives the death of the leader', { tag: '@gate' }, async ({ site
   expect(await site.outputOf('etcdctl get greeting', 45_000)).toEqual(['greeting', 'Still here']);
 });
 
-test('a command is followed as a waterfall, code of a note runs, and every component explains itself', { tag: '@gate' }, async ({ site, page }) => {
+test('a command is followed as a waterfall, code of a note runs, and every component explains itself', async ({ site, page }) => {
   await site.ready();
   await site.leader();
   await site.outputOf('etcdctl put greeting "Hello, etcd"');
@@ -48,7 +48,7 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   }
 });
 
-test('each member can be paused, cut off and brought back', { tag: '@gate' }, async ({ site }) => {
+test('each member can be paused, cut off and brought back', async ({ site }) => {
   await site.ready();
   const leader = await site.leader();
   const follower = MEMBERS.find((name) => name !== leader) ?? '';
@@ -62,7 +62,7 @@ test('each member can be paused, cut off and brought back', { tag: '@gate' }, as
   await expect.poll(() => site.saysOf(leader), { timeout: 30_000 }).toContain('follower');
 });
 
-test('two members of three gone means no writes, and nothing is lost', { tag: '@gate' }, async ({ site }) => {
+test('two members of three gone means no writes, and nothing is lost', async ({ site }) => {
   await site.ready();
   const leader = await site.leader();
   expect(await site.outputOf('etcdctl put kept yes')).toEqual(['OK']);
@@ -77,7 +77,7 @@ test('two members of three gone means no writes, and nothing is lost', { tag: '@
   expect(['yes', 'no']).toContain(value);
 });
 
-test('time can be paused, stepped and played', { tag: '@gate' }, async ({ site, page }) => {
+test('time can be paused, stepped and played', async ({ site, page }) => {
   await site.ready();
   await site.leader();
   await page.getByRole('button', { name: 'Pause time' }).click();

@@ -5,7 +5,7 @@ import { button, door, excess, expect, test, violations } from '../support/site'
 
 const DAY = 24 * 60 * 60 * 1000;
 
-test('a track continues where you were, and a wrong answer comes back', { tag: '@gate' }, async ({ site, page }) => {
+test('a track continues where you were, and a wrong answer comes back', async ({ site, page }) => {
   // The progress of a release without tracks counts.
   await page.addInitScript(() => localStorage.setItem('kubarium.progress', 'kubarium-progress 1\nsolved ranges\n'));
   await site.ready();

@@ -22,7 +22,7 @@ function startTranslator() {
 
 test.beforeEach(({ page }) => page.addInitScript(startTranslator));
 
-test('a translated note keeps its commands and output, and goes on working', { tag: '@gate' }, async ({ site, page }) => {
+test('a translated note keeps its commands and output, and goes on working', async ({ site, page }) => {
   await site.ready();
   await expect(page.getByRole('heading', { level: 1 })).toContainText('「');
   expect(await site.outputOf('etcdctl put color blue')).toEqual(['OK']);

@@ -72,7 +72,7 @@ test('on a bare machine a downloaded etcd brings the first member', { tag: '@gat
   expect(await site.outputOf('etcdctl get greeting --print-value-only')).toEqual(['hello']);
 });
 
-test('on a control plane etcd is a static pod that asks for its certificates', { tag: '@gate' }, async ({ site, page }) => {
+test('on a control plane etcd is a static pod that asks for its certificates', async ({ site, page }) => {
   const tls =
     '--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key';
   await site.ready();
@@ -94,7 +94,7 @@ test('on a control plane etcd is a static pod that asks for its certificates', {
   await expect.poll(() => site.saysOf('etcd controlplane'), { timeout: 30_000 }).toContain('stopped');
 });
 
-test('an untouched world of another kind is there after a reload, without violations', { tag: '@gate' }, async ({ site, page }) => {
+test('an untouched world of another kind is there after a reload, without violations', async ({ site, page }) => {
   await site.ready();
   await newCluster(page, /^A bare machine/);
   await expect(nobody(page)).toBeVisible();
