@@ -43,6 +43,8 @@ pub(crate) struct Member {
     pub peer_tls: Option<ServerTls>,
     pub data_dir: String,
     pub wal_dir: String,
+    /// Whether its log was missing there when the world last looked. Only the page's views depend on it.
+    pub lacks_files: bool,
     pub container: Option<InContainer>,
     pub condition: Condition,
 }
@@ -76,6 +78,7 @@ impl Member {
             peer_tls: launch.peer_tls.clone(),
             data_dir: launch.data_dir.clone(),
             wal_dir: launch.wal_dir.clone(),
+            lacks_files: false,
             container: launch.container.clone(),
             condition: Condition::default(),
         }
@@ -233,6 +236,7 @@ impl Cluster {
             tls,
             wal_dir: format!("{data_dir}/member/wal"),
             data_dir,
+            lacks_files: false,
             container: None,
             condition: Condition::default(),
         });

@@ -10,6 +10,9 @@ use sim::{Digest, NodeId};
 /// The files that members have open: the member, the path, and the digest of what the file last showed.
 pub(crate) type OpenFiles = Vec<(NodeId, String, Digest)>;
 
+/// How often the world looks for the files of stopped members, in microseconds.
+const REVIEW_INTERVAL: u64 = 250_000;
+
 const TOO_LARGE: &str = "Kubarium does not update the files of a running etcd whose database is larger than 32 MiB or does \
     not fit on the disk; use etcdctl endpoint status for its size, and etcdctl snapshot save for a copy.";
 const STALE_CACHES: &str = "Kubarium's API server notices that etcd went back in time and reloads everything, while a real \
@@ -22,6 +25,27 @@ impl World {
         let Some(member) = self.cluster.find(name).cloned() else { return };
         if let Some(disk) = self.cluster.server(member.node).and_then(|server| server.data_dir().cloned()) {
             self.write_disk(&member, &disk);
+        }
+    }
+
+    /// Notes which of the stopped members have lost their files. Their servers only find that out when they start.
+    pub(crate) fn review_data_dirs(&mut self, next_time: u64) {
+        if next_time / REVIEW_INTERVAL <= self.now() / REVIEW_INTERVAL {
+            return;
+        }
+
+        let mut changed = Vec::new();
+        for member in self.cluster.members() {
+            let disk = self.cluster.server(member.node).and_then(|server| server.data_dir());
+            let lacks_files =
+                disk.is_some_and(|disk| !disk.is_empty()) && self.machine.list(&member.wal_dir).is_empty();
+            if lacks_files != member.lacks_files {
+                changed.push(Member { lacks_files, ..member.clone() });
+            }
+        }
+
+        for member in changed {
+            self.cluster.put(member);
         }
     }
 

@@ -17,13 +17,48 @@ pub(crate) fn members(cluster: &Cluster) -> Vec<MemberView> {
     if let Some(past) = &cluster.past {
         return past.members.clone();
     }
-    let mut views: Vec<MemberView> = cluster.members().iter().map(|member| summarize(cluster, member)).collect();
+
+    let all: Vec<View> = cluster.members().iter().map(|member| shown_view(cluster, member)).collect();
+    let mut views: Vec<MemberView> =
+        cluster.members().iter().zip(&all).map(|(member, view)| summarize(cluster, member, view, &all)).collect();
     views.sort_by(|a, b| a.name.cmp(&b.name));
     views
 }
 
 pub(crate) fn server_view(cluster: &Cluster, member: &Member) -> View {
     cluster.server(member.node).map(etcd::server::Server::view_with_disk).unwrap_or_default()
+}
+
+/// Whether a member is stopped, and its files have been removed.
+pub(crate) fn has_lost_data(cluster: &Cluster, member: &Member) -> bool {
+    member.lacks_files && !cluster.is_running(member.node)
+}
+
+/// A server's view, without a log that is no longer on its disk.
+pub(crate) fn shown_view(cluster: &Cluster, member: &Member) -> View {
+    let view = server_view(cluster, member);
+    if !has_lost_data(cluster, member) {
+        return view;
+    }
+    View {
+        first_index: 0,
+        last_index: 0,
+        commit: 0,
+        entries: Vec::new(),
+        writing: Vec::new(),
+        discarded: Vec::new(),
+        ..view
+    }
+}
+
+fn is_unlisted(member: &Member, view: &View, all: &[View]) -> bool {
+    if view.id != 0 {
+        return all.iter().any(|other| other.cluster == view.cluster && other.removed.contains(&view.id));
+    }
+
+    // A row gets its name when its member first starts.
+    let mut rows = all.iter().flat_map(|other| &other.members).peekable();
+    view.failure.is_none() && rows.peek().is_some() && rows.all(|row| !row.name.is_empty() && row.name != member.name)
 }
 
 /// The state of the process at a node.
@@ -38,9 +73,8 @@ pub(crate) fn power(cluster: &Cluster, node: NodeId) -> Power {
     }
 }
 
-fn summarize(cluster: &Cluster, member: &Member) -> MemberView {
-    let view = server_view(cluster, member);
-    let name = |id| name_of(&view, id);
+fn summarize(cluster: &Cluster, member: &Member, view: &View, all: &[View]) -> MemberView {
+    let name = |id| name_of(view, id);
     MemberView {
         name: member.name.clone(),
         power: power(cluster, member.node),
@@ -51,6 +85,7 @@ fn summarize(cluster: &Cluster, member: &Member) -> MemberView {
         clock_stopped: member.condition.stopped_clock,
         machine: cluster.machine_of(member),
         cluster_id: view.cluster,
+        is_unlisted: is_unlisted(member, view, all),
         role: match view.role.as_str() {
             "leader" => Role::Leader,
             "candidate" => Role::Candidate,
@@ -83,7 +118,7 @@ pub(crate) fn name_of(view: &View, id: u64) -> Option<String> {
 pub(crate) fn details(world: &crate::World, component: &str) -> Option<Details> {
     let cluster = &world.cluster;
     let member = cluster.find(component)?;
-    let view = server_view(cluster, member);
+    let view = shown_view(cluster, member);
     let lines = view.log.iter().rev().take(LINES_MAX).rev();
     Some(Details {
         component: Part::Member(member.name.clone()),

@@ -265,6 +265,7 @@ impl World {
 
     /// Sets the clock forward to a time before which nothing happens.
     fn move_to(&mut self, time: u64) {
+        self.review_data_dirs(time);
         if let Some(history) = self.history.as_ref().filter(|history| history.due < time)
             && let Some(recorder) = &history.recorder
         {

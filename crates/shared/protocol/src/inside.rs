@@ -102,6 +102,10 @@ pub struct RaftMember {
     /// The uncommitted entries that it last had to replace with those of a new leader.
     pub discarded: Vec<LogEntry>,
     pub membership: crate::raft::Membership,
+    /// Whether it is stopped, and its files have been removed.
+    pub has_lost_data: bool,
+    /// The release of etcd with which it has last started.
+    pub version: String,
     /// The names of the members that its messages do not reach, because the network is cut.
     pub cut_from: Vec<String>,
     /// The leader's view of its peers; empty on other members.

@@ -63,6 +63,8 @@ pub struct MemberView {
     pub machine: u32,
     /// Members with different IDs form separate clusters. `None` until it has joined one.
     pub cluster_id: Option<u64>,
+    /// Whether the others have removed it, or have yet to add it, so that it is not meant to run.
+    pub is_unlisted: bool,
 }
 
 impl MemberView {
@@ -189,6 +191,8 @@ pub struct PromptView {
     pub takes_keys: bool,
     /// Whether the running program waits for input.
     pub is_read: bool,
+    /// Whether the next line begins a command, in this shell or in one that it runs, as with `ssh`.
+    pub awaits_command: bool,
 }
 
 /// The state of a terminal.

@@ -115,6 +115,7 @@ pub(crate) fn healthy_member() -> MemberView {
         clock_stopped: false,
         machine: 0,
         cluster_id: Some(1),
+        is_unlisted: false,
     }
 }
 

@@ -21,6 +21,7 @@ impl State {
         let member = || members.iter().find(|member| part.member() == Some(&member.name));
         let process = known.component(part).map(|component| (component.power, component.cut_off));
         match process.or_else(|| member().map(|member| (member.power, member.cut_off))) {
+            Some((Power::Stopped, _)) if member().is_some_and(|member| member.is_unlisted) => Self::Absent,
             Some((Power::Stopped, _)) => Self::Stopped,
             Some((Power::Paused, _)) => Self::Paused,
             Some((Power::Running, true)) => Self::CutOff,
@@ -86,6 +87,7 @@ pub fn hindrance(part: &Part, scene: &Scene) -> Option<[&'static str; 2]> {
 /// The label for a member's role.
 pub fn role_word(member: &MemberView) -> &'static str {
     match (member.power, member.cut_off, member.role) {
+        (Power::Stopped, ..) if member.is_unlisted => "not a member",
         (Power::Stopped, ..) => "stopped",
         (Power::Paused, ..) => "paused",
         (Power::Running, true, Role::Leader) => "leader, cut off",

@@ -42,7 +42,7 @@ fn last_entry(msg: &Msg) -> Option<u64> {
 
 /// How far the entry with the highest index has spread.
 pub(crate) fn spread(cluster: &Cluster) -> Spread {
-    let seen = |member| (member, view::server_view(cluster, member));
+    let seen = |member| (member, view::shown_view(cluster, member));
     let views: Vec<(&Member, View)> = cluster.members().iter().map(seen).collect();
     let index = views.iter().map(|(_, seen)| seen.last_index).max().unwrap_or(0);
 
@@ -103,7 +103,7 @@ fn message(cluster: &Cluster, flight: &InFlight<'_, Msg>) -> WireMessage {
 }
 
 fn member(cluster: &Cluster, member: &Member) -> RaftMember {
-    let seen = view::server_view(cluster, member);
+    let seen = view::shown_view(cluster, member);
     let inside = cluster.server(member.node).and_then(Server::inside);
     let (acts_at, patience) = match &inside {
         // A member's clock may lag behind world time.
@@ -127,6 +127,8 @@ fn member(cluster: &Cluster, member: &Member) -> RaftMember {
         writing: view::entries(&seen.writing, seen.commit),
         discarded: view::entries(&seen.discarded, 0),
         membership: membership(cluster, member, &seen),
+        has_lost_data: view::has_lost_data(cluster, member),
+        version: cluster.server(member.node).map(|server| server.config().version.clone()).unwrap_or_default(),
         cut_from: cluster.members().iter().filter(is_cut).map(|other| other.name.clone()).collect(),
         peers: view::peers(&seen),
     }

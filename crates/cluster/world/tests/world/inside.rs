@@ -322,3 +322,38 @@ fn a_killed_member_keeps_its_log() {
     assert!(before > 0);
     assert_eq!(page.driver.world().members()[0].last_index, before);
 }
+
+#[test]
+fn a_stopped_member_has_its_log_for_as_long_as_its_files() {
+    let mut page = Page::settled();
+    page.send(ToWorld::Subscribe(Subscription::Raft));
+    page.press("etcd-2", Fault::Kill);
+
+    for (line, is_lost) in
+        [("true", false), ("mv /var/lib/etcd/etcd-2.etcd /tmp", true), ("mv /tmp/etcd-2.etcd /var/lib/etcd", false)]
+    {
+        page.run(line);
+        let member = &page.raft.members[2];
+        assert_eq!((member.has_lost_data, member.log.is_empty()), (is_lost, is_lost), "{line}");
+    }
+}
+
+#[test]
+fn a_member_is_unlisted_once_it_is_removed() {
+    let mut page = Page::settled();
+    page.press("etcd-2", Fault::Kill);
+    assert!(!page.driver.world().members()[2].is_unlisted);
+
+    page.run("etcdctl member remove fd422379fda50e48");
+    assert!(page.driver.world().members()[2].is_unlisted);
+}
+
+#[test]
+fn a_fault_outdates_the_way_of_a_request() {
+    let mut page = Page::settled();
+    page.run("etcdctl put greeting hello");
+    assert!(page.keys("", None).is_command_current);
+
+    page.press("etcd-2", Fault::Kill);
+    assert!(!page.keys("", None).is_command_current);
+}

@@ -147,7 +147,9 @@ pub enum Action {
         is_leader: bool,
         version: String,
         size: u64,
+        size_in_use: u64,
         term: u64,
+        index: u64,
     },
     Hash(u32),
     Defragment {

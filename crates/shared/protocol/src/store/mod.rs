@@ -41,6 +41,8 @@ pub struct KeysView {
     pub member: String,
     /// Whether the member's process is running. If not, there is no data to show.
     pub running: bool,
+    /// Whether it is stopped, and its files have been removed.
+    pub has_lost_data: bool,
     pub revision: i64,
     /// The revision of the rows, if the query asks for an earlier one than the current.
     pub earlier: Option<i64>,
@@ -66,6 +68,8 @@ pub struct KeysView {
     pub accounts: Accounts,
     /// `None` if a later command than those of etcd's tools may have changed the store.
     pub command: Option<LastCommand>,
+    /// Whether there has been no election, fault or repair since that command's last request.
+    pub is_command_current: bool,
     /// Without such a command: what the learner has last written through an API server, oldest first.
     pub object_writes: Vec<ObjectWrite>,
 }

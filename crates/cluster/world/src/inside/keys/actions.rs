@@ -59,7 +59,9 @@ pub(super) fn begin(request: &Request, server: &Server) -> Action {
         Request::MemberPromote(member) => change_member(MemberChange::Promote, member.id),
         Request::MoveLeader(transfer) => change_member(MemberChange::Lead, transfer.target_id),
 
-        Request::Status(_) => Action::Status { is_leader: false, version: String::new(), size: 0, term: 0 },
+        Request::Status(_) => {
+            Action::Status { is_leader: false, version: String::new(), size: 0, size_in_use: 0, term: 0, index: 0 }
+        }
         Request::HashKv(_) | Request::Hash(_) => Action::Hash(0),
         Request::Defragment(_) => Action::Defragment { before: file_size(store), after: 0 },
         Request::Snapshot(_) => {
@@ -118,7 +120,9 @@ pub(super) fn complete(action: &mut Action, request: &Request, response: &Respon
                 is_leader: status.leader == status.header.member_id,
                 version: status.version.clone(),
                 size: status.db_size.unsigned_abs(),
+                size_in_use: status.db_size_in_use.unsigned_abs(),
                 term: status.raft_term,
+                index: status.raft_index,
             };
         }
         (_, Response::HashKv(found), Action::Hash(hash)) => *hash = found.hash,

@@ -2,7 +2,8 @@
 
 use super::actions;
 use crate::World;
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Member};
+use crate::condition::Condition;
 use etcd::rpc::{self, Code, Request, Response, Status};
 use machine_api::tips::{LineState, TypedLine};
 use machine_api::{Arrival, Machine, Message, Outside, Sending};
@@ -39,6 +40,28 @@ pub(crate) struct EtcdCalls {
     logins: VecDeque<(String, String)>,
 }
 
+/// The state of a member that decides which way a request takes.
+#[derive(PartialEq)]
+struct Standing {
+    power: Option<sim::Power>,
+    condition: Condition,
+    term: Option<u64>,
+    cut_links: usize,
+}
+
+fn standings(cluster: &Cluster) -> Vec<Standing> {
+    let standing = |member: &Member| {
+        let is_cut = |other: &&Member| cluster.sim.network().is_cut(member.node, other.node);
+        Standing {
+            power: cluster.sim.power(member.node),
+            condition: member.condition,
+            term: cluster.server(member.node).and_then(|server| Some(server.inspect()?.term)),
+            cut_links: cluster.members().iter().filter(is_cut).count(),
+        }
+    };
+    cluster.members().iter().map(standing).collect()
+}
+
 /// Lines that you type after `ssh` belong to one command, so everything has its world time.
 #[derive(Default)]
 struct Command {
@@ -47,6 +70,8 @@ struct Command {
     requests: VecDeque<Sent>,
     /// The member that has got its latest request.
     asked: Option<NodeId>,
+    /// The members at the time of that request.
+    standings: Vec<Standing>,
     /// The latest request that had to make room.
     dropped_at: Option<u64>,
     /// Whether its latest request was one of HTTP.
@@ -151,6 +176,7 @@ impl EtcdCalls {
         let request = if let net::Request::Etcd(request) = request { Some(request.clone()) } else { None };
         if let Some((request, terminal)) = request.as_ref().zip(command.terminal) {
             command.ends_with_http = false;
+            command.standings = standings(cluster);
             let action = actions::begin(request, server);
             if let Action::Claim { key, is_election, .. } = &action {
                 push_bounded(&mut self.claims, (key.clone(), Client::Terminal(terminal), *is_election), REMEMBERED_MAX);
@@ -235,6 +261,12 @@ impl EtcdCalls {
         if let Some(sent) = sent.filter(|sent| sent.deed.progress == Progress::Waiting) {
             sent.deed.progress = Progress::Unanswered;
         }
+    }
+
+    /// Whether the members are as they were at the latest request of a terminal.
+    pub(super) fn is_current(&self, cluster: &Cluster, terminal: TerminalId) -> bool {
+        let own = self.commands.iter().filter(|command| command.terminal == Some(terminal) && command.asked.is_some());
+        own.max_by_key(|command| command.id).is_some_and(|latest| latest.standings == standings(cluster))
     }
 
     /// The member that a command has asked last.

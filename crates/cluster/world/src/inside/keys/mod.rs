@@ -65,6 +65,11 @@ impl KeysCache {
             command.is_elsewhere = asked.is_some_and(|asked| peers.iter().all(|peer| peer.node != asked));
         }
         let mut view = KeysView { member: member.name.clone(), command, ..KeysView::default() };
+        if cluster.past.is_none() {
+            view.has_lost_data = crate::view::has_lost_data(cluster, member);
+            view.is_command_current =
+                view.command.as_ref().is_some_and(|command| world.etcd_calls.is_current(cluster, command.terminal));
+        }
 
         let server = cluster.server(member.node);
         let present = server.and_then(Server::inside).filter(|_| cluster.past.is_none());

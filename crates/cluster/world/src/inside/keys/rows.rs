@@ -24,16 +24,26 @@ struct Table<'a> {
     /// 0 for the current one.
     revision: i64,
     focus: &'a [Span],
+    /// The last key of each range in focus. It gets a row, so that no omission reaches across the end of a range.
+    last_keys: Vec<Vec<u8>>,
     has_folders: bool,
     rows: Vec<Row>,
 }
 
 /// The rows at a revision, and the number of keys that they stand for.
 pub(super) fn table(store: &Store, query: &KeysQuery, revision: Option<i64>, focus: &[Span]) -> (Vec<Row>, u64) {
-    let mut table =
-        Table { store, query, revision: revision.unwrap_or(0), focus, has_folders: false, rows: Vec::new() };
+    let mut table = Table {
+        store,
+        query,
+        revision: revision.unwrap_or(0),
+        focus,
+        last_keys: Vec::new(),
+        has_folders: false,
+        rows: Vec::new(),
+    };
     let key_count = table.count(&query.prefix, &after(&query.prefix));
 
+    table.last_keys = focus.iter().filter_map(|span| table.last_key(span)).collect();
     table.has_folders = key_count > SMALL_STORE;
     table.add_children(&query.prefix, 0);
     (table.rows, key_count)
@@ -48,6 +58,17 @@ impl Table<'_> {
     fn first(&self, from: &[u8], end: &[u8]) -> Option<KeyValue> {
         let options = RangeOptions { count_only: false, revision: self.revision, limit: 1 };
         self.store.range(&range(from, end), options).ok()?.kvs.pop()
+    }
+
+    fn last_key(&self, span: &Span) -> Option<Vec<u8>> {
+        let end = match span {
+            Span::Key(_) => return None,
+            Span::Prefix(prefix) => after(prefix),
+            Span::From(_) => after(&[]),
+            Span::Between(_, end) => end.clone(),
+        };
+        let options = RangeOptions { count_only: false, revision: self.revision, limit: 0 };
+        Some(self.store.range(&range(span.start(), &end), options).ok()?.kvs.pop()?.key.to_vec())
     }
 
     /// Each child takes a single search, regardless of the number of keys in it.
@@ -89,7 +110,7 @@ impl Table<'_> {
         key[..length].to_vec()
     }
 
-    /// The next child in which a span begins, and how many rows to show from there on.
+    /// The next child in which a span begins or ends, and how many rows to show from there on.
     fn next_focus(&self, prefix: &[u8], from: &[u8]) -> Option<(Vec<u8>, usize)> {
         let inside = self.focus.iter().filter(|span| span.start().starts_with(prefix) && span.start() >= from);
         let place = |span: &Span| {
@@ -98,7 +119,9 @@ impl Table<'_> {
             let rows = if is_in_one_child && child != prefix { 2 } else { CHILDREN_IN_FOCUS };
             (child, rows)
         };
-        inside.map(place).min()
+
+        let ends = self.last_keys.iter().filter(|key| key.starts_with(prefix) && key.as_slice() >= from);
+        inside.map(place).chain(ends.map(|key| (self.child_of(prefix, key), 2))).min()
     }
 
     fn omit(&mut self, first: &KeyValue, end: &[u8], depth: u8) {
@@ -140,6 +163,7 @@ impl Table<'_> {
         let has_room = keys <= SMALL_FOLDER && self.rows.len() < SMALL_STORE as usize;
         let is_in_focus = |span: &Span| match span {
             _ if span.start().starts_with(folder) => true,
+            Span::Between(_, end) if end.starts_with(folder) && end.len() > folder.len() => true,
             Span::Prefix(prefix) if folder.strip_suffix(b"/") == Some(prefix.as_slice()) => true,
             // A list of the whole registry says more with a row for each resource.
             _ if parent == REGISTRY && span.contains(REGISTRY) => false,
@@ -205,6 +229,13 @@ mod tests {
 
         assert_eq!(around(Span::Key("greeting".into())), "/registry/:40 greeting");
         assert_eq!(around(Span::Prefix("/".into())), "/registry/:40 /registry/pods/:20 /registry/roles/:20 greeting");
+    }
+
+    #[test]
+    fn no_omission_reaches_across_the_end_of_a_range() {
+        let focus = [Span::Between("10".into(), "50".into())];
+        let shown = rows(&numbered("", 90), &KeysQuery::default(), &focus);
+        assert!(shown.ends_with("21 +27 49 50 +39"), "{shown}");
     }
 
     #[test]
