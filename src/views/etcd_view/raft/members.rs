@@ -47,6 +47,11 @@ pub(super) fn Members(
         parts.into_iter().filter(|part| is_subject(part) || world.highlighted.read().contains(part)).collect::<Vec<_>>()
     });
 
+    let command = Memo::new(move |_| {
+        let keys = cast.and_then(|_| world.inside.keys.read().open())?;
+        keys.command.filter(|_| keys.is_command_current)
+    });
+
     let host = NodeRef::<html::Div>::new();
     let painted = use_painter(host, move || {
         if !shown.get() {
@@ -68,6 +73,7 @@ pub(super) fn Members(
         if is_live {
             packets.extend(Packet::in_flight(&raft, now));
         }
+        let command = command.read();
         let overlay = Overlay {
             now: (is_live && has_timers).then_some(now),
             is_slow: is_slow.get(),
@@ -76,7 +82,9 @@ pub(super) fn Members(
             packets: &packets,
             chosen: chosen.get(),
             arrows: step.as_ref().map_or(&[][..], |step| &step.wire),
+            command: command.as_ref().filter(|_| is_live),
             id_prefix: id,
+            ..Overlay::default()
         };
         let members = step.as_ref().map_or(&members[..], |step| &step.members);
 

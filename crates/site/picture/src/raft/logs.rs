@@ -1,6 +1,7 @@
 //! Compares the logs of a cluster: which member has which entry, and what has become of it.
 
 use super::members::{Cluster, Process};
+use crate::store::words::shown;
 use protocol::raft::EntryOutcome;
 use protocol::{LogEntry, Power};
 
@@ -135,7 +136,7 @@ pub fn entries(cluster: &Cluster<'_>, first: u64) -> Vec<Entry> {
 
         let words = known.value.as_ref().map_or_else(|| known.text.clone(), |value| format!("{} {value}", known.text));
         let fate = fate(cluster, known, &committed);
-        Entry { index: any.index, term: any.term, words, fate }
+        Entry { index: any.index, term: any.term, words: shown(words.as_bytes()), fate }
     };
     copies.chunk_by(|(_, one), (_, other)| (one.index, one.term) == (other.index, other.term)).map(merge).collect()
 }

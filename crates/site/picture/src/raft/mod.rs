@@ -6,6 +6,7 @@ pub mod logs;
 pub mod members;
 pub mod repair;
 pub mod replay;
+mod request;
 mod ring;
 mod strips;
 pub mod surroundings;
@@ -16,7 +17,9 @@ mod tests;
 use crate::element::{button, el};
 use fnv1a::Fnv64;
 use members::{Cluster, Clusters, Health, Process};
+use protocol::store::LastCommand;
 use protocol::{Part, Power, WireMessage};
+use request::Call;
 
 /// Shown in place of the members on a machine without any.
 pub const NOBODY: &str = "etcd is not running here yet. Start it in the console.";
@@ -86,6 +89,12 @@ pub struct Overlay<'a> {
     pub chosen: Option<u64>,
     /// The messages of the step that you follow, which stay as arrows.
     pub arrows: &'a [WireMessage],
+    /// Your last command, as long as the members are as it found them. Only a figure draws it.
+    pub command: Option<&'a LastCommand>,
+    /// Whether the heading leaves out what a write needs, because you are to find that out.
+    pub hides_rule: bool,
+    /// Whether each member says which release it runs.
+    pub shows_versions: bool,
     /// Keeps the ids of its elements apart from those of another picture on the page.
     pub id_prefix: &'a str,
 }
@@ -95,20 +104,21 @@ pub fn draw(all: &Clusters<'_>, overlay: &Overlay<'_>) -> Vec<Node> {
     let has_several = all.clusters.len() > 1;
     let clusters = all.clusters.iter().map(|cluster| {
         let name = has_several.then(|| el("p", "raft-name").text(&format!("Cluster {:x}", cluster.id)));
-        draw_cluster(cluster, head(cluster, &rule(cluster)).kids_after(name), overlay)
+        let heading = if overlay.hides_rule { figure::heading(cluster) } else { rule(cluster) };
+        draw_cluster(cluster, head(cluster, el("h3", "").text(&heading)).kids_after(name), &[], overlay)
     });
     clusters.chain(outsiders("In no cluster:", &all.strays)).collect()
 }
 
-fn head(cluster: &Cluster<'_>, heading: &str) -> Node {
-    el("div", "raft-head").kid(el("h3", "").text(heading)).kid(health(cluster))
+fn head(cluster: &Cluster<'_>, heading: Node) -> Node {
+    el("div", "raft-head").kid(heading).kid(health(cluster))
 }
 
-fn draw_cluster(cluster: &Cluster<'_>, head: Node, overlay: &Overlay<'_>) -> Node {
+fn draw_cluster(cluster: &Cluster<'_>, head: Node, calls: &[Call<'_>], overlay: &Overlay<'_>) -> Node {
     let first = cluster.processes().next().map_or("", |process| process.name());
     let title = el("p", "raft-title").text(if cluster.seats.len() == 1 { "Its log" } else { "Each member's log" });
     let logs = el("div", "raft-logs").kid(title).kid(strips::draw(cluster)).kid(strips::latest(cluster));
-    let body = el("div", "raft-body").kid(ring::draw(cluster, overlay)).kid(logs);
+    let body = el("div", "raft-body").kid(ring::draw(cluster, calls, overlay)).kid(logs);
 
     el("div", if cluster.seats.len() == 1 { "raft-cluster is-alone" } else { "raft-cluster" })
         .key(Fnv64::of(first.as_bytes()))
@@ -135,6 +145,7 @@ fn health(cluster: &Cluster<'_>) -> Node {
         Health::Led { term } => ("", format!("term {term}")),
         Health::Electing if cluster.leader().is_some() => (" is-electing", "the leader has no majority".to_owned()),
         Health::Electing => (" is-electing", "no leader".to_owned()),
+        Health::Down if cluster.processes().next().is_none() => ("", "not started yet".to_owned()),
         Health::Down => (" is-down", "not running".to_owned()),
         Health::NoQuorum { connected } => (" is-down", format!("writes fail: {connected} of {voters} connected")),
     };

@@ -1,6 +1,7 @@
 //! The members of a cluster on a ring, with their timers, their links and the messages on those.
 
 use super::members::{Cluster, Process, Seat};
+use super::request::Call;
 use super::{Action, Node, Overlay, Packet};
 use crate::arrows;
 use crate::component::title;
@@ -120,7 +121,7 @@ struct Ring<'a> {
     overlay: &'a Overlay<'a>,
 }
 
-pub(super) fn draw(cluster: &Cluster<'_>, overlay: &Overlay<'_>) -> Node {
+pub(super) fn draw(cluster: &Cluster<'_>, calls: &[Call<'_>], overlay: &Overlay<'_>) -> Node {
     let count = cluster.seats.len();
     let ring = Ring { cluster, places: places(count), overlay };
     let pairs = || (0..count).flat_map(|one| (one + 1..count).map(move |other| (one, other)));
@@ -143,7 +144,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, overlay: &Overlay<'_>) -> Node {
         .kid(el("g", "").with("aria-hidden", "true").kids(links.collect()))
         .kid(group("Members on a ring").kids(members.collect()))
         .kid(group("Links").kids(switches.collect()))
-        .kid(el("g", "").with("aria-hidden", "true").kids(ring.traffic()))
+        .kid(el("g", "").with("aria-hidden", "true").kids(ring.traffic(calls)))
 }
 
 /// The members side by side, for a place that is too small for their ring.
@@ -296,7 +297,7 @@ impl Ring<'_> {
         let granted = raft.votes.iter().filter(|(_, is_granted)| *is_granted).count();
 
         Some(match (view.power, view.role) {
-            (Power::Stopped, _) if raft.membership.id.is_none() => "has no data".to_owned(),
+            (Power::Stopped, _) if raft.has_lost_data || raft.membership.id.is_none() => "has no data".to_owned(),
             (Power::Stopped | Power::Paused, _) if seat.row.is_learner => "learner".to_owned(),
             (Power::Stopped, _) => return None,
             _ if is_isolated && !view.cut_off && others().all(|other| other.view.cut_off) => "alone".to_owned(),
@@ -309,6 +310,7 @@ impl Ring<'_> {
             _ if view.clock_stopped => "clock stopped".to_owned(),
             _ if is_behind => format!("still in term {}", view.term),
             _ if seat.row.is_learner => "does not vote".to_owned(),
+            _ if self.overlay.shows_versions => format!("etcd {}", raft.version),
             _ if self.cluster.leader().is_some() => return None,
             _ => {
                 let is_campaigning = |other: &Process<'_>| other.runs() && other.view.role == Role::Candidate;
@@ -342,28 +344,44 @@ impl Ring<'_> {
 
     /// The way of a message; `None` unless it runs between two of these members, or between one and your command.
     fn way_of(&self, message: &WireMessage) -> Option<Way> {
+        self.way_between(&message.from, &message.to)
+    }
+
+    fn way_between(&self, from: &Part, to: &Part) -> Option<Way> {
         let place = |part: &Part| match part {
             Part::Learner => Some(CLIENT),
             member => Some(self.places[self.seat_of(member)?]),
         };
-        let (from, to) = (place(&message.from)?, place(&message.to)?);
+        let (from, to) = (place(from)?, place(to)?);
         (from != to).then(|| Way::between(from, to))
     }
 
-    fn traffic(&self) -> Vec<Node> {
+    /// The arrows from you to a member, and from there to its leader.
+    fn call(&self, call: &Call<'_>) -> Vec<Node> {
+        let member = Part::Member(call.member.to_owned());
+        let first = self.way_between(&Part::Learner, &member);
+        let second = call.passed_to.and_then(|leader| self.way_between(&member, &Part::Member(leader.to_owned())));
+
+        let class = if call.has_failed { "raft-link is-call has-failed" } else { "raft-link is-call" };
+        first.into_iter().chain(second).map(|way| way.lane(10.0).arrow(class)).collect()
+    }
+
+    fn traffic(&self, calls: &[Call<'_>]) -> Vec<Node> {
         let Overlay { arrows, packets, .. } = self.overlay;
         let mut messages = arrows.iter().chain(packets.iter().map(|packet| packet.message));
         let has_client = messages.any(|message| {
             (message.from == Part::Learner || message.to == Part::Learner) && self.way_of(message).is_some()
         });
-        let client = has_client.then(|| group_at("raft-client", CLIENT).kid(text("", 4.0, "client")));
+        let client =
+            (has_client || !calls.is_empty()).then(|| group_at("raft-client", CLIENT).kid(text("", 4.0, "client")));
 
         let arrow = |message: &WireMessage| {
             Some(self.way_of(message)?.lane(7.0).arrow(&format!("raft-link is-step {}", mark(message.kind).class)))
         };
         vec![
             el("g", "").kids_after(client),
-            el("g", "").kids(arrows.iter().filter_map(arrow).collect()),
+            el("g", "")
+                .kids(arrows.iter().filter_map(arrow).chain(calls.iter().flat_map(|call| self.call(call))).collect()),
             el("g", "").kids(packets.iter().filter_map(|packet| self.packet(packet)).collect()),
         ]
     }
@@ -415,6 +433,7 @@ fn state(seat: &Seat<'_>) -> (&'static str, &'static str) {
         return ("is-absent", if seat.row.name.is_empty() { "unstarted" } else { "absent" });
     };
     match (view.power, view.role) {
+        (Power::Stopped, _) if seat.row.name.is_empty() && raft.membership.id.is_none() => ("is-absent", "unstarted"),
         (Power::Stopped, _) => ("is-stopped", "stopped"),
         (Power::Paused, _) => ("is-paused", "paused"),
         _ if raft.membership.id.is_none() => ("is-absent", "joining"),

@@ -293,3 +293,26 @@ fn a_stopped_member_is_only_retired_once_it_is_removed() {
     world.raft.members[0].membership.removed.push(3);
     assert_eq!(repair::retired(&world.views, &world.raft), [Part::Member("c".into())]);
 }
+
+#[test]
+fn a_figure_draws_the_way_of_your_write() {
+    use protocol::store::{self, Operation, Progress};
+
+    let world = World::of(&["a", "b", "c"]);
+    for (member, progress, heading, arrows) in [
+        ("a", Progress::Done(2), "Your write went straight to the leader", 1),
+        ("b", Progress::Done(2), "b forwarded your write to the leader", 2),
+        ("b", Progress::Unanswered, "b timed out", 1),
+        ("stranger", Progress::Done(2), "a leads a cluster of 3", 0),
+    ] {
+        let put = Operation::Put { key: "stock".into(), value: "10".into(), lease: 0, before: None };
+        let mut command = crate::store::tests::after(store::Action::Keys(put), progress).command.expect("a command");
+        command.deeds[0].member = member.into();
+
+        let overlay = Overlay { command: Some(&command), ..Overlay::default() };
+        let picture =
+            el("div", "").kids(figure::draw(&world.clusters(), &lesson::spotlight::Cast::default(), &overlay));
+        assert!(picture.words().contains(heading), "{}", picture.words());
+        assert_eq!(count(&picture, "is-call"), arrows, "{heading}");
+    }
+}

@@ -106,7 +106,13 @@ pub fn act_of(action: raft::Action, run: &Run) -> Option<Act> {
 }
 
 fn members(scene: &Scene, run: &Run, packets: &[Packet<'_>]) -> Node {
-    let overlay = Overlay { now: Some(run.now), is_slow: scene.speed < 1_000, packets, ..Overlay::default() };
+    let overlay = Overlay {
+        now: Some(run.now),
+        is_slow: scene.speed < 1_000,
+        packets,
+        hides_rule: scene.goal.is_some(),
+        ..Overlay::default()
+    };
     let drawn = el("div", "scene-members").kids(raft::draw(&Clusters::of(&run.cluster.members, &run.raft), &overlay));
     if is_hands_on(scene) {
         return drawn;

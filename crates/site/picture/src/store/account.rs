@@ -37,6 +37,8 @@ pub(super) struct Account {
 
     pub lease_marks: Vec<(i64, Mark)>,
     pub leads_with_leases: bool,
+    /// Whether leases without a mark leave their room to the keys.
+    pub omits_other_leases: bool,
     pub has_alarms_panel: bool,
 }
 
@@ -115,6 +117,10 @@ pub(super) fn of_store(view: &KeysView) -> Account {
             account.say(Tone::Plain, "No etcd is running");
             account.add("When you start a server, its keys appear here.");
         }
+        _ if view.has_lost_data => {
+            account.say(Tone::Failure, format!("The server {} has lost its keys", code(&view.member)));
+            account.add("It is not running, and its data directory is gone.");
+        }
         _ if !view.running => {
             account.say(Tone::Plain, format!("The server {} is not running", code(&view.member)));
             account.add("Nobody can read or write its keys.");
@@ -130,7 +136,8 @@ pub(super) fn of_store(view: &KeysView) -> Account {
 }
 
 fn of_revision(view: &KeysView, changes: &Changes) -> Account {
-    let mut account = Account::default();
+    // After a compaction, you see what it has left.
+    let mut account = Account { shows_versions: view.compacted > 0, ..Account::default() };
     let tone = if changes.written.is_empty() { Tone::Delete } else { Tone::Write };
     account.say(tone, format!("Revision {} {}", changes.revision, describe_changes(changes)));
     if view.earlier.is_some() {

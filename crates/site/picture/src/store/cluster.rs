@@ -183,7 +183,7 @@ pub(super) fn tell_each(view: &KeysView, command: &LastCommand, kind: &Action, a
             account
                 .details
                 .extend((!leaders.is_empty()).then(|| format!("{} answered as the leader.", list(&leaders))));
-            ("Status", &["Member", "Version", "Database", "Term"])
+            ("Status", &["Member", "Version", "Database", "In use", "Term"])
         }
     };
     if matches!(command.exit_code, Some(1..)) {
@@ -204,13 +204,13 @@ fn answer_row(deed: &Deed, largest: u64) -> PanelRow {
             let cells = vec![Cell::Text(member), bar(*before, "before"), bar(*after, "after")];
             PanelRow { cells, mark: Some(Mark::new(Tone::Write, "defragmented")), is_absent: false }
         }
-        Action::Status { is_leader, version, size: bytes, term } => {
+        Action::Status { is_leader, version, size: bytes, size_in_use, term, .. } => {
             let mark =
                 if *is_leader { Mark::new(Tone::Write, "leader") } else { Mark::new(Tone::Plain, "not the leader") };
             let name = format!("Size of {}", deed.member);
             let bar = Meter { value: *bytes, max: largest, text: size(*bytes), name, is_urgent: false };
 
-            let mut row = PanelRow::new([member, version.clone(), term.to_string()], Some(mark));
+            let mut row = PanelRow::new([member, version.clone(), size(*size_in_use), term.to_string()], Some(mark));
             row.cells.insert(2, Cell::Meter(bar));
             row
         }

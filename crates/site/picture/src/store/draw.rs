@@ -10,6 +10,8 @@ use protocol::store::KeysView;
 
 /// The most bytes of a key or a value that stays on one line.
 const UNBROKEN_MAX: usize = 24;
+/// The attribute of a value of which you may only see the beginning.
+const SHORTENED: &str = "data-shortened";
 
 pub(super) type Node = crate::element::Node<Press>;
 
@@ -41,9 +43,13 @@ pub fn tables(scene: &Scene, view: Option<&KeysView>) -> Vec<Node> {
     nodes
 }
 
-fn sentence(tag: &'static str, class: &str, text: &str) -> Node {
+/// An element with a text that has code between backticks.
+pub(crate) fn sentence<A>(tag: &'static str, class: &str, text: &str) -> crate::element::Node<A> {
     let piece = |span| match span {
         Span::Prose(words) => el("span", "").text(words),
+        Span::Code(code) if code.ends_with('…') => {
+            el("code", "").with("translate", "no").with(SHORTENED, "").text(code)
+        }
         Span::Code(code) => el("code", "").with("translate", "no").text(code),
     };
     el(tag, class).kids(spans(text).into_iter().filter(|span| *span != Span::Prose("")).map(piece).collect())
@@ -113,7 +119,7 @@ fn keys(scene: &Scene, view: Option<&KeysView>) -> Node {
     let has_leases = scene.lines.iter().any(|line| matches!(&line.kind, LineKind::Key(key) if key.lease.is_some()));
     // Below a file, the keys could be taken for its content.
     let has_file = scene.subjects.iter().any(|panel| matches!(panel, Panel::Chain(_)));
-    let columns = &[if has_file { "Key in the running store" } else { "Key" }, "Value", "Revision", "Lease"]
+    let columns = &[if has_file { "Key in the running store" } else { "Key" }, "Value", "Revision", "Time left"]
         [..3 + usize::from(has_leases)];
     let table = Keys { lines: &scene.lines, view, columns: columns.len() };
 
@@ -223,7 +229,7 @@ impl Keys<'_> {
 /// A cell for a key or a value with this many bytes. A table would break even a short one to make room for marks.
 fn data_cell(tag: &'static str, class: &str, length: usize) -> Node {
     let cell = el(tag, class).with("translate", "no");
-    if length > UNBROKEN_MAX { cell.with("data-long", "") } else { cell }
+    if length > UNBROKEN_MAX { cell.with("data-long", "").with(SHORTENED, "") } else { cell }
 }
 
 fn chip(chip: &VersionChip) -> Node {
@@ -233,7 +239,7 @@ fn chip(chip: &VersionChip) -> Node {
         VersionState::Dropped => ("is-dropped", ", dropped"),
     };
     let value = match &chip.value {
-        Some(value) => el("code", "").with("translate", "no").text(&shown(value.as_bytes())),
+        Some(value) => el("code", "").with("translate", "no").with(SHORTENED, "").text(&shown(value.as_bytes())),
         None => el("i", "").text("deleted"),
     };
     el("li", class).kid(el("small", "").text(&format!("revision {}{state}", chip.revision))).kid(value)

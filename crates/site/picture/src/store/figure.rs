@@ -1,20 +1,21 @@
 //! The store as the figure of a lesson: one server, and only what your last command was about.
 
-use super::words::{count, shown};
+use super::words::{code, count, shown};
 use super::{Folding, Panel, Scene, Tone, account};
 use crate::element::{Node, button, el};
-use crate::restore::verdict;
 use lesson::spotlight::{Cast, Target};
 use protocol::Part;
 use protocol::mechanisms::Detail;
 use protocol::restore::RestoreChain;
-use protocol::store::{KeysQuery, KeysView};
+use protocol::store::{KeysQuery, KeysView, LastCommand, ToolReport};
 
 /// What the figure is about. After a restore, that is its outcome, until you call etcd again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Topic {
     Command,
-    /// The settings that lead to the restored data, or fail to.
+    /// A restored directory with this revision. No server uses it yet, and none has to.
+    Directory(i64),
+    /// The settings of a pod that lead to the restored data, or fail to.
     Settings(RestoreChain),
     /// The keys of a server that you have started on the restored data.
     RestoredKeys(RestoreChain),
@@ -22,13 +23,21 @@ pub enum Topic {
 
 impl Topic {
     pub fn of(view: &KeysView, restore: Option<RestoreChain>) -> Self {
-        let has_called = view.command.as_ref().is_some_and(|command| !command.deeds.is_empty());
+        let has_called = view.command.as_ref().is_some_and(|command| !command.deeds.is_empty() && !is_restore(command));
         match restore.filter(|_| !has_called) {
             None => Self::Command,
-            Some(chain) if chain.is_pod || !chain.breaks.is_empty() => Self::Settings(chain),
-            Some(chain) => Self::RestoredKeys(chain),
+            Some(chain) if chain.is_pod => Self::Settings(chain),
+            Some(chain) if chain.breaks.is_empty() => Self::RestoredKeys(chain),
+            Some(chain) => {
+                let restored = chain.restored.filter(|_| view.command.as_ref().is_some_and(is_restore));
+                restored.map_or(Self::Command, |directory| Self::Directory(directory.revision))
+            }
         }
     }
+}
+
+fn is_restore(command: &LastCommand) -> bool {
+    matches!(command.reports.last(), Some(ToolReport::Restored { .. }))
 }
 
 /// What the figure needs from the world.
@@ -45,12 +54,20 @@ pub fn query(cast: &Cast, topic: &Topic) -> KeysQuery {
 
 /// The sentences and tables. `now` is the world time in microseconds.
 pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, now: u64) -> Scene {
-    let mut account = account::tell(view);
+    let mut account =
+        if matches!(topic, Topic::RestoredKeys(_)) { account::of_store(view) } else { account::tell(view) };
     account.shows_versions |= cast.has(Detail::Versions);
+    account.omits_other_leases = true;
+
+    if let (Topic::Directory(revision), [Panel::Chain(stations)]) = (topic, &mut account.subjects[..])
+        && let Some(directory) = stations.last_mut()
+    {
+        directory.content = format!("{} at revision {revision}", directory.content);
+    }
 
     let mut scene = Scene::within(view, &query(cast, topic).prefix, now, account);
     if let Topic::RestoredKeys(chain) = topic {
-        scene.title = verdict(chain).trim_end_matches('.').to_owned();
+        scene.title = format!("The server {} runs on the restored data", code(&chain.member));
         scene.details.clear();
         scene.subjects.clear();
     } else if !view.running && scene.subjects.is_empty() {
@@ -87,7 +104,7 @@ pub fn label(view: &KeysView, prefix: &[u8]) -> Vec<Node<Part>> {
 
     let name = button("", Part::Member(view.member.clone()), &view.member).with("translate", "no");
     if !view.running {
-        return vec![name, state("stopped")];
+        return vec![name, state(if view.has_lost_data { "stopped, no data" } else { "stopped" })];
     }
 
     let own = view.members.iter().find(|member| member.name == view.member);

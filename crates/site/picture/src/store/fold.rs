@@ -81,10 +81,12 @@ fn fold(all: &[Line], marked_count: usize, unmarked_count: Option<usize>, query:
 
     let mut lines = Vec::new();
     let (mut marked, mut unmarked) = (Vec::new(), Vec::new());
-    for (line, is_kept) in all.iter().zip(kept) {
-        // Within a folder, a single row at its end counts for all gaps.
+    let last_marked = all.iter().rposition(is_marked);
+    for (index, (line, is_kept)) in all.iter().zip(kept).enumerate() {
+        // Within a folder, a single row counts for all gaps. It comes before the last key of a range.
+        let is_end = is_kept && Some(index) == last_marked;
         let is_outside = line.depth == 0;
-        if is_outside && (is_kept || !is_marked(line)) || matches!(line.kind, LineKind::Bound(_)) {
+        if is_end || is_outside && (is_kept || !is_marked(line)) || matches!(line.kind, LineKind::Bound(_)) {
             lines.extend(summary(&std::mem::take(&mut marked), &folders));
         }
         if is_outside && (is_kept || is_marked(line)) && unmarked_count.is_some() {
@@ -223,7 +225,10 @@ fn omission(hidden: &[&Line], folders: &[&Line]) -> Line {
 
     if is_marked(first) {
         // Marks with numbers, such as those of a sorted read, only agree in what was done.
-        let is_uniform = hidden.iter().all(|other| other.marks == first.marks && key_count(other) == 1);
+        let is_whole = |other: &Line| {
+            key_count(other) == 1 || other.tone == Tone::Delete && matches!(other.kind, LineKind::Omitted { .. })
+        };
+        let is_uniform = hidden.iter().all(|other| other.marks == first.marks && is_whole(other));
         line.tone = if hidden.iter().all(|other| other.tone == first.tone) { first.tone } else { Tone::Plain };
         let text = if line.tone == Tone::Read { "in the range" } else { "with marks" };
         line.marks = if is_uniform { first.marks.clone() } else { vec![Mark::new(line.tone, text)] };

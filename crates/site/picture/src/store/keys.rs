@@ -4,8 +4,8 @@ use super::account::{Account, KeyMark, is_done};
 use super::words::{self, code, count, counted_keys, list};
 use super::{Mark, Panel, PanelRow, Tone, objects};
 use protocol::store::{
-    Action, Client, Comparison, Deed, Field, KeysView, LastCommand, Operation, Progress, Read, ReadForm, Refusal,
-    Relation, RowContent, Span, Version,
+    Action, Client, Comparison, Deed, Field, KeysView, LastCommand, Operation, Progress, REGISTRY, Read, ReadForm,
+    Refusal, Relation, RowContent, Span, Version,
 };
 
 /// What an operation asks for, after "to".
@@ -100,6 +100,10 @@ fn tell_read(view: &KeysView, read: &Read, member: &str, account: &mut Account) 
             account.details.extend((*in_span == 0 && *revision == 0).then(|| no_match(span)));
         }
         (ReadForm::KeysOnly, ..) => account.say(Tone::Read, format!("You listed {keys}{then}, without values")),
+        (ReadForm::Values, Span::Key(key), _) if key.starts_with(REGISTRY) => {
+            account.say(Tone::Read, format!("You read {}{then}", code(key)));
+            account.add("You got the whole value, which the table only summarizes.");
+        }
         (ReadForm::Values, Span::Key(key), [Version { value, .. }]) => {
             let value = code(value.as_deref().unwrap_or_default());
             account.say(Tone::Read, format!("You read {}{then}, and got {value}", code(key)));
@@ -138,7 +142,7 @@ fn field_name(field: Field) -> &'static str {
 
 /// Marks the keys of all requests that have succeeded, and says which watchers were told.
 pub(super) fn mark_all(view: &KeysView, command: &LastCommand, account: &mut Account) {
-    // The reads and watches with which a client waits for its turn would only distract from the queue.
+    // The reads and comparisons with which a client waits for its turn would only distract from the queue.
     let is_queueing = command.deeds.iter().any(|deed| matches!(deed.action, Action::Claim { .. }));
     let mut written_at = Vec::new();
 
@@ -148,7 +152,7 @@ pub(super) fn mark_all(view: &KeysView, command: &LastCommand, account: &mut Acc
             Action::Keys(Operation::Read(_)) if is_queueing => continue,
             Action::Keys(operation) => std::slice::from_ref(operation),
             Action::Transaction { comparisons, succeeded, success, failure } => {
-                account.marks.extend(comparisons.iter().filter_map(comparison_mark));
+                account.marks.extend(comparisons.iter().filter(|_| !is_queueing).filter_map(comparison_mark));
                 if *succeeded { success } else { failure }
             }
             _ => continue,
@@ -221,8 +225,17 @@ fn mark_read(view: &KeysView, read: &Read, read_at: i64, account: &mut Account) 
         }
     }
 
+    if read.revision > 0 && read.found.len() as u64 == read.count {
+        for row in view.rows.iter().filter(|row| read.span.contains(&row.key)) {
+            if matches!(row.content, RowContent::Key { .. }) && read.found.iter().all(|found| found.key != row.key) {
+                account.marks.push(KeyMark::new(&row.key, Tone::Compare, "did not exist then"));
+            }
+        }
+    }
+
     if read.revision > 0 {
-        account.shows_versions = true;
+        // The keys of a range need the room themselves.
+        account.shows_versions = matches!(read.span, Span::Key(_));
         account.read_versions.extend(read.found.iter().filter(|_| read.form == ReadForm::Values).cloned());
     }
 }
@@ -276,14 +289,17 @@ pub(super) fn tell_transaction(
 
     let compared = |(index, comparison): (usize, &Comparison)| {
         let found = comparison.found.as_ref().filter(|_| matches!(comparison.span, Span::Key(_)));
+        let unit =
+            if matches!(comparison.field, Field::CreateRevision | Field::ModRevision) { "revision " } else { "" };
         let verdict = match (comparison.held, found) {
             (None, _) => None,
-            (Some(held), Some(found)) => Some(format!("{held}: it was {}", code(found))),
+            (Some(held), Some(found)) => Some(format!("{held}: it was {unit}{}", code(found))),
             (Some(held), None) if comparison.found.is_none() => Some(format!("{held}: there was no such key")),
             (Some(held), None) => Some(held.to_string()),
         };
         let word = if index == 0 { "If" } else { "and" };
-        PanelRow::new([word.to_owned(), condition(comparison)], verdict.map(|text| Mark::new(Tone::Compare, text)))
+        let tone = if comparison.held == Some(true) { Tone::Write } else { Tone::Compare };
+        PanelRow::new([word.to_owned(), condition(comparison)], verdict.map(|text| Mark::new(tone, text)))
     };
     let branch = |word: &str, operations: &[Operation], has_run: bool| {
         let text = if operations.is_empty() {

@@ -107,5 +107,6 @@ pub(super) fn panel(view: &KeysView, now: u64, account: &Account) -> Option<Pane
     if view.leases_skipped > 0 {
         rows.push(PanelRow::new([format!("and {} more", view.leases_skipped), String::new(), String::new()], None));
     }
+    rows.retain(|row| row.mark.is_some() || !account.omits_other_leases || account.lease_marks.len() > 1);
     (!rows.is_empty()).then_some(Panel::Table { name: "Leases", columns: &["Lease", "Time left", "Keys"], rows })
 }

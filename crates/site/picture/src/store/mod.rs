@@ -15,7 +15,7 @@ mod leases;
 mod objects;
 mod table;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod users;
 pub(crate) mod words;
 

@@ -5,8 +5,6 @@ use super::words::{self, code, short_span};
 use super::{Cell, Mark, Tone, leases};
 use protocol::store::{Client, KeysView, REGISTRY, Row, RowContent, Span, Version, Watcher};
 
-/// The most rows for keys that do not exist.
-const ABSENT_MAX: usize = 12;
 /// The most versions in a row.
 const VERSIONS_MAX: usize = 8;
 
@@ -194,7 +192,6 @@ fn hiding_line(lines: &[Line], key: &[u8]) -> Option<usize> {
 
 fn place_marks(lines: &mut Vec<Line>, account: &Account) {
     let mut hidden: Vec<(Vec<u8>, &KeyMark)> = Vec::new();
-    let mut absent_count = 0;
 
     for mark in &account.marks {
         // A key that a request has named is never omitted, so it does not exist if it has no row.
@@ -206,19 +203,19 @@ fn place_marks(lines: &mut Vec<Line>, account: &Account) {
         match (own_line(lines, &mark.key), hiding, &mark.absent) {
             (Some(at), ..) => mark_line(&mut lines[at], mark),
             (None, Some(at), _) => hidden.push((lines[at].key.clone(), mark)),
-            (None, None, Some(value)) if absent_count < ABSENT_MAX => {
-                absent_count += 1;
+            (None, None, Some(value)) => {
                 let kind = LineKind::Absent { value: value.clone(), versions: chips(account, &mark.key, [].iter()) };
                 let line =
                     Line { marks: vec![mark.mark.clone()], ..Line::new(&mark.key, depth_of(lines, &mark.key), kind) };
                 lines.insert(place_of(lines, &mark.key), line);
             }
-            (None, None, _) => {}
+            (None, None, None) => {}
         }
     }
 
-    if absent_count == ABSENT_MAX && hidden.is_empty() && account.prefix.is_empty() {
-        count_further_deletions(lines, account.deleted_count.saturating_sub(ABSENT_MAX as u64));
+    if hidden.is_empty() && account.prefix.is_empty() {
+        let listed = account.marks.iter().filter(|mark| mark.mark.tone == Tone::Delete).count();
+        count_further_deletions(lines, account.deleted_count.saturating_sub(listed as u64));
     }
 
     for line in lines.iter_mut().filter(|line| matches!(line.kind, LineKind::Folder { .. } | LineKind::Omitted { .. }))
@@ -238,7 +235,7 @@ fn count_further_deletions(lines: &mut Vec<Line>, keys: u64) {
     let last = lines.iter().rposition(|line| matches!(line.kind, LineKind::Absent { .. }));
     if let Some(last) = last.filter(|_| keys > 0) {
         let mut line = Line::new(&lines[last].key, lines[last].depth, LineKind::Omitted { keys });
-        line.add(Mark::new(Tone::Delete, "deleted too"));
+        line.add(Mark::new(Tone::Delete, "deleted"));
         lines.insert(last + 1, line);
     }
 }

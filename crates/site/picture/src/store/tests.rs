@@ -25,7 +25,7 @@ fn store() -> KeysView {
     KeysView { member: "etcd-0".into(), running: true, revision: 9, key_count: 3, rows, ..KeysView::default() }
 }
 
-fn after(action: Action, progress: Progress) -> KeysView {
+pub(crate) fn after(action: Action, progress: Progress) -> KeysView {
     let command = LastCommand {
         id: 1,
         terminal: TerminalId(0),
@@ -114,11 +114,33 @@ fn deleted_and_missing_keys_keep_their_place_in_the_order() {
 }
 
 #[test]
+fn a_read_of_the_past_marks_the_keys_that_came_later() {
+    let mut action = read(Span::Prefix("b".into()), vec![version("b1", "old", 2)]);
+    let Action::Keys(Operation::Read(past)) = &mut action else { panic!("{action:?}") };
+    past.revision = 2;
+
+    let view = KeysView { rows: vec![row("b1", "new", 8), row("b2", "new", 9)], ..after(action, Progress::Done(9)) };
+    assert_eq!(lines(&view)[1..3], ["b1 [was `old` at revision 2]", "b2 [did not exist then]"]);
+}
+
+#[test]
 fn a_long_deletion_counts_the_keys_that_have_no_row() {
     let deleted = (10..30).map(|number| version(&format!("b{number}"), "old", 4)).collect();
     let delete = Operation::Delete { span: Span::Prefix("b".into()), deleted, count: 50 };
     let lines = lines(&after(Action::Keys(delete), Progress::Done(9)));
-    assert_eq!(lines[14..17], ["-b21 [deleted]", "+38 [deleted too]", "end of the prefix"]);
+    assert_eq!(lines[22..25], ["-b29 [deleted]", "+30 [deleted]", "end of the prefix"]);
+}
+
+#[test]
+fn a_folded_deletion_in_a_folder_ends_with_its_last_key() {
+    let deleted = (10..30).map(|number| version(&format!("b/{number}"), "old", 4)).collect();
+    let delete = Operation::Delete { span: Span::Between("b/10".into(), "b/30".into()), deleted, count: 20 };
+    let folder = Row { key: "b/".into(), depth: 0, content: RowContent::Folder { keys: 1, is_open: true } };
+    let rows = vec![folder, Row { depth: 1, ..row("b/30", "x", 2) }];
+    let scene = Scene::new(&KeysView { rows, ..after(Action::Keys(delete), Progress::Done(9)) }, &[], 0);
+
+    let folded = describe_lines(&scene.folded(Folding::Marked(2), &KeysQuery::default()));
+    assert_eq!(folded, ["b/", "-b/10 [deleted]", "+18 [deleted]", "-b/29 [deleted]", "+1"]);
 }
 
 #[test]
@@ -271,6 +293,29 @@ fn a_figure_tells_of_a_stopped_server_instead_of_an_earlier_write() {
         figure::scene(&view, &figure::Topic::Command, &Cast::default(), 0).title,
         "The server `etcd-0` is not running"
     );
+}
+
+#[test]
+fn a_restore_beside_a_plain_server_is_no_fault() {
+    use protocol::restore::{RestoreBreak, RestoreChain, RestoredDirectory};
+
+    let mut view = after(Action::Keys(put("color", "blue")), Progress::Done(9));
+    let report = ToolReport::Restored { path: "a.db".into(), data_dir: "/new".into(), revision: 9, keys: 3 };
+    view.command.as_mut().expect("a command").reports.push(report);
+    let used = RestoreChain {
+        member: "etcd-0".into(),
+        node: "office".into(),
+        restored: Some(RestoredDirectory { path: "/new".into(), revision: 109 }),
+        volume: None,
+        is_pod: false,
+        data_dir: "/new".into(),
+        has_started_empty: false,
+        breaks: Vec::new(),
+    };
+    let unused = RestoreChain { breaks: vec![RestoreBreak::OtherDirectory("/new".into())], ..used.clone() };
+
+    assert_eq!(figure::Topic::of(&view, Some(unused)), figure::Topic::Directory(109));
+    assert_eq!(figure::Topic::of(&view, Some(used.clone())), figure::Topic::RestoredKeys(used));
 }
 
 #[test]

@@ -1,0 +1,100 @@
+//! Your last command among the members: whom it has asked, and what they have made of it.
+
+use super::members::Cluster;
+use crate::store::words::{code, count};
+use protocol::store::{Action, Deed, LastCommand, Operation, Progress, Read, ReadForm, Refusal};
+
+/// The most characters of a value in the heading, which has one line.
+const VALUE_MAX: usize = 12;
+
+/// A request to one member, and its way from there.
+pub(super) struct Call<'a> {
+    pub member: &'a str,
+    /// The leader, if the member has needed it for its answer.
+    pub passed_to: Option<&'a str>,
+    pub has_failed: bool,
+}
+
+/// A command as the figure tells it.
+pub(super) struct Request<'a> {
+    pub calls: Vec<Call<'a>>,
+    /// With code between backticks.
+    pub heading: String,
+}
+
+impl<'a> Request<'a> {
+    /// `None` if the members say more by themselves. The leader must not have changed since the command.
+    pub fn of(command: &'a LastCommand, cluster: &Cluster<'a>) -> Option<Self> {
+        let last = command.deeds.last().filter(|_| command.reports.is_empty())?;
+        let leader = cluster.leader().map(|leader| leader.name());
+        let outcome = Outcome::of(last)?;
+
+        let mut calls = Vec::new();
+        for member in cluster.processes().map(|process| process.name()) {
+            let Some(deed) = command.deeds.iter().rfind(|deed| deed.member == member) else { continue };
+            if Outcome::of(deed).as_ref() != Some(&outcome) {
+                return None;
+            }
+
+            let needs_leader = matches!(outcome, Outcome::Written | Outcome::Read { is_serializable: false, .. });
+            let passed_to = leader.filter(|leader| needs_leader && *leader != member);
+            calls.push(Call { member, passed_to, has_failed: outcome == Outcome::TimedOut });
+        }
+
+        let heading = outcome.heading(&calls)?;
+        Some(Self { calls, heading })
+    }
+}
+
+#[derive(PartialEq)]
+enum Outcome<'a> {
+    Written,
+    Read { value: Option<&'a str>, is_serializable: bool },
+    Status { term: u64, index: u64, revision: i64 },
+    TimedOut,
+}
+
+impl<'a> Outcome<'a> {
+    fn of(deed: &'a Deed) -> Option<Self> {
+        Some(match (&deed.action, &deed.progress) {
+            (Action::Keys(_), Progress::Unanswered | Progress::Refused(Refusal::Unavailable, _)) => Self::TimedOut,
+            (Action::Keys(Operation::Read(read)), Progress::Done(_)) => {
+                Self::Read { value: short_value(read), is_serializable: read.is_serializable }
+            }
+            (Action::Keys(_), Progress::Done(_)) => Self::Written,
+            (Action::Status { term, index, .. }, Progress::Done(revision)) => {
+                Self::Status { term: *term, index: *index, revision: *revision }
+            }
+            _ => return None,
+        })
+    }
+
+    fn heading(&self, calls: &[Call<'_>]) -> Option<String> {
+        let who = match calls {
+            [] => return None,
+            [only] => only.member.to_owned(),
+            _ => count(calls.len() as u64, "member"),
+        };
+
+        Some(match (self, calls) {
+            (Self::TimedOut, _) => format!("{who} timed out"),
+            (Self::Written, [Call { passed_to: Some(_), .. }]) => format!("{who} forwarded your write to the leader"),
+            (Self::Written, [_]) => "Your write went straight to the leader".to_owned(),
+            (Self::Read { value, is_serializable }, _) => {
+                let what = value.map_or_else(|| "your read".to_owned(), code);
+                let how = if *is_serializable { " without asking the others" } else { "" };
+                format!("{who} answered {what}{how}")
+            }
+            (Self::Status { index, revision, .. }, [_]) => {
+                format!("{who} reported index {index} and revision {revision}")
+            }
+            (Self::Status { term, .. }, _) => format!("{who} reported term {term}"),
+            (Self::Written, _) => return None,
+        })
+    }
+}
+
+fn short_value(read: &Read) -> Option<&str> {
+    let [only] = &read.found[..] else { return None };
+    only.value.as_deref().filter(|value| read.form == ReadForm::Values && value.chars().count() <= VALUE_MAX)
+}
