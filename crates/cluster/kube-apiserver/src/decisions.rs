@@ -100,6 +100,7 @@ impl RequestLog {
             verb: http.method.chars().take(TEXT_MAX).collect(),
             resource: http.target.chars().take_while(|letter| *letter != '?').take(TEXT_MAX).collect(),
             object: ObjectName::new("", ""),
+            label_selector: None,
             is_write: http.method != "GET",
             user: None,
             grant: None,
@@ -210,8 +211,9 @@ fn refusal(status: &Status) -> ApiOutcome {
 /// `None` for the server's own tasks.
 fn describe(task: &Task, outcome: ApiOutcome) -> Option<Record> {
     task.caller.address()?;
-    let Request { verb, namespace, name, body, user, .. } = &*task.request;
+    let Request { verb, namespace, name, body, user, options, .. } = &*task.request;
     let name = body.as_ref().filter(|_| name.is_empty()).map_or(&**name, |body| body.name());
+    let selects = matches!(verb, Verb::List | Verb::Watch) && (1..=TEXT_MAX).contains(&options.label_selector.len());
 
     let request = ApiRequest {
         at: task.received().as_micros(),
@@ -220,6 +222,7 @@ fn describe(task: &Task, outcome: ApiOutcome) -> Option<Record> {
         verb: verb.name().to_owned(),
         resource: crate::authz::Attributes::of(&task.request).full_resource(),
         object: ObjectName::new(namespace, name),
+        label_selector: selects.then(|| options.label_selector.to_string()),
         is_write: !matches!(verb, Verb::Get | Verb::List | Verb::Watch),
         user: Some(user.name.clone()),
         grant: task.progress.grant.clone(),

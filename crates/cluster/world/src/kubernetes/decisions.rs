@@ -2,11 +2,12 @@
 
 use super::objects::object;
 use super::registry::{Registry, stored};
-use crate::{cluster::Cluster, decisions::Objects};
+use crate::cluster::Cluster;
+use crate::decisions::{Objects, ask};
 use kube_api::Object;
 use kube_runtime::decisions::field_changes;
-use protocol::decisions::{FieldChange, ServicePort, ServiceRules};
-use protocol::{Election, Part};
+use protocol::decisions::{ApiRequest, Component, Decisions, FieldChange, ServicePort, ServiceRules};
+use protocol::{Election, Part, Program};
 
 impl Objects for Registry {
     fn pod_with_address(&self, address: &str) -> Option<String> {
@@ -31,6 +32,19 @@ impl Objects for Registry {
             port.omitted = omitted_pods(port, &slices);
         }
     }
+}
+
+/// The latest requests of your commands to each API server.
+pub(super) fn your_requests(cluster: &Cluster, now: u64) -> impl Iterator<Item = ApiRequest> {
+    let servers = cluster.components().iter().filter(|actor| actor.name.starts_with(Program::ApiServer.name()));
+    let logs = servers.filter_map(move |server| {
+        match ask(cluster, server.node, Component::Program(Program::ApiServer), now)? {
+            Decisions::ApiServer(log) => Some(log.requests),
+            _ => None,
+        }
+    });
+
+    logs.flatten().filter(|request| request.client == Part::Learner)
 }
 
 fn omitted_pods(port: &ServicePort, slices: &[Object]) -> Vec<(String, bool)> {

@@ -1,10 +1,10 @@
 //! The pods that your commands have deleted. The diagram keeps a trace of them, because their replacements look the same.
 
+use super::decisions::your_requests;
 use crate::cluster::Cluster;
-use crate::decisions::ask;
 use calendar::micros::SECOND;
-use protocol::decisions::{ApiOutcome, ApiRequest, Component, Decisions};
-use protocol::{DELETED_SECONDS, Part, PodView, Program};
+use protocol::decisions::{ApiOutcome, ApiRequest};
+use protocol::{DELETED_SECONDS, PodView};
 use std::ops::RangeInclusive;
 
 /// The most pods that are remembered, for a look at the past, and the most at one time.
@@ -59,16 +59,8 @@ fn is_recent(at: u64, now: u64) -> bool {
 
 /// Your latest successful requests to delete a pod.
 fn requests(cluster: &Cluster, now: u64) -> impl Iterator<Item = ApiRequest> {
-    let servers = cluster.components().iter().filter(|actor| actor.name.starts_with(Program::ApiServer.name()));
-    let logs = servers.filter_map(move |server| {
-        match ask(cluster, server.node, Component::Program(Program::ApiServer), now)? {
-            Decisions::ApiServer(log) => Some(log.requests),
-            _ => None,
-        }
-    });
-
-    logs.flatten().filter(|request| {
+    your_requests(cluster, now).filter(|request| {
         let is_done = matches!(request.outcome, ApiOutcome::Stored { .. });
-        is_done && request.client == Part::Learner && request.verb == "delete" && request.resource == "pods"
+        is_done && request.verb == "delete" && request.resource == "pods"
     })
 }

@@ -186,7 +186,8 @@ impl Registry {
         let mut changes = KubernetesNews { nodes, pods, gone, more, ..KubernetesNews::default() };
         let specs = update_views(&mut self.service_specs, service_specs, services::parse_service);
         let slices = update_views(&mut self.slices, slices, services::parse_slice);
-        if !(specs.0.is_empty() && specs.1.is_empty() && slices.0.is_empty() && slices.1.is_empty()) {
+        let has_other_pods = !(changes.pods.is_empty() && changes.gone.is_empty());
+        if has_other_pods || !(specs.0.is_empty() && specs.1.is_empty() && slices.0.is_empty() && slices.1.is_empty()) {
             self.update_services(&mut changes);
         }
         let more = std::mem::replace(&mut self.more, changes.more);
@@ -262,10 +263,14 @@ impl Registry {
             let of = self.pods.get(format!("/registry/pods/{namespace}/{name}").as_bytes());
             of.map_or_else(Vec::new, |(_, pod)| pod.ports.clone())
         };
+        let pod_at = |address: &str| {
+            let address: Ipv4Addr = address.parse().ok()?;
+            self.addresses().find(|(own, _)| *own == address).map(|(_, pod)| pod)
+        };
         let all = self
             .service_specs
             .values()
-            .map(|(_, spec)| services::view(spec, self.slices.values().map(|(_, slice)| slice), declared));
+            .map(|(_, spec)| services::view(spec, self.slices.values().map(|(_, slice)| slice), declared, pod_at));
         let now: Vec<ServiceView> = all.collect();
         changes.services = now.iter().filter(|view| !self.services.contains(view)).cloned().collect();
         let is_gone = |old: &&ServiceView| !now.iter().any(|view| view.part() == old.part());

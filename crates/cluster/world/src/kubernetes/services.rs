@@ -5,6 +5,7 @@ use super::objects::object;
 use json::Value;
 use kube_api::Object;
 use protocol::ServiceView;
+use protocol::decisions::ObjectName;
 use protocol::facts::Endpoint;
 
 /// The specification of a Service.
@@ -107,11 +108,15 @@ pub(super) fn view<'a>(
     spec: &ServiceSpec,
     slices: impl Iterator<Item = &'a ServiceEndpoints>,
     declared: impl Fn(&str, &str) -> Vec<u64>,
+    pod_at: impl Fn(&str) -> Option<ObjectName>,
 ) -> ServiceView {
     let slices: Vec<&ServiceEndpoints> = slices.filter(|slice| spec.owns(slice)).collect();
     let all = || slices.iter().flat_map(|slice| &slice.endpoints);
     let ready = all().filter(|endpoint| endpoint.is_ready);
-    let pods: Vec<String> = ready.map(|endpoint| endpoint.pod.clone().unwrap_or_default()).collect();
+    // An endpoint that is written by hand only has an address.
+    let name_at = |address: &str| pod_at(address).filter(|pod| pod.namespace == spec.namespace).map(|pod| pod.name);
+    let pod_of = |endpoint: &Endpoint| endpoint.pod.clone().or_else(|| name_at(&endpoint.address));
+    let pods: Vec<String> = ready.map(|endpoint| pod_of(endpoint).unwrap_or_default()).collect();
     let ports = pods.first().map_or_else(Vec::new, |pod| declared(&spec.namespace, pod));
     let stray = spec.targets.iter().find(|target| !ports.is_empty() && !ports.contains(target));
     let trouble = match stray {

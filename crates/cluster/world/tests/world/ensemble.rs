@@ -40,7 +40,7 @@ fn a_fault_shows_without_its_cause_until_it_is_repaired_and_a_request_passes_its
     let mut page = open();
     show(&mut page, &["Ingress", "Service", "Deployment"], vec![Detail::Labels]);
 
-    let found = after(&mut page, "kubectl get po -l app=wbe").search.expect("the selector is noticed");
+    let found = after(&mut page, "kubectl get -lapp=wbe -o wide po,cm").search.expect("the selector is noticed");
     assert!(found.candidates.iter().all(|(_, is_match)| !is_match));
 
     let broken = after(&mut page, "kubectl set selector service website app=wbe");
@@ -57,10 +57,29 @@ fn a_fault_shows_without_its_cause_until_it_is_repaired_and_a_request_passes_its
     let series = after(&mut page, "kubectl exec client -- sh -c 'for i in 1 2 3; do curl -s website; done'");
     assert_eq!(series.trip.iter().flat_map(|trip| &trip.ways).filter_map(|way| way.count).sum::<u32>(), 3);
 
+    let deleted = after(&mut page, "kubectl delete pod client --now");
+    assert!(deleted.trip.is_some_and(|trip| trip.is_client_deleted) && deleted.refusal.is_none());
+
     page.run(&format!("kubectl apply -f {INGRESS_NGINX}"));
     page.run("kubectl -n ingress-nginx rollout status deployment ingress-nginx-controller; sleep 2");
     page.run("kubectl create ingress shop --class=nginx --rule='shop.example/*=website:80'; sleep 5");
     let address = "$(kubectl -n ingress-nginx get service ingress-nginx-controller -o jsonpath={.spec.clusterIP})";
     let routed = after(&mut page, &format!("curl -H 'Host: shop.example' {address}"));
     assert_eq!(way(&routed), (vec!["Ingress", "Service", "Pod"], Answer::Http(200)));
+}
+
+#[test]
+fn a_deleted_pod_stays_in_its_owner_until_your_next_change() {
+    let mut page = open();
+    show(&mut page, &["Deployment"], Vec::new());
+    let traces = |ensemble: &Ensemble| ensemble.items.iter().filter(|it| it.is_deleted && it.within.is_some()).count();
+    let pods = after(&mut page, "true").items.iter().filter(|item| item.is_replica).count();
+
+    assert!(pods > 0);
+    assert_eq!(traces(&after(&mut page, "kubectl delete pods --all --now")), pods);
+
+    let refused = after(&mut page, "kubectl create deployment web --image=nginx");
+    assert_eq!((traces(&refused), refused.refusal.map(|refusal| refusal.code)), (pods, Some(409)));
+
+    assert_eq!(traces(&after(&mut page, "kubectl create configmap next")), 0);
 }

@@ -25,6 +25,8 @@ pub struct ApiRequest {
     /// With the subresource: `deployments/scale`.
     pub resource: String,
     pub object: ObjectName,
+    /// Only of a list or a watch.
+    pub label_selector: Option<String>,
     pub is_write: bool,
     pub user: Option<String>,
     /// `None` until the request is authorized.

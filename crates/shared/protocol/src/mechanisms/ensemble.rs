@@ -1,7 +1,7 @@
 //! The objects that a lesson names, with what connects them. Parts refer to each other by their indexes.
 
 use crate::Subject;
-use crate::facts::Labels;
+use crate::facts::{Labels, Lookup};
 use crate::objects::{Health, LinkState};
 use serde::{Deserialize, Serialize};
 
@@ -31,10 +31,12 @@ pub enum Detail {
         kind: String,
         path: String,
     },
+    /// The environment variables that the specification of a pod sets.
+    Variables,
 }
 
 impl Detail {
-    pub const WORDS: [(&str, Self); 12] = [
+    pub const WORDS: [(&str, Self); 13] = [
         ("labels", Self::Labels),
         ("addresses", Self::Addresses),
         ("ports", Self::Ports),
@@ -43,6 +45,7 @@ impl Detail {
         ("owners", Self::Owners),
         ("containers", Self::Containers),
         ("data", Self::Data),
+        ("variables", Self::Variables),
         ("resources", Self::Resources),
         ("taints", Self::Taints),
         ("versions", Self::Versions),
@@ -62,13 +65,18 @@ impl Detail {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ensemble {
-    /// Oldest first, so that a new one moves no other.
+    /// Oldest first, and then those that are missing or deleted.
     pub items: Vec<Item>,
     /// The number of further objects.
     pub more: usize,
     pub ties: Vec<Tie>,
     pub trip: Option<Trip>,
+    /// Your latest question to the name server, unless a connection has followed it.
+    pub lookup: Option<Lookup>,
     pub search: Option<Search>,
+    pub refusal: Option<RefusedRequest>,
+    /// When the latest of your commands that have changed an object began to do so.
+    pub changed_at: Option<u64>,
     /// Whether no etcd member runs, so that the objects are the last known ones.
     pub is_stale: bool,
 }
@@ -81,6 +89,10 @@ pub struct Item {
     pub within: Option<usize>,
     /// Whether it is a pod with an owner.
     pub is_replica: bool,
+    /// Its place among others. It grows with the time of creation, so that a new object moves no other.
+    pub rank: i64,
+    /// Whether it has gone since [`Ensemble::changed_at`].
+    pub is_deleted: bool,
     pub health: Health,
     /// Its health in words, if its kind has one.
     pub state: Option<String>,
@@ -97,7 +109,21 @@ impl Item {
     /// One with only a name.
     pub fn new(subject: Subject, health: Health) -> Self {
         let (within, is_replica, state, cause, notes, labels, selector, fields, containers) = Default::default();
-        Self { subject, within, is_replica, health, state, cause, notes, labels, selector, fields, containers }
+        Self {
+            subject,
+            within,
+            is_replica,
+            rank: i64::MAX,
+            is_deleted: false,
+            health,
+            state,
+            cause,
+            notes,
+            labels,
+            selector,
+            fields,
+            containers,
+        }
     }
 }
 
@@ -120,6 +146,7 @@ pub struct Tie {
 pub struct Trip {
     /// A pod or a node.
     pub client: Subject,
+    pub is_client_deleted: bool,
     /// `web/cart`, `10.96.0.12:6379`
     pub address: String,
     pub ways: Vec<Way>,
@@ -149,10 +176,20 @@ impl Answer {
     }
 }
 
-/// The selector of your latest `kubectl get`.
+/// The request with which your latest command has failed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefusedRequest {
+    pub verb: String,
+    pub resource: String,
+    /// Empty for a list.
+    pub name: String,
+    pub code: u16,
+}
+
+/// The label selector of your latest request to an API server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Search {
     pub selector: String,
-    /// The items of that kind and namespace, each with whether it matches.
+    /// The items of the requested kinds and namespace, each with whether it matches.
     pub candidates: Vec<(usize, bool)>,
 }

@@ -35,6 +35,8 @@ pub(super) struct Folder {
     pub kind: String,
     /// Its name for `kubectl`.
     pub resource: String,
+    /// Its name in a request.
+    pub plural: String,
     pub is_custom: bool,
     /// With the slash at the end.
     prefix: String,
@@ -100,7 +102,8 @@ impl Stock {
             let kinds = || KINDS.split(' ').chain(further.iter().map(String::as_str));
             for resource in built_in().into_iter().filter(|one| kinds().any(|kind| *kind == *one.kind)) {
                 let (kind, prefix) = (resource.kind.to_string(), format!("{}/", resource.prefix));
-                self.add(Folder { kind, resource: resource.singular, is_custom: false, prefix, all: Vec::new() });
+                let (plural, resource) = (resource.plural.to_string(), resource.singular);
+                self.add(Folder { kind, resource, plural, is_custom: false, prefix, all: Vec::new() });
             }
         }
         let mut has_changed = false;
@@ -131,7 +134,7 @@ impl Stock {
                 ["/spec/group", "/spec/names/kind", "/spec/names/plural"].map(|field| definition.text(field));
             let kind = if self.folder(kind).is_some() { format!("{kind}.{group}") } else { kind.to_owned() };
             let (resource, prefix) = (definition.name().to_owned(), format!("/registry/{group}/{plural}/"));
-            self.add(Folder { kind, resource, is_custom: true, prefix, all: Vec::new() });
+            self.add(Folder { kind, resource, plural: plural.into(), is_custom: true, prefix, all: Vec::new() });
         }
     }
 

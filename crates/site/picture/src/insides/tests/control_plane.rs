@@ -13,6 +13,7 @@ fn creation() -> ApiRequest {
         verb: "create".into(),
         resource: "pods".into(),
         object: object("web"),
+        label_selector: None,
         is_write: true,
         user: Some("ada".into()),
         grant: Some(Grant::Role { kind: "ClusterRole".into(), name: "edit".into() }),
@@ -66,7 +67,7 @@ fn a_forbidden_request_ends_at_authorization() {
     let picture = api_server(vec![request]);
 
     assert_shows(&picture, &["May they? fails with 403", "Write to etcd not reached", "403 forbidden"]);
-    assert_eq!(picture.sentence, "No rule allows ada to create pods, so the request ends at authorization.");
+    assert_eq!(picture.sentence, "No rule allows the user ada to create pods, so the request ends at authorization.");
     assert!(picture.is_trouble);
 }
 

@@ -1,7 +1,7 @@
 //! What the picture says about one object: its state, and the details that the author has asked for.
 
 use super::super::contents::containers;
-use super::{Reader, Stored, is_workload, node_of, owners, pod_spec, slices_of};
+use super::{Reader, Stored, is_named, is_workload, node_of, owners, pod_spec, slices_of, variables};
 use crate::kubernetes::graph::cards::{self, count, first, plain};
 use crate::kubernetes::graph::facts::{is_chosen, pairs, requirements};
 use crate::kubernetes::graph::{space, workloads::revision_of};
@@ -41,7 +41,7 @@ pub(super) fn of(reader: &Reader, details: &[Detail], stored: &Stored) -> Item {
     }
 
     for detail in details {
-        add_detail(&mut item, stored, &card.facts, detail);
+        add_detail(&mut item, reader, stored, &card.facts, detail);
     }
     item.notes.retain(|note| !note.is_empty());
     item
@@ -141,7 +141,7 @@ fn route_rule(rule: &RouteRule) -> String {
     format!("{} → {}{share}", rule.pattern(), rule.service)
 }
 
-fn add_detail(item: &mut Item, stored: &Stored, facts: &Facts, detail: &Detail) {
+fn add_detail(item: &mut Item, reader: &Reader, stored: &Stored, facts: &Facts, detail: &Detail) {
     let object = &stored.object;
     let specs = || pod_spec(stored)["containers"].items().iter().take(ENTRIES_MAX);
 
@@ -168,6 +168,11 @@ fn add_detail(item: &mut Item, stored: &Stored, facts: &Facts, detail: &Detail) 
             let ports = specs().flat_map(|spec| spec["ports"].items());
             item.notes.extend(first(ports.map(|port| format!("port {}", port["containerPort"]))));
         }
+        (Detail::Ports, "Node", _) => {
+            let services = reader.stock.all("Service").iter().filter(|service| is_named(reader, service));
+            let ports = services.flat_map(|it| it.object.list("/spec/ports")).filter_map(|it| it["nodePort"].as_u64());
+            item.notes.extend(first(ports.map(|number| format!("port {number}"))));
+        }
         (Detail::Ports, "EndpointSlice", _) => {
             item.notes.extend(first(object.list("/ports").iter().map(|port| format!("port {}", port["port"]))));
         }
@@ -175,12 +180,21 @@ fn add_detail(item: &mut Item, stored: &Stored, facts: &Facts, detail: &Detail) 
         (Detail::Nodes, "Pod", _) => item.notes.push(format!("on {}", node_of(stored))),
         (Detail::Owners, "Pod", _) if object.controller().is_none() => item.notes.push("no owner".into()),
         (Detail::Images, ..) => {
-            item.notes.extend(specs().filter_map(|spec| spec["image"].text().rsplit('/').next()).map(shortened));
+            item.notes.extend(specs().filter_map(|spec| spec["image"].as_str()).map(shortened));
         }
         (Detail::Containers, "Pod", _) => {
             let all = containers(object).into_iter().take(ENTRIES_MAX);
             item.containers =
                 all.map(|(it, _)| ItemContainer { name: it.name, role: it.role, state: it.state }).collect();
+        }
+        (Detail::Variables, "Pod", _) => {
+            let all = variables::of(reader, stored);
+            match all.len() {
+                0 => item.notes.push("sets no variables".into()),
+                1..=ENTRIES_MAX => {}
+                number => item.notes.push(format!("{ENTRIES_MAX} of {number} variables")),
+            }
+            item.fields.extend(all.into_iter().take(ENTRIES_MAX).map(|(name, value)| (name, shortened(&value))));
         }
         (Detail::Data, "ConfigMap", _) => add_field(item, "data", &object["data"]),
         (Detail::Data, "Secret", _) => {

@@ -1,15 +1,18 @@
 //! The objects that a lesson names: which ones those are, and which stands within which.
 
 mod items;
-mod search;
+mod requests;
 mod ties;
+mod traces;
 mod trips;
+mod variables;
 
 use super::super::space::is_standard;
 use super::{Reader, Stored, node_of, selects};
-use crate::kubernetes::registry::store;
+use crate::kubernetes::{objects::own_address, registry::store};
 use protocol::mechanisms::{Detail, Ensemble, Facts, Item};
 use protocol::selection::{Objects, is_system};
+use std::net::Ipv4Addr;
 
 /// The most objects of a kind. The picture folds far fewer.
 const OF_KIND_MAX: usize = 60;
@@ -24,19 +27,32 @@ const WORKLOADS: [&str; 7] =
 pub(super) struct Memory {
     objects: Option<Ensemble>,
     trips: trips::Trips,
-    searches: search::Searches,
+    traces: traces::Traces,
 }
 
 pub(super) fn of(reader: &Reader, details: &[Detail], memory: &mut Memory, has_changed: bool) -> Facts {
+    let is_present = reader.world.cluster.past.is_none();
     if has_changed {
         memory.objects = None;
     }
     let mut ensemble = memory.objects.get_or_insert_with(|| objects(reader, details)).clone();
-
     ensemble.is_stale = store(&reader.world.cluster).is_none();
-    ensemble.trip = memory.trips.latest(reader, &ensemble.items);
-    if details.contains(&Detail::Labels) {
-        ensemble.search = memory.searches.latest(reader, &ensemble.items);
+    ensemble.changed_at = traces::latest_change(reader);
+
+    if is_present {
+        if has_changed {
+            memory.traces.note(reader, &ensemble.items);
+        }
+        memory.traces.add_to(&mut ensemble);
+    }
+    memory.trips.add_to(reader, &mut ensemble);
+
+    if let Some(history) = reader.world.history.as_ref().filter(|_| is_present) {
+        let asked = requests::of_latest_command(reader, history.prepared_at.max(memory.trips.visited_at));
+        ensemble.refusal = requests::refusal(&asked);
+        if details.contains(&Detail::Labels) {
+            ensemble.search = requests::search(reader, &asked, &ensemble.items);
+        }
     }
     Facts::Ensemble(ensemble)
 }
@@ -64,6 +80,7 @@ fn objects(reader: &Reader, details: &[Detail]) -> Ensemble {
     ensemble.items = shown.iter().map(|stored| items::of(reader, details, stored)).collect();
     for (index, stored) in shown.iter().enumerate() {
         ensemble.items[index].within = frame_of(reader, &ensemble.items, stored);
+        ensemble.items[index].rank = age(reader, stored);
     }
     ties::add(reader, &shown, details.contains(&Detail::Causes), &mut ensemble);
     ensemble
@@ -152,6 +169,10 @@ fn pod_spec(stored: &Stored) -> &json::Value {
         "CronJob" => "/spec/jobTemplate/spec/template/spec",
         _ => "/spec/template/spec",
     })
+}
+
+fn pod_at<'a>(reader: &Reader<'a>, address: Ipv4Addr) -> Option<&'a Stored> {
+    reader.stock.all("Pod").iter().find(|pod| own_address(&pod.object) == Some(address))
 }
 
 fn slices_of<'a>(reader: &Reader<'a>, service: &Stored) -> Vec<&'a Stored> {

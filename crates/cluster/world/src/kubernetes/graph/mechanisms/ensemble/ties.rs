@@ -1,6 +1,6 @@
 //! The lines between the objects of a picture: the ways of requests, and references.
 
-use super::{Reader, Stored, find, index_of, is_workload, owners, pod_spec, slices_of};
+use super::{Reader, Stored, find, index_of, is_workload, owners, pod_at, pod_spec, slices_of};
 use crate::kubernetes::graph::{cards, routes, uses};
 use crate::kubernetes::services::endpoints;
 use json::Value;
@@ -111,7 +111,11 @@ impl Linker<'_> {
 
     fn add_endpoints(&mut self, from: usize, slice: &Stored) {
         for endpoint in endpoints(&slice.object) {
-            let pod = endpoint.pod.and_then(|name| self.find("Pod", &slice.subject.namespace, &name));
+            let by_address = || index_of(&self.ensemble.items, pod_at(self.reader, endpoint.address.parse().ok()?)?);
+            let pod = match &endpoint.pod {
+                Some(name) => self.find("Pod", &slice.subject.namespace, name),
+                None => by_address(),
+            };
             self.tie(Some(from), pod, if endpoint.is_ready { LinkState::Carries } else { LinkState::Waits });
         }
     }

@@ -1,13 +1,13 @@
 //! The way of the latest requests through the objects of a picture, according to the journals of the nodes.
 
-use super::{Reader, Stored, index_of, selects};
+use super::{Reader, Stored, index_of, pod_at, selects};
 use crate::kubernetes::graph::{name_server, route_rules, routes, serves};
 use crate::kubernetes::traffic::{self, Request};
 use calendar::micros::SECOND;
 use kube_runtime::journal::{End, Fate, Question};
 use protocol::Subject;
-use protocol::facts::LookupResult;
-use protocol::mechanisms::{Answer, Item, Trip, Way};
+use protocol::facts::{Lookup, LookupResult};
+use protocol::mechanisms::{Answer, Ensemble, Item, Trip, Way};
 use std::collections::BTreeMap;
 
 /// The kinds that decide where a request goes. Once one of them changes, earlier requests prove nothing.
@@ -29,10 +29,13 @@ pub(super) struct Trips {
     wiring: Vec<i64>,
     since: u64,
     looked_at: Option<u64>,
+    /// When a command of yours last called an application.
+    pub visited_at: u64,
 }
 
 impl Trips {
-    pub fn latest(&mut self, reader: &Reader, items: &[Item]) -> Option<Trip> {
+    pub fn add_to(&mut self, reader: &Reader, ensemble: &mut Ensemble) {
+        let items = &ensemble.items;
         let looked_at = self.looked_at.replace(reader.now).unwrap_or(reader.now);
         let wiring: Vec<i64> = WIRING.iter().flat_map(|kind| reader.stock.all(kind)).map(|it| it.revision).collect();
         if wiring != self.wiring {
@@ -45,48 +48,55 @@ impl Trips {
         if reader.world.history.as_ref().is_some_and(|history| history.is_lab) {
             requests.retain(|it| it.client().is_none() || it.is_routed() || is_from_bare_pod(it, items));
         }
-        if let Some(trip) = failed_lookup(reader, &requests, items) {
-            return Some(trip);
+        if let Some(visit) = requests.iter().rfind(|request| command(request) != 0 && is_visit(request)) {
+            self.visited_at = self.visited_at.max(visit.at());
         }
 
-        let stops_of = |index: usize| -> Vec<usize> {
-            let passed = passed(reader, &requests[index], &requests[index + 1..]);
-            passed.into_iter().flatten().filter_map(|stored| index_of(items, stored)).collect()
-        };
-        let ended = || requests.iter().enumerate().filter(|(_, it)| is_visit(it) && it.outcome(reader.now).is_some());
-
-        // A request of yours that misses every object still ends the one before it.
-        let (last_index, last) = ended().rfind(|(index, it)| command(it) != 0 || !stops_of(*index).is_empty())?;
-        let is_counted = command(last) != 0 || last.client().is_some() && last.at() + PAUSE < reader.now;
-        let mut trip = Trip { client: client(last), address: address(last), ways: Vec::new() };
-
-        let mut counts: BTreeMap<(Vec<usize>, Answer), u32> = BTreeMap::new();
-        let mut began_at = last.at();
-        for (index, request) in ended().rev().skip_while(|(index, _)| *index > last_index) {
-            let has_begun =
-                if is_counted { request.at() + PAUSE > began_at } else { request.at() + RECENT > last.at() };
-            let belongs = command(request) == command(last) && (command(last) != 0 || has_begun);
-            if belongs && client(request) == trip.client && address(request) == trip.address {
-                began_at = request.at();
-                *counts.entry((stops_of(index), answer(request))).or_default() += 1;
-            }
+        ensemble.lookup = latest_lookup(reader, &requests, items);
+        if ensemble.lookup.is_none() {
+            ensemble.trip = latest_trip(reader, &requests, items);
         }
-        for ((stops, answer), count) in counts {
-            trip.ways.push(Way { stops, answer, count: is_counted.then_some(count) });
-        }
-        Some(trip)
     }
 }
 
-/// A trip without any way, if your latest request has not got past the name server.
-fn failed_lookup(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<Trip> {
+fn latest_trip(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<Trip> {
+    let stops_of = |index: usize| -> Vec<usize> {
+        let passed = passed(reader, &requests[index], &requests[index + 1..]);
+        passed.into_iter().flatten().filter_map(|stored| index_of(items, stored)).collect()
+    };
+    let ended = || requests.iter().enumerate().filter(|(_, it)| is_visit(it) && it.outcome(reader.now).is_some());
+
+    // A request of yours that misses every object still ends the one before it.
+    let (last_index, last) = ended().rfind(|(index, it)| command(it) != 0 || !stops_of(*index).is_empty())?;
+    let is_counted = command(last) != 0 || last.client().is_some() && last.at() + PAUSE < reader.now;
+    let is_client_deleted = last.client().is_some_and(|it| reader.stock.get("Pod", &it.namespace, &it.pod).is_none());
+    let mut trip = Trip { client: client(last), is_client_deleted, address: address(last), ways: Vec::new() };
+
+    let mut counts: BTreeMap<(Vec<usize>, Answer), u32> = BTreeMap::new();
+    let mut began_at = last.at();
+    for (index, request) in ended().rev().skip_while(|(index, _)| *index > last_index) {
+        let has_begun = if is_counted { request.at() + PAUSE > began_at } else { request.at() + RECENT > last.at() };
+        let belongs = command(request) == command(last) && (command(last) != 0 || has_begun);
+        if belongs && client(request) == trip.client && address(request) == trip.address {
+            began_at = request.at();
+            *counts.entry((stops_of(index), answer(request))).or_default() += 1;
+        }
+    }
+    for ((stops, answer), count) in counts {
+        trip.ways.push(Way { stops, answer, count: is_counted.then_some(count) });
+    }
+    Some(trip)
+}
+
+/// Your latest request, if it has gone no further than the name server.
+fn latest_lookup(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<Lookup> {
     let index = requests.iter().rposition(|request| command(request) != 0 || is_from_bare_pod(request, items))?;
     let client = Some(&requests[index]).filter(|request| request.is_query()).map(client)?;
     let lookup =
         name_server::lookups(&name_server::of(reader.stock)?, reader.stock, &requests[..=index], reader.now).pop()?;
 
-    let has_failed = lookup.client.name == client.name && !matches!(lookup.result, LookupResult::Found(_));
-    has_failed.then(|| Trip { client, address: lookup.name, ways: Vec::new() })
+    let may_connect = matches!(lookup.result, LookupResult::Found(_)) && requests[index].at() + PAUSE > reader.now;
+    (lookup.client.name == client.name && !may_connect).then_some(lookup)
 }
 
 /// Whether a client has sent it to an application.
@@ -137,8 +147,7 @@ fn receiver<'a>(reader: &Reader<'a>, request: &Request) -> Option<&'a Stored> {
     if let Some(server) = request.server() {
         return reader.stock.get("Pod", &server.namespace, &server.pod);
     }
-    let address = Some(*request.last.passage.to.ip());
-    reader.stock.all("Pod").iter().find(|pod| crate::kubernetes::objects::own_address(&pod.object) == address)
+    pod_at(reader, *request.last.passage.to.ip())
 }
 
 /// The objects on the way of a request. A Gateway or an Ingress stands for its proxy.
