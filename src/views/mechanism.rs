@@ -58,7 +58,7 @@ fn Drawing() -> impl IntoView {
         // The previous drawing stays for the moment that the world needs to answer.
         let is_asking = wanted.with(Option::is_some) && film.read().first().is_none();
         (is_visible && !is_asking)
-            .then(|| vec![figure.draw::<()>(&film.read(), &world.spotlight.shown.read().targets, size.get())])
+            .then(|| vec![figure.draw::<()>(&film.read(), &world.spotlight.shown.read(), size.get())])
     });
     let caption = Memo::new(move |_| film.with(Figure::caption));
 

@@ -1,7 +1,8 @@
 //! Who may do what: a chain from the credential through the identity and its bindings to their roles.
 
 use super::Shot;
-use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone, left_of, right_of};
+use super::canvas::{Canvas, Card, GAP, LINE, PADDING, Style, Tone, left_of, right_of};
+use super::fold::Fold;
 use crate::layout::Rect;
 use lesson::scene::Refusal;
 use page::words::count;
@@ -51,6 +52,7 @@ impl<'a> Context<'a> {
 }
 
 pub(super) fn draw(canvas: &mut Canvas, all: &[Access], shot: Shot) {
+    let (all, more) = canvas.fold.split(all);
     for (index, access) in all.iter().enumerate() {
         if index > 0 {
             canvas.bottom += 2.0 * GAP;
@@ -63,18 +65,22 @@ pub(super) fn draw(canvas: &mut Canvas, all: &[Access], shot: Shot) {
             (None, None) => "this caller".to_owned(),
         };
 
-        canvas.paragraph(Style::Title, &format!("What may {who} do?"));
+        if !canvas.fold.is_brief {
+            canvas.paragraph(Style::Title, &format!("What may {who} do?"));
+        }
         let context = Context::of(access, shot);
         // A lesson's pane is low, and a chain without a credential is short enough for any.
         let is_wide = canvas.is_wide() || !shot.is_scene && access.credential.is_none();
         chain(canvas, access, &context, is_wide);
         verdicts(canvas, access, &context, shot.is_scene);
     }
+    canvas.omit(&[(more, "other caller")]);
 }
 
 fn chain(canvas: &mut Canvas, access: &Access, context: &Context, is_wide: bool) {
-    let top = canvas.bottom + PADDING;
-    let credential = access.credential.as_ref().map(|it| credential_card(it, access, context));
+    let fold = canvas.fold;
+    let top = canvas.bottom + if fold.is_brief { 0.0 } else { PADDING };
+    let credential = access.credential.as_ref().map(|it| credential_card(it, access, context).dense(fold.is_tight));
     let (columns, space) = match (is_wide, &credential) {
         (true, Some(_)) => (4.0, 36.0),
         (true, None) => (3.0, if canvas.is_wide() { 56.0 } else { 18.0 }),
@@ -83,7 +89,7 @@ fn chain(canvas: &mut Canvas, access: &Access, context: &Context, is_wide: bool)
     let width = (canvas.width + space) / columns - space;
     let link_width = if is_wide { width } else { width - INDENT / 2.0 };
 
-    let (identity, links) = (identity_card(access), links(access, context));
+    let (identity, links) = (identity_card(access).dense(fold.is_tight), links(access, context, fold));
     let link_height =
         |(binding, role): &Link| role.iter().chain([binding]).map(|it| it.height(link_width)).fold(0.0, f32::max);
     let least = if is_wide { link_height(&links[0]) } else { 0.0 };
@@ -120,7 +126,7 @@ fn chain(canvas: &mut Canvas, access: &Access, context: &Context, is_wide: bool)
             canvas.card(role, next);
             canvas.arrow(role.tone, right_of(area), left_of(next));
         }
-        y = area.bottom() + GAP;
+        y = area.bottom() + if fold.is_tight { GAP / 2.0 } else { GAP };
     }
 }
 
@@ -160,7 +166,7 @@ fn identity_card(access: &Access) -> Card {
 type Link = (Card, Option<Card>);
 
 /// There is at least one.
-fn links(access: &Access, context: &Context) -> Vec<Link> {
+fn links(access: &Access, context: &Context, fold: Fold) -> Vec<Link> {
     let mut links = Vec::new();
     if !access.bindings.iter().any(|binding| binding.applies) {
         let tone = if access.is_authenticated { Tone::of(context.is_intruder) } else { Tone::Idle };
@@ -171,10 +177,16 @@ fn links(access: &Access, context: &Context) -> Vec<Link> {
         links.push((card, None));
     }
 
-    links.extend(
-        access.bindings.iter().take(BINDINGS_MAX).map(|binding| link(binding, access.is_authenticated, context)),
-    );
-    if let more @ 1.. = access.bindings.len().saturating_sub(BINDINGS_MAX) {
+    let most = BINDINGS_MAX.min(fold.most);
+    let mut bindings: Vec<&Binding> = access.bindings.iter().collect();
+    if bindings.len() > most {
+        bindings.sort_by_key(|binding| std::cmp::Reverse(binding.grants.len()));
+    }
+    for binding in bindings.iter().take(most) {
+        let (card, role) = link(binding, access.is_authenticated, context);
+        links.push((card.dense(fold.is_tight), role.map(|role| role.dense(fold.is_tight))));
+    }
+    if let more @ 1.. = bindings.len().saturating_sub(most) {
         links.push((Card::new(Tone::Plain).soft(format!("and {more} more")), None));
     }
     links
@@ -241,8 +253,11 @@ fn verdicts(canvas: &mut Canvas, access: &Access, context: &Context, is_scene: b
 
         let tone = if is_scene || *is_allowed { Tone::of(*is_allowed != is_unwanted) } else { Tone::Rule };
         let card = Card::new(tone).says(text);
-        let area = card.at((x, y), width);
-        canvas.rect("band", card.tone, area, 14.0);
+        let mut area = card.at((x, y), width);
+        if canvas.fold.is_tight {
+            area.h -= GAP;
+        }
+        canvas.rect("band", card.tone, area, if canvas.fold.is_tight { LINE / 2.0 } else { 14.0 });
         canvas.write(&card, area);
         x += width + GAP / 2.0;
     }

@@ -1,11 +1,13 @@
 //! What the drawings are made of: texts that wrap, cards, zones and arrows. `style/mechanisms.css` has their look.
 
+use super::fold::Fold;
 use crate::arrows::{arrowhead, line};
 use crate::element::{Node, el};
 use crate::labels::{LARGE, SMALL, STRONG, width};
 use crate::layout::{Point, Rect, tenths, towards};
 use crate::{press, shapes};
 use geometry::HEAD;
+use page::words::count;
 
 /// The height of a line, the space inside a card, and that between two.
 pub const LINE: f32 = 16.0;
@@ -51,6 +53,8 @@ impl Tone {
 pub enum Style {
     Title,
     Name,
+    /// The name of something that is gone.
+    Struck,
     Soft,
     /// On a solid shape.
     Inverse,
@@ -63,7 +67,7 @@ impl Style {
     pub fn width(self, words: &str) -> f32 {
         let size = match self {
             Self::Title => LARGE,
-            Self::Name | Self::Inverse => STRONG,
+            Self::Name | Self::Struck | Self::Inverse => STRONG,
             Self::Soft | Self::Toned(_) => SMALL,
             Self::Tag(_) => return width(words, SMALL) + 2.0 * TAG_PADDING,
         };
@@ -167,6 +171,11 @@ pub struct Canvas {
     pub width: f32,
     /// Where all that is drawn so far ends.
     pub bottom: f32,
+    /// The empty space above the drawing.
+    pub headroom: f32,
+    /// The height that it should fit, and what it gives up for that.
+    pub height_max: f32,
+    pub fold: Fold,
     shapes: Vec<press::Node>,
     texts: Vec<press::Node>,
 }
@@ -177,7 +186,15 @@ impl Canvas {
     }
 
     pub fn sized(width: f32, height: f32) -> Self {
-        Self { width, bottom: height, shapes: Vec::new(), texts: Vec::new() }
+        Self {
+            width,
+            bottom: height,
+            headroom: 0.0,
+            height_max: f32::INFINITY,
+            fold: Fold::NONE,
+            shapes: Vec::new(),
+            texts: Vec::new(),
+        }
     }
 
     pub fn is_wide(&self) -> bool {
@@ -189,11 +206,14 @@ impl Canvas {
         let class = match style {
             Style::Title => "m-title".to_owned(),
             Style::Name => "m-name".to_owned(),
+            Style::Struck => "m-name m-struck".to_owned(),
             Style::Inverse => "m-inverse".to_owned(),
             Style::Soft => "m-soft".to_owned(),
             Style::Toned(tone) | Style::Tag(tone) => tone.on("says"),
         };
-        self.texts.push(shapes::text(&class, (x, y + 12.5), words.trim_end()));
+        let text = shapes::text(&class, (x, y + 12.5), words.trim_end());
+        // Texts wrap here, so an ellipsis stands for a hash or for the rest of a long value.
+        self.texts.push(if words.contains('…') { text.with("data-shortened", "") } else { text });
         self.bottom = self.bottom.max(y + LINE);
     }
 
@@ -216,6 +236,15 @@ impl Canvas {
         for line in style.wrap(words, self.width) {
             self.text(style, (0.0, self.bottom), &line);
             self.bottom += 2.0;
+        }
+    }
+
+    /// Counts what is folded away, below everything else.
+    pub fn omit(&mut self, lists: &[(usize, &str)]) {
+        let omitted = lists.iter().filter(|(number, _)| *number > 0);
+        let words: Vec<String> = omitted.map(|(number, noun)| count(*number as u32, noun)).collect();
+        if !words.is_empty() {
+            self.paragraph(Style::Soft, &format!("Not shown: {}", words.join(", ")));
         }
     }
 
@@ -282,9 +311,9 @@ impl Canvas {
     }
 
     pub fn finish<A>(self, scale: f32) -> Node<A> {
-        let [width, height] = [self.width, self.bottom].map(|length| length + 2.0 * MARGIN);
+        let [width, height] = [self.width, self.headroom + self.bottom].map(|length| length + 2.0 * MARGIN);
         let drawing = el("svg", "mechanism")
-            .with("viewBox", &format!("{} {}", pair((-MARGIN, -MARGIN)), pair((width, height))))
+            .with("viewBox", &format!("{} {}", pair((-MARGIN, -MARGIN - self.headroom)), pair((width, height))))
             .with("width", &tenths(width * scale))
             .with("height", &tenths(height * scale))
             .kid(el("g", "").kids(self.shapes))

@@ -1,6 +1,7 @@
 //! What a pod contains: its containers, its own volumes inside its outline, and what outlives it outside.
 
 use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone, left_of, right_of};
+use super::fold::Fold;
 use super::stages::{self, Stage};
 use crate::labels::cut;
 use crate::layout::Rect;
@@ -11,6 +12,10 @@ use protocol::mechanisms::{Container, ContainerRole, Contents, Facts, RunState, 
 const COMMAND_MAX: usize = 40;
 
 pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, film: &Film) {
+    let fold = canvas.fold;
+    let (shown_containers, more_containers) = fold.split(&pod.containers);
+    let (shown_supplies, more_supplies) = fold.split(&pod.supplies);
+
     canvas.width = canvas.width.min(if pod.supplies.is_empty() { 480.0 } else { 720.0 });
     let width = match (pod.supplies.is_empty(), canvas.is_wide()) {
         (true, _) => canvas.width,
@@ -19,7 +24,8 @@ pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, film: &Film) {
     };
 
     // The stages stay after a repair, and do not flash up whenever a healthy pod is replaced.
-    let has_stages = matches!(film.first(), Some(Facts::Contents(first)) if Stage::of(first) != Stage::Through);
+    let has_stages =
+        !fold.is_brief && matches!(film.first(), Some(Facts::Contents(first)) if Stage::of(first) != Stage::Through);
     if has_stages {
         stages::draw(canvas, pod);
     }
@@ -28,14 +34,17 @@ pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, film: &Film) {
     let address =
         if pod.address.is_empty() { "no address yet".into() } else { format!("one address: {}", pod.address) };
     let cause = pod.cause.as_ref().filter(|_| !has_stages).map_or("", |cause| &cause.words);
-    let title = Card::new(Tone::Busy).name(format!("Pod {}", pod.pod)).soft(address).says(cause);
+    let title = Card::new(Tone::Busy).name(format!("Pod {}", pod.pod));
+    let title = if fold.is_brief { title } else { title.soft(address) }.says(cause).dense(fold.is_tight);
     let head = title.at((0.0, top), width);
     canvas.write(&title, head);
 
-    let places = containers(canvas, pod, Rect::new(PADDING, head.bottom(), width - 2.0 * PADDING, 0.0));
+    let places =
+        containers(canvas, pod, shown_containers, Rect::new(PADDING, head.bottom(), width - 2.0 * PADDING, 0.0));
     let mut outline = vec![Rect { h: canvas.bottom + PADDING - top, ..head }];
 
-    let (own, outside): (Vec<&Supply>, _) = pod.supplies.iter().partition(|it| matches!(it.source, Source::Own { .. }));
+    let (own, outside): (Vec<&Supply>, _) =
+        shown_supplies.iter().partition(|it| matches!(it.source, Source::Own { .. }));
     let mut column = Rect::new(canvas.width - width + PADDING, head.bottom(), width - 2.0 * PADDING, 0.0);
     if !own.is_empty() {
         let bottom = supplies(canvas, &own, &places, column);
@@ -45,20 +54,26 @@ pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, film: &Film) {
     }
     supplies(canvas, &outside, &places, column);
     canvas.zone(&outline);
+    canvas.omit(&[(more_containers, "container"), (more_supplies, "data source")]);
 }
 
 /// Returns the box of each container by its name.
-fn containers<'a>(canvas: &mut Canvas, pod: &'a Contents, mut column: Rect) -> Vec<(&'a str, Rect)> {
+fn containers<'a>(
+    canvas: &mut Canvas,
+    pod: &Contents,
+    shown: &'a [Container],
+    mut column: Rect,
+) -> Vec<(&'a str, Rect)> {
     // Who sees whose processes only matters for debugging.
     let has_fences = pod.shares_processes || pod.containers.iter().any(|it| it.role == ContainerRole::Ephemeral);
     let inset = if has_fences { PADDING } else { 0.0 };
     let mut places = Vec::new();
 
-    for group in process_groups(pod) {
+    for group in process_groups(pod, shown) {
         let mut cards = Vec::new();
         let mut y = column.y + inset;
         for container in &group {
-            let card = container_card(container);
+            let card = container_card(container, canvas.fold);
             let area = card.at((column.x + inset, y), column.w - 2.0 * inset);
             y = area.bottom() + PADDING;
             places.push((container.name.as_str(), area));
@@ -81,9 +96,9 @@ fn containers<'a>(canvas: &mut Canvas, pod: &'a Contents, mut column: Rect) -> V
     places
 }
 
-fn process_groups(pod: &Contents) -> Vec<Vec<&Container>> {
+fn process_groups<'a>(pod: &Contents, shown: &'a [Container]) -> Vec<Vec<&'a Container>> {
     let mut groups: Vec<Vec<&Container>> = Vec::new();
-    for container in &pod.containers {
+    for container in shown {
         match groups.iter_mut().find(|it| pod.shares_processes || container.target.as_ref() == Some(&it[0].name)) {
             Some(group) => group.push(container),
             None => groups.push(vec![container]),
@@ -92,9 +107,13 @@ fn process_groups(pod: &Contents) -> Vec<Vec<&Container>> {
     groups
 }
 
-fn container_card(container: &Container) -> Card {
+fn container_card(container: &Container, fold: Fold) -> Card {
     let role = role_name(container.role);
     let (tone, state) = state_words(&container.state);
+    let card = Card::new(tone).name(format!("{role} {}", container.name)).dense(fold.is_tight);
+    if fold.is_brief {
+        return card.says(state);
+    }
 
     let mut program = format!("image {}", container.image);
     if !container.command.is_empty() {
@@ -110,15 +129,14 @@ fn container_card(container: &Container) -> Card {
     settings.extend(container.user.map(|user| format!("runAsUser: {user}")));
     settings.extend(container.target.as_ref().map(|target| format!("target: {target}")));
 
-    let card = Card::new(tone).name(format!("{role} {}", container.name)).soft(program);
-    card.with(Style::Toned(Tone::Rule), settings.join(", ")).says(state)
+    card.soft(program).with(Style::Toned(Tone::Rule), settings.join(", ")).says(state)
 }
 
 /// Returns where they end.
 fn supplies(canvas: &mut Canvas, all: &[&Supply], containers: &[(&str, Rect)], mut column: Rect) -> f32 {
     for supply in all {
-        let mut card = source_card(&supply.source);
-        for (name, path) in &supply.users {
+        let mut card = source_card(&supply.source).dense(canvas.fold.is_tight);
+        for (name, path) in supply.users.iter().filter(|_| !canvas.fold.is_brief) {
             let how =
                 path.as_ref().map_or("variables, read at the start".to_owned(), |path| format!("mounted at {path}"));
             card = card.soft(if containers.len() > 1 { format!("{name}: {how}") } else { how });

@@ -6,10 +6,13 @@ mod canvas;
 mod contents;
 mod ensemble;
 mod figure;
+mod fold;
 mod lives;
 mod reach;
 mod room;
 mod stages;
+#[cfg(test)]
+mod tests;
 mod usage;
 
 pub use axis::Period;
@@ -34,12 +37,11 @@ pub(crate) struct Shot<'a> {
 
 /// Draws the moment of a film that the period shows.
 pub(crate) fn draw_shot<A>(shot: Shot, width: f32) -> Node<A> {
-    paint(shot, width).finish(1.0)
+    paint(shot, Canvas::new(width)).finish(1.0)
 }
 
-fn paint(shot: Shot, width: f32) -> Canvas {
+fn paint(shot: Shot, mut canvas: Canvas) -> Canvas {
     let Shot { film, period, emphasis, .. } = shot;
-    let mut canvas = Canvas::new(width);
 
     match film.at(period.shown) {
         Some(Facts::Reach(reach)) => reach::draw(&mut canvas, reach, shot),

@@ -4,6 +4,7 @@ use super::Shot;
 use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone};
 use crate::layout::Rect;
 use lesson::scene::Refusal;
+use page::words::count;
 use protocol::mechanisms::{Connection, Party, Passage, Reach};
 
 /// The distance between the ends of two lines.
@@ -18,18 +19,24 @@ struct Place {
 
 pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, shot: Shot) {
     let server = &reach.servers[0];
-    canvas.paragraph(Style::Title, &format!("Who can reach {}?", server.workload));
+    let fold = canvas.fold;
+    if !fold.is_brief {
+        canvas.paragraph(Style::Title, &format!("Who can reach {}?", server.workload));
+        canvas.bottom += PADDING;
+    }
 
-    let top = canvas.bottom + PADDING;
+    let top = canvas.bottom;
+    let (shown, more) = fold.split(&reach.callers);
     let width = if canvas.is_wide() { canvas.width * 0.41 } else { canvas.width / 2.0 - GAP };
     let is_shared = reach.callers.first().is_some_and(|caller| caller.namespace == server.namespace);
-    let callers = reach.callers.iter().enumerate().map(|(index, party)| (party, caller_card(reach, index, shot)));
-    let servers = reach.servers.iter().map(|party| (party, server_card(party)));
+    let callers =
+        shown.iter().enumerate().map(|(index, party)| (party, caller_card(reach, index, shot).dense(fold.is_tight)));
+    let servers = reach.servers.iter().map(|party| (party, server_card(party).dense(fold.is_tight)));
 
     let left =
         Column { area: Rect::new(0.0, top, width, 0.0), lines: reach.servers.len(), way: "out", has_title: true };
     let area = Rect { x: canvas.width - width, ..left.area };
-    let right = Column { area, lines: reach.callers.len(), way: "in", has_title: !is_shared };
+    let right = Column { area, lines: shown.len(), way: "in", has_title: !is_shared };
     let (callers, mut zones) = left.draw(canvas, &callers.collect::<Vec<_>>());
     let (servers, server_zones) = right.draw(canvas, &servers.collect::<Vec<_>>());
 
@@ -41,10 +48,11 @@ pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, shot: Shot) {
     }
     canvas.zone(&[zones, server_zones].concat());
 
-    for connection in &reach.connections {
+    for connection in reach.connections.iter().filter(|connection| connection.caller < shown.len()) {
         let (tone, _) = verdict(reach, connection, shot);
         connect(canvas, connection, tone, &callers, &servers);
     }
+    canvas.omit(&[(more, "caller")]);
     if callers.is_empty() {
         canvas.bottom += GAP;
         canvas.paragraph(Style::Soft, "There is no other pod that could call it.");
@@ -135,7 +143,7 @@ impl Column {
         fence.h = above + area.h;
 
         if !party.policies.is_empty() {
-            let rules = self.rules(party);
+            let rules = self.rules(party, canvas.fold.most).dense(canvas.fold.is_tight);
             let below = rules.at((fence.x, area.bottom()), fence.w);
             fence.h += below.h;
             canvas.rect("fence", Tone::Rule, fence, 14.0);
@@ -145,8 +153,15 @@ impl Column {
         Place { card: area, fence }
     }
 
-    fn rules(&self, party: &Party) -> Card {
+    fn rules(&self, party: &Party, most: usize) -> Card {
         let mut card = Card::new(Tone::Rule);
+        let lines: usize = party.policies.iter().map(|policy| 1 + policy.rules.len()).sum();
+        if lines > most {
+            let names: Vec<&str> = party.policies.iter().map(|policy| policy.name.as_str()).collect();
+            let rules = count((lines - names.len()) as u32, "rule");
+            return card.name(format!("NetworkPolicy {}", names.join(", "))).says(rules);
+        }
+
         for policy in &party.policies {
             card = card.name(format!("NetworkPolicy {}", policy.name)).says(match &policy.rules[..] {
                 [] => format!("has no rule that lets anything {}", self.way),

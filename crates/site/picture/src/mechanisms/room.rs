@@ -5,6 +5,7 @@ use crate::layout::Rect;
 use protocol::mechanisms::{NodeRoom, Reservation, Resource, Room};
 
 const BAR: f32 = 40.0;
+const THIN_BAR: f32 = LINE + 6.0;
 
 pub(super) fn amount(resource: Resource, value: u64) -> String {
     match resource {
@@ -24,6 +25,17 @@ pub(super) fn least_scale(wanted: Option<(Resource, u64)>, resource: Resource) -
 }
 
 pub(super) fn draw(canvas: &mut Canvas, rooms: &[Room], wanted: Option<(Resource, u64)>) {
+    let fold = canvas.fold;
+    let (bar, gap) = if fold.is_tight { (THIN_BAR, 2.0) } else { (BAR, GAP) };
+
+    // The resource that a pod waits for is folded last.
+    let mut rooms: Vec<&Room> = rooms.iter().collect();
+    if rooms.len() > fold.most {
+        rooms.sort_by_key(|room| !is_short(room));
+    }
+    let (rooms, more_rooms) = fold.split(&rooms);
+    let (mut more_nodes, mut more_pods) = (0, 0);
+
     for room in rooms {
         let name = resource_name(room.resource);
         canvas.paragraph(Style::Title, &format!("{name} that pods have requested"));
@@ -31,16 +43,31 @@ pub(super) fn draw(canvas: &mut Canvas, rooms: &[Room], wanted: Option<(Resource
         let nodes = room.nodes.iter().map(|node| node.allocatable.max(taken(node)));
         let most =
             nodes.chain(room.waiting.iter().map(|pod| pod.amount)).fold(least_scale(wanted, room.resource), u64::max);
-        let scale = Scale { resource: room.resource, pixels: canvas.width / most as f32 };
+        let names = room.nodes.iter().filter(|_| fold.is_brief).map(|node| Style::Name.width(&node.name) + GAP);
+        let left = names.fold(0.0, f32::max);
+        let scale = Scale { resource: room.resource, pixels: (canvas.width - left) / most as f32, left, bar, gap };
 
-        for node in &room.nodes {
+        // One node alone would not show why a pod fits nowhere.
+        let nodes = &room.nodes[..room.nodes.len().min(fold.most.max(2))];
+        let (waiting, more) = fold.split(&room.waiting);
+        more_nodes = room.nodes.len() - nodes.len();
+        more_pods = more.max(more_pods);
+
+        for node in nodes {
             scale.node(canvas, node);
         }
-        for alike in room.waiting.chunk_by(|one, other| one == other) {
+        for alike in waiting.chunk_by(|one, other| one == other) {
             scale.waiting(canvas, alike);
         }
-        canvas.bottom += GAP;
+        canvas.bottom += gap;
     }
+    canvas.omit(&[(more_rooms, "other resource"), (more_nodes, "node"), (more_pods, "pending pod")]);
+}
+
+fn is_short(room: &Room) -> bool {
+    room.waiting
+        .iter()
+        .any(|pod| room.nodes.iter().all(|node| node.allocatable.saturating_sub(taken(node)) < pod.amount))
 }
 
 fn taken(node: &NodeRoom) -> u64 {
@@ -51,22 +78,34 @@ struct Scale {
     resource: Resource,
     /// For one unit.
     pixels: f32,
+    /// Where the bars begin, their height, and the space between them.
+    left: f32,
+    bar: f32,
+    gap: f32,
 }
 
 impl Scale {
     fn bar(&self, x: f32, y: f32, value: u64) -> Rect {
-        Rect::new(x, y, value as f32 * self.pixels, BAR)
+        Rect::new(x, y, value as f32 * self.pixels, self.bar)
     }
 
     fn node(&self, canvas: &mut Canvas, node: &NodeRoom) {
         let free = node.allocatable.saturating_sub(taken(node));
         let [whole, left, others] = [node.allocatable, free, node.others].map(|value| amount(self.resource, value));
-        canvas.bottom += GAP;
-        canvas.paragraph(Style::Name, &format!("{}: {left} of {whole} free", node.name));
+        canvas.bottom += self.gap;
+        if !canvas.fold.is_brief {
+            canvas.paragraph(Style::Name, &format!("{}: {left} of {whole} free", node.name));
+        }
 
         let y = canvas.bottom + 2.0;
-        canvas.rect("card", Tone::Plain, self.bar(0.0, y, node.allocatable), 6.0);
-        let mut area = self.bar(0.0, y, node.others);
+        let mut rest = "free".to_owned();
+        if canvas.fold.is_brief {
+            canvas.text(Style::Name, (0.0, y + (self.bar - LINE) / 2.0), &node.name);
+            rest = format!("{left} free");
+        }
+
+        canvas.rect("card", Tone::Plain, self.bar(self.left, y, node.allocatable), 6.0);
+        let mut area = self.bar(self.left, y, node.others);
         canvas.rect("band", Tone::Idle, area.inset(2.0), 4.0);
         canvas.label(Style::Soft, area, &[&format!("other pods, {others}"), "others"]);
 
@@ -75,18 +114,18 @@ impl Scale {
             canvas.rect("band", Tone::Good, area.inset(2.0), 4.0);
             self.name(canvas, pod, area);
         }
-        canvas.label(Style::Soft, self.bar(area.right(), y, free), &["free"]);
+        canvas.label(Style::Soft, self.bar(area.right(), y, free), &[&rest, "free"]);
     }
 
     fn waiting(&self, canvas: &mut Canvas, alike: &[Reservation]) {
         let cause = alike[0].cause.as_ref().map(|cause| format!(": {}", cause.words)).unwrap_or_default();
-        canvas.bottom += GAP;
+        canvas.bottom += self.gap;
         canvas.paragraph(Style::Toned(Tone::Bad), &format!("Pending{cause}"));
 
         // Four still have to fit a laptop.
-        let h = if alike.len() > 2 { LINE + 6.0 } else { BAR };
+        let h = if alike.len() > 2 { THIN_BAR } else { self.bar };
         for pod in alike {
-            let area = Rect { h, ..self.bar(0.0, canvas.bottom + 4.0, pod.amount) };
+            let area = Rect { h, ..self.bar(self.left, canvas.bottom + 4.0, pod.amount) };
             canvas.rect("card", Tone::Bad, area, 6.0);
             self.name(canvas, pod, area);
         }
@@ -98,7 +137,9 @@ impl Scale {
         let (amount, priority) = (amount(self.resource, pod.amount), format!("priority {}", pod.priority));
 
         if area.h < BAR {
-            canvas.label(Style::Soft, area, &[&format!("{} requests {amount}", pod.workload), &amount]);
+            let plain = format!("{} requests {amount}", pod.workload);
+            let full = if pod.priority == 0 { plain.clone() } else { format!("{plain}, {priority}") };
+            canvas.label(Style::Soft, area, &[&full, &plain, &format!("{} {amount}", pod.workload), &amount]);
             return;
         }
 

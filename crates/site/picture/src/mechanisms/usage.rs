@@ -11,6 +11,10 @@ use protocol::mechanisms::{Facts, Resource, Usage};
 const LABELS: f32 = 104.0;
 /// In thousandths of a CPU, so that an idle program looks idle.
 const CPU_SCALE_MIN: u64 = 100;
+/// The heights of what surrounds a tight chart, and of the axis. The lowest chart has room for its two labels.
+const SURROUNDINGS: f32 = 2.0 * (LINE + GAP);
+const AXIS: f32 = LINE + GAP;
+const CHART_MIN: f32 = 1.5 * LINE;
 
 /// A container between two times.
 type Sample<'a> = (u64, u64, &'a Usage);
@@ -35,9 +39,17 @@ pub(super) fn draw(canvas: &mut Canvas, shown: &[Usage], Shot { film, period, em
     }
 
     let axis = Axis { period, left: 0.0, right: canvas.width - LABELS };
-    let height = if histories.len() == 1 { 200.0 } else { 64.0 };
+    let (charted, more) = canvas.fold.split(&histories);
+    let height = if canvas.fold.is_tight {
+        // One line is spare, for a long state or for the count of the other charts.
+        ((canvas.height_max - AXIS - LINE) / charted.len() as f32 - SURROUNDINGS).max(CHART_MIN)
+    } else if charted.len() == 1 {
+        200.0
+    } else {
+        64.0
+    };
 
-    for (index, history) in histories.iter().enumerate() {
+    for (index, history) in charted.iter().enumerate() {
         let first = history[0].2;
         let current = shown.iter().find(|container| is_same(container, first));
         let is_alone = histories
@@ -47,9 +59,7 @@ pub(super) fn draw(canvas: &mut Canvas, shown: &[Usage], Shot { film, period, em
         let name = if is_alone { first.workload.clone() } else { format!("{} in {}", first.container, first.workload) };
 
         canvas.bottom += if index > 0 { GAP } else { 0.0 };
-        canvas.paragraph(Style::Title, &format!("{} of {name}", resource_name(first.resource)));
-        let (style, state) = state(current);
-        canvas.paragraph(style, &state);
+        heading(canvas, &format!("{} of {name}", resource_name(first.resource)), current);
 
         let most = highest(&histories, first.resource).max(least_scale(emphasis.scale, first.resource));
         let chart = Chart { axis: &axis, area: Rect::new(0.0, canvas.bottom + LINE + GAP, axis.right, height), most };
@@ -59,6 +69,20 @@ pub(super) fn draw(canvas: &mut Canvas, shown: &[Usage], Shot { film, period, em
         canvas.bottom = chart.area.bottom();
     }
     axis.draw(canvas);
+    canvas.omit(&[(more, "chart")]);
+}
+
+fn heading(canvas: &mut Canvas, title: &str, container: Option<&Usage>) {
+    let (style, state) = state(container);
+    let (x, y) = (Style::Title.width(title) + GAP, canvas.bottom);
+
+    if canvas.fold.is_tight && x + style.width(&state) <= canvas.width {
+        canvas.text(Style::Title, (0.0, y), title);
+        canvas.text(style, (x, y), &state);
+    } else {
+        canvas.paragraph(Style::Title, title);
+        canvas.paragraph(style, &state);
+    }
 }
 
 fn highest(histories: &[Vec<Sample>], resource: Resource) -> u64 {

@@ -22,7 +22,7 @@ const COLUMNS: [&str; 11] = [
 const OTHER_KINDS: &str = "*";
 
 /// The most boxes in a list of an owner's pods, and in any other.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub struct Limits {
     pub replicas: usize,
     pub others: usize,
@@ -79,7 +79,11 @@ impl<'a> Blocks<'a> {
         let homes = vec![0; ensemble.items.len()];
         let mut blocks =
             Self { ensemble, query, limits, all: Vec::new(), columns: Vec::new(), homes, ties: Vec::new() };
-        blocks.columns = blocks.add_contents(None, false);
+
+        // Pods stand in a column from the start if a Service is going to lead to them.
+        let expects_service = query.objects.iter().any(|objects| objects.kind == "Service");
+        let has_namespaces = ensemble.items.iter().any(|item| item.subject.kind == "Namespace");
+        blocks.columns = blocks.add_contents(None, expects_service && !has_namespaces);
 
         for tie in &ensemble.ties {
             let tie = Tie { from: blocks.homes[tie.from], to: blocks.homes[tie.to], ..*tie };
@@ -125,13 +129,13 @@ impl<'a> Blocks<'a> {
 
         let has_nodes = inside.iter().any(|index| items[*index].subject.kind == "Node");
         let column = |index: usize| match &items[index] {
-            _ if has_service && self.is_client(index) => 0,
+            _ if (has_service || is_behind_service && frame.is_none()) && self.is_client(index) => 0,
             // Its pods are in their nodes, so it makes way for the lines to them.
             item if has_nodes && is_workload(item) => column_of("Service"),
             item => column_of(&item.subject.kind),
         };
         let mut sorted: Vec<(usize, usize)> = inside.into_iter().map(|index| (column(index), index)).collect();
-        sorted.sort_unstable();
+        sorted.sort_by_key(|(column, index)| (*column, order(&items[*index])));
 
         let mut columns = Vec::new();
         for group in sorted.chunk_by(|one, other| one.0 == other.0) {
@@ -150,9 +154,11 @@ impl<'a> Blocks<'a> {
 
         let mut folded = Vec::new();
         if members.len() > most {
-            members.sort_by_key(|index| (self.is_match(*index) != Some(true), urgency(items[*index].health)));
+            members.sort_by_key(|index| {
+                (self.is_match(*index) != Some(true), urgency(items[*index].health), !self.has_outer_tie(*index))
+            });
             folded = members.split_off(most - 1);
-            members.sort_unstable();
+            members.sort_by_key(|index| order(&items[*index]));
         }
 
         let mut list = Vec::new();
@@ -201,6 +207,10 @@ impl<'a> Blocks<'a> {
 
 pub fn is_workload(item: &Item) -> bool {
     item.subject.kind != "Pod" && column_of(&item.subject.kind) == column_of("Pod")
+}
+
+fn order(item: &Item) -> (i64, &str) {
+    (item.rank, &item.subject.name)
 }
 
 fn column_of(kind: &str) -> usize {

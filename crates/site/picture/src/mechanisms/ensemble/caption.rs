@@ -1,6 +1,8 @@
-//! The sentence below the picture, about your latest request or selector.
+//! The sentence below the picture, about your latest command.
 
-use protocol::mechanisms::{Answer, Ensemble, Search, Trip};
+use crate::store::words::list;
+use protocol::facts::{Lookup, LookupResult};
+use protocol::mechanisms::{Answer, Ensemble, Item, RefusedRequest, Search, Trip};
 
 pub fn caption(ensemble: &Ensemble) -> Option<String> {
     if ensemble.is_stale {
@@ -10,23 +12,66 @@ pub fn caption(ensemble: &Ensemble) -> Option<String> {
         return Some(format!("The picture leaves out {} more.", ensemble.more));
     }
 
-    let search = ensemble.search.as_ref().and_then(|search| of_search(ensemble, search));
-    search.or_else(|| ensemble.trip.as_ref().map(of_trip))
+    let refusal = ensemble.refusal.as_ref().map(of_refusal);
+    refusal
+        .or_else(|| of_search(ensemble, ensemble.search.as_ref()?))
+        .or_else(|| ensemble.lookup.as_ref().map(of_lookup))
+        .or_else(|| ensemble.trip.as_ref().map(of_trip))
+        .or_else(|| of_deletions(&ensemble.items))
+}
+
+fn of_refusal(RefusedRequest { verb, resource, name, code }: &RefusedRequest) -> String {
+    let reason = match code {
+        400 => " Bad Request",
+        401 => " Unauthorized",
+        403 => " Forbidden",
+        404 => " Not Found",
+        409 => " Conflict",
+        422 => " Invalid",
+        429 => " Too Many Requests",
+        _ => "",
+    };
+    format!("“{}” failed: {code}{reason}", format!("{verb} {resource} {name}").trim_end())
+}
+
+fn of_lookup(Lookup { client, name, result }: &Lookup) -> String {
+    let answer = match result {
+        LookupResult::Found(address) => address.as_deref().unwrap_or("found"),
+        LookupResult::NoSuchName => "no such name",
+        LookupResult::Unanswered => "no answer",
+    };
+    format!("{} looked up {name}: {answer}", client.name)
+}
+
+fn of_deletions(items: &[Item]) -> Option<String> {
+    let mut deleted: Vec<_> = items.iter().filter(|item| item.is_deleted).map(|item| &item.subject).collect();
+    deleted.sort_unstable();
+
+    let mut names = Vec::new();
+    for alike in deleted.chunk_by(|one, other| one.kind == other.kind) {
+        names.push(match alike {
+            [only] => format!("{} {}", only.kind, only.name),
+            _ => format!("{} {}", alike.len(), plural(&alike[0].kind)),
+        });
+    }
+    match names.len() {
+        0 => None,
+        1 | 2 => Some(format!("Deleted: {}", list(&names))),
+        _ => Some(format!("Deleted: {} objects", deleted.len())),
+    }
 }
 
 fn of_search(ensemble: &Ensemble, Search { selector, candidates }: &Search) -> Option<String> {
     let kind = &ensemble.items[candidates.first()?.0].subject.kind;
+    let is_one_kind = candidates.iter().all(|(index, _)| ensemble.items[*index].subject.kind == *kind);
+    let noun = if is_one_kind { plural(kind) } else { "objects".to_owned() };
     let matches = candidates.iter().filter(|(_, is_match)| *is_match).count();
     let number = if matches == 0 { "none".to_owned() } else { matches.to_string() };
 
-    Some(format!("{selector} matches {number} of these {}.", plural(kind)))
+    Some(format!("{selector} matches {number} of these {noun}."))
 }
 
-fn of_trip(Trip { client, address, ways }: &Trip) -> String {
-    if ways.is_empty() {
-        return format!("{} found no address for the name {address}", client.name);
-    }
-
+fn of_trip(Trip { client, is_client_deleted, address, ways }: &Trip) -> String {
     let count =
         |answer: Answer| ways.iter().filter(|way| way.answer == answer).filter_map(|way| way.count).sum::<u32>();
     let mut answers: Vec<Answer> = ways.iter().map(|way| way.answer).collect();
@@ -43,12 +88,13 @@ fn of_trip(Trip { client, address, ways }: &Trip) -> String {
         if count(answer) > 1 { format!("{words} ({} times)", count(answer)) } else { words }
     };
     let outcomes: Vec<String> = answers.into_iter().map(outcome).collect();
-    let caller = match (client.kind.as_str(), ways[0].count) {
+    let caller = match (client.kind.as_str(), ways.first().and_then(|way| way.count)) {
         ("Node", Some(_)) => "You",
         ("Node", None) => "Visitors",
         _ => &client.name,
     };
-    format!("{caller} called {address}: {}", outcomes.join(", "))
+    let remark = if *is_client_deleted { ", now deleted," } else { "" };
+    format!("{caller}{remark} called {address}: {}", outcomes.join(", "))
 }
 
 /// `pods`, `Ingresses`, `NetworkPolicies`

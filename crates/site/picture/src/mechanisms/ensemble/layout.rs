@@ -8,7 +8,7 @@ use crate::layout::{Point, Rect};
 pub const ENTRANCE: f32 = 20.0;
 
 /// How many cards, and how many frames, stand beside each other where no line has to reach them.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub struct Grid {
     pub cards: usize,
     pub frames: usize,
@@ -58,7 +58,7 @@ impl Layout<'_> {
 
     /// The space between two blocks, and inside a frame.
     fn gap(&self) -> f32 {
-        if self.format.is_dense { 5.0 } else { 10.0 }
+        if self.format.is_dense { 5.0 } else { 8.0 }
     }
 
     /// The space between two columns.

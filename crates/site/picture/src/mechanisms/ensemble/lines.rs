@@ -2,6 +2,7 @@
 
 use super::blocks::Blocks;
 use super::layout::ENTRANCE;
+use crate::labels::crosses;
 use crate::layout::{Point, Rect};
 use crate::mechanisms::canvas::{Canvas, Tone, left_of, pair, right_of};
 use geometry::{HEAD, arrowhead};
@@ -31,22 +32,38 @@ fn draw_trip(canvas: &mut Canvas, blocks: &Blocks, places: &[Rect], trip: &Trip)
     let client = blocks.ensemble.items.iter().position(|it| it.subject == trip.client && it.subject.kind == "Pod");
 
     for way in &trip.ways {
-        let tone = Tone::of(way.answer.is_success());
+        let tone = if trip.is_client_deleted { Tone::Idle } else { Tone::of(way.answer.is_success()) };
         let stops = with_steps_between(blocks, way.stops.iter().map(|stop| blocks.homes[*stop]));
         let Some(&first) = stops.first() else { continue };
 
-        let mut opening = client.map(|it| course(blocks, places, blocks.homes[it], first)).unwrap_or_default();
-        if opening.is_empty() {
-            let (x, y) = left_of(places[first]);
-            let start = (x - ENTRANCE + 2.0, y);
-            canvas.rect("solid", tone, Rect::centered(start, 8.0, 8.0), 4.0);
-            opening = vec![start, (x, y)];
-        }
-
-        arrow(canvas, "way", tone, &opening);
+        draw_arrival(canvas, blocks, places, (client.map(|it| blocks.homes[it]), first), tone);
         for leg in stops.windows(2) {
             arrow(canvas, "way", tone, &course(blocks, places, leg[0], leg[1]));
         }
+    }
+}
+
+/// The way to the first stop of a request, from its client or else from a dot.
+fn draw_arrival(canvas: &mut Canvas, blocks: &Blocks, places: &[Rect], ends: (Option<usize>, usize), tone: Tone) {
+    let (client, first) = ends;
+    let is_clear = |way: &[Point]| {
+        let is_end = |block: usize| client.iter().chain([&first]).any(|end| blocks.lineage(*end).any(|it| it == block));
+        !way.is_empty() && (0..places.len()).all(|block| is_end(block) || !crosses(way, places[block].inset(1.0)))
+    };
+
+    let from_client = client.map(|client| course(blocks, places, client, first)).unwrap_or_default();
+    if is_clear(&from_client) {
+        return arrow(canvas, "way", tone, &from_client);
+    }
+
+    let tip = left_of(places[first]);
+    let dot = (tip.0 - ENTRANCE + 2.0, tip.1);
+    if places.iter().all(|other| !other.has(dot) || other.contains(places[first])) {
+        canvas.rect("solid", tone, Rect::centered(dot, 8.0, 8.0), 4.0);
+        arrow(canvas, "way", tone, &[dot, tip]);
+    } else {
+        // An arrow would seem to come from the neighbor.
+        canvas.rect("way", tone, places[first], 10.0);
     }
 }
 

@@ -2,7 +2,7 @@ use super::*;
 use crate::labels::crosses;
 use crate::layout::Point;
 use protocol::Subject;
-use protocol::mechanisms::{Item, Tie};
+use protocol::mechanisms::{Answer, Item, Tie, Trip, Way};
 use protocol::objects::LinkState;
 
 const PHONE: Point = (374.0, 170.0);
@@ -35,17 +35,17 @@ fn shops(count: usize, replicas: usize) -> Ensemble {
 }
 
 fn words(ensemble: &Ensemble, size: Point) -> String {
-    let (canvas, scale) = draw(ensemble, &Query::default(), &[], Pane::new(size));
+    let (canvas, scale) = Stage::default().draw(ensemble, &Query::default(), &[], Pane::new(size));
     canvas.finish::<()>(scale).words()
 }
 
 fn assert_is_tidy(ensemble: &Ensemble, size: Point) {
     let query = Query::default();
-    let Plan { limits, format, grid, scale } = plan(ensemble, &query, Pane::new(size));
+    let Plan { limits, format, grid, scale } = Plan::choose(ensemble, &query, Pane::new(size), None);
     let blocks = Blocks::of(ensemble, &query, limits);
     let texts = text::of(&blocks, format);
     let places = Layout { blocks: &blocks, texts: &texts, grid, format }.places((RING, RING));
-    assert!(scale >= LEGIBLE, "{} objects have the scale {scale} in {size:?}", ensemble.items.len());
+    assert!(Plan { limits, format, grid, scale }.fits(ensemble, &query, Pane::new(size)), "{size:?}");
 
     let pane = Rect::new(0.0, 0.0, size.0 / scale, size.1 / scale);
     let mut written: Vec<Rect> = Vec::new();
@@ -96,6 +96,67 @@ fn a_long_list_folds_with_its_count_but_shows_the_pod_that_fails() {
 }
 
 #[test]
+fn the_only_pod_to_which_a_service_leads_is_not_folded() {
+    let mut ensemble = shops(1, 40);
+    ensemble.ties.drain(..39);
+    assert!(words(&ensemble, PHONE).contains("x0039"));
+}
+
+#[test]
 fn a_small_subject_is_enlarged() {
-    assert!(plan(&shops(1, 1), &Query::default(), Pane::new(LAPTOP)).scale > 1.3);
+    let scale = |size| Plan::choose(&shops(1, 1), &Query::default(), Pane::new(size), None).scale;
+    assert!(scale(LAPTOP) > 1.1 && scale(PROJECTOR) > 1.5);
+}
+
+/// The arrangement after each of some changes.
+fn played<const N: usize>(steps: [Ensemble; N]) -> [Arrangement; N] {
+    let mut stage = Stage::default();
+    steps.map(|mut ensemble| {
+        ensemble.changed_at = Some(stage.changed_at.unwrap_or(0) + 1);
+        stage.draw(&ensemble, &Query::default(), &[], Pane::new(LAPTOP));
+        stage.latest.clone()
+    })
+}
+
+fn assert_stays(before: &Arrangement, after: &Arrangement) {
+    assert!(before.plan == after.plan);
+    for (subject, old) in &before.places {
+        let new = after.places[subject];
+        assert!(geometry::distance((old.x, old.y), (new.x, new.y)) < 0.5, "{subject:?} has moved");
+    }
+}
+
+#[test]
+fn a_growing_subject_keeps_its_places_and_its_scale() {
+    let [two, three, six] = played([2, 3, 6].map(|replicas| shops(1, replicas)));
+
+    assert_stays(&two, &three);
+    assert_eq!(two.plan.unwrap().scale, six.plan.unwrap().scale);
+}
+
+#[test]
+fn a_deleted_pod_keeps_its_place() {
+    let mut replaced = shops(1, 3);
+    replaced.ties.clear();
+    let old = replaced.items.remove(2);
+    replaced.items.push(Item { is_deleted: true, ..old });
+    assert_eq!(caption(&replaced).unwrap(), "Deleted: Pod shop0-58fc75bf58-x0000");
+
+    let [before, after] = played([shops(1, 2), replaced]);
+    assert_stays(&before, &after);
+}
+
+#[test]
+fn a_request_to_a_pod_in_a_row_has_no_arrow_from_its_neighbor() {
+    let has_arrow = |stop: usize| {
+        let mut ensemble = Ensemble::default();
+        add(&mut ensemble, "Pod", "a", None);
+        add(&mut ensemble, "Pod", "b", None);
+        let ways = vec![Way { stops: vec![stop], answer: Answer::Http(200), count: Some(1) }];
+        ensemble.trip = Some(Trip { client: Subject::default(), is_client_deleted: false, address: "a".into(), ways });
+
+        let (canvas, scale) = Stage::default().draw(&ensemble, &Query::default(), &[], Pane::new(LAPTOP));
+        canvas.finish::<()>(scale).markup().contains("<path")
+    };
+    assert!(has_arrow(0) && !has_arrow(1));
 }

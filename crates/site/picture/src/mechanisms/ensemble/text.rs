@@ -15,7 +15,7 @@ const PAUSE: f32 = 9.0;
 /// Any usual status fits into this width, so that a pod does not change its size while it starts.
 const ROOMY_MIN: f32 = 120.0;
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub struct Format {
     /// The longest line in a frame, and in a card outside all frames, which has more height to spare.
     pub width: f32,
@@ -28,11 +28,12 @@ pub struct Format {
 
 impl Format {
     /// The best one first.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self { is_flowing: false, ..Self::roomy(250.0, 250.0) },
         Self::roomy(320.0, 320.0),
         Self::roomy(320.0, 170.0),
         Self::roomy(200.0, 200.0),
+        Self::roomy(460.0, 170.0),
         Self::roomy(150.0, 150.0),
         Self::dense(460.0, 170.0),
         Self::dense(460.0, 360.0),
@@ -53,6 +54,11 @@ impl Format {
 
     const fn dense(width: f32, width_outside: f32) -> Self {
         Self { is_dense: true, ..Self::roomy(width, width_outside) }
+    }
+
+    /// Whether most titles break, which is worse than a smaller scale.
+    pub fn is_narrow(self) -> bool {
+        self.width_outside <= 105.0
     }
 
     /// Whether even short phrases break.
@@ -149,7 +155,7 @@ fn title(blocks: &Blocks, block: &Block, format: Format) -> Phrase {
         "CustomResourceDefinition" if format.is_dense => "CRD",
         kind => kind,
     };
-    vec![(Style::Soft, kind.to_owned()), (Style::Name, name)]
+    vec![(Style::Soft, kind.to_owned()), (if block.item.is_deleted { Style::Struck } else { Style::Name }, name)]
 }
 
 /// A label and a selector have a color where they meet.
@@ -159,7 +165,9 @@ fn labels(blocks: &Blocks, item: &Item) -> Vec<Phrase> {
         Some(search) => search.selector.split(',').any(|part| part == label),
         None => items.iter().any(|it| it.selector.contains(label)) && items.iter().any(|it| it.labels.contains(label)),
     };
-    let tag = |label: &String| (Style::Tag(if is_wanted(label) { Tone::Rule } else { Tone::Plain }), label.clone());
+    let tag = |label: &String| {
+        (Style::Tag(if is_wanted(label) && !item.is_deleted { Tone::Rule } else { Tone::Plain }), label.clone())
+    };
 
     let mut phrases = Vec::new();
     if !item.selector.is_empty() {
@@ -206,7 +214,7 @@ fn requests(blocks: &Blocks, index: usize) -> Option<Phrase> {
 
 /// Breaks the phrases into lines. The first one is the title.
 fn set(phrases: &[Phrase], format: Format, shares_title: bool) -> Text {
-    let (margin, line) = if format.is_dense { ((7.0, 4.0), LINE + 1.0) } else { ((11.0, 8.0), LINE + 3.0) };
+    let (margin, line) = if format.is_dense { ((7.0, 4.0), LINE + 1.0) } else { ((10.0, 7.0), LINE + 2.0) };
     let breaks: &[char] = if format.is_cramped() { &[' ', '-'] } else { &[' '] };
     let mut pieces = Vec::new();
     let mut widest = if format.is_dense { 0.0 } else { ROOMY_MIN };

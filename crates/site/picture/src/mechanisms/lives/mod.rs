@@ -9,7 +9,6 @@ use super::axis::Axis;
 use super::canvas::{CROSS, Canvas, Card, GAP, LINE, PADDING, Style, Tone, left_of, pair, right_of};
 use crate::layout::{Point, Rect};
 use lane::{Lane, Phase};
-use page::words::count;
 use protocol::mechanisms::{Facts, Lives, Outcome, ServedRequest};
 
 /// The widths of the Service, of the arrows from it, and of a pod.
@@ -66,7 +65,9 @@ struct Chart<'a> {
 pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, shot: Shot) {
     let Shot { film, period, emphasis, .. } = shot;
     let first = if let Some(Facts::Lives(first)) = film.first() { first } else { lives };
-    settings::draw(canvas, lives, first, emphasis.settings.as_deref());
+    if !canvas.fold.is_brief {
+        settings::draw(canvas, lives, first, emphasis.settings.as_deref());
+    }
 
     let (is_wide, top) = (canvas.is_wide(), canvas.bottom + PADDING);
     let mut lanes = lane::all(film, period);
@@ -92,7 +93,8 @@ pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, shot: Shot) {
 
     let (width, left) = if is_wide { (POD, x + POD + 2.0 * PADDING) } else { (canvas.width - x, x + PADDING) };
     let mut chart = Chart { axis: Axis { period, left, right: canvas.width - PADDING }, marks: Vec::new() };
-    for lane in &lanes {
+    let older = lanes.len().saturating_sub(canvas.fold.most);
+    for lane in lanes.iter().skip(if is_wide { older } else { 0 }).take(canvas.fold.most) {
         let (tone, state) = words::state(lane, lives, shot);
         let card = Card::new(tone).name(words::name(lane.pod, &lanes, !film.query.nodes.is_empty())).says(state);
         let (area, middle) = row(canvas, card, (x, y), width);
@@ -125,9 +127,7 @@ pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, shot: Shot) {
     }
     chart.axis.draw(canvas);
     chart.legend(canvas);
-    if lives.more > 0 {
-        canvas.paragraph(Style::Soft, &format!("Not shown: {}", count(lives.more as u32, "older pod")));
-    }
+    canvas.omit(&[(lives.more + older, "older pod")]);
 }
 
 fn trimmed(card: &Card, (x, y): Point, width: f32) -> Rect {
@@ -163,6 +163,13 @@ impl Chart<'_> {
             let (tone, wordings) = words::phase(*phase);
             let x = self.axis.x(*from);
             let band = Rect::new(x, middle - BAND / 2.0, self.axis.x(*until) - x, BAND);
+            // Nothing happens after the end, so the pause before the next pod stays visible.
+            if matches!(phase, Phase::Completed | Phase::Failed) {
+                let style = Style::Toned(tone);
+                canvas.rect("solid", tone, Rect { w: 2.0, ..band }, 0.0);
+                canvas.label(style, Rect { w: band.w.min(style.width(wordings[0]) + 1.5 * GAP), ..band }, wordings);
+                continue;
+            }
             canvas.rect("band", tone, band, 3.0);
 
             let complaint =
