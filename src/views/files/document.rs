@@ -1,6 +1,7 @@
 //! The file in the editor, and the changes that are not saved yet.
 
 use super::edits::Edits;
+use super::excerpt::{FoldedFile, Ruler};
 use super::hub::Hub;
 use super::scripts::{self, Editor};
 use crate::base::{
@@ -9,7 +10,7 @@ use crate::base::{
 };
 use js_sys::{Array, Uint8Array};
 use leptos::{html, prelude::*};
-use page::files::{size, split, suggestion};
+use page::files::{excerpt::Excerpt, size, split, suggestion};
 use protocol::Input;
 use protocol::files::{FileAnswer, FileEntry, FileQuery, Parcel, ParcelFile};
 use wasm_bindgen::{JsCast, JsValue};
@@ -36,6 +37,8 @@ pub struct Documents {
     hub: Hub,
     pub open: RwSignal<Option<Document>>,
     edits: Edits,
+    /// The file that you have opened yourself, which no lesson folds.
+    unfolded: RwSignal<Option<String>>,
     /// What went wrong last with the open file.
     trouble: RwSignal<String>,
     editor: StoredValue<Option<Editor>, LocalStorage>,
@@ -51,7 +54,15 @@ impl Documents {
                 open.set(None);
             }
         });
-        Self { hub, open, edits, trouble, editor: StoredValue::new_local(None), place: NodeRef::new() }
+        Self {
+            hub,
+            open,
+            edits,
+            unfolded: RwSignal::default(),
+            trouble,
+            editor: StoredValue::new_local(None),
+            place: NodeRef::new(),
+        }
     }
 
     /// Whether a file has changes that are not saved. Reactive.
@@ -91,6 +102,7 @@ impl Documents {
 
     /// Opens a file, which does not have to exist, and moves the focus into it.
     pub fn show(self, path: String) {
+        self.unfolded.set(Some(path.clone()));
         spawn_local(async move {
             let Some(document) = self.prepare(path).await else { return };
             self.present(document);
@@ -305,6 +317,13 @@ pub fn OpenDocument(documents: Documents) -> impl IntoView {
         false => Some("not saved".to_owned()),
     };
 
+    let room = RwSignal::new(None);
+    let excerpt = Memo::new(move |_| {
+        let (columns, rows) = room.get().filter(|_| documents.unfolded.get() != Some(path.get()) && !is_edited())?;
+        Excerpt::of(open.read().as_ref()?.text.as_ref().ok()?, columns, rows)
+    });
+    let unfold = move || documents.show(path.get_untracked());
+
     let is_asking = RwSignal::new(false);
     let discard = move |_| {
         is_asking.update(|is_asking| *is_asking ^= true);
@@ -318,6 +337,7 @@ pub fn OpenDocument(documents: Documents) -> impl IntoView {
     };
 
     view! {
+        <Ruler room />
         <div class="document">
             <div class="files-bar">
                 <h3 class="document-name"><code>{path}</code>" "<span class="meaning">{state}</span></h3>
@@ -364,7 +384,14 @@ pub fn OpenDocument(documents: Documents) -> impl IntoView {
             <p class="document-trouble" aria-live="polite">
                 {move || Some(trouble.get() + refusal.get().unwrap_or_default()).filter(|words| !words.is_empty())}
             </p>
-            <div class="file-editor" id="file-editor" hidden=move || !is_text() node_ref=place></div>
+            {move || excerpt.get().map(|excerpt| view! { <FoldedFile excerpt on_unfold=unfold /> })}
+            <div
+                class="file-editor"
+                id="file-editor"
+                hidden=move || !is_text() || excerpt.read().is_some()
+                node_ref=place
+                on:focusin=move |_| documents.unfolded.set(documents.path())
+            ></div>
         </div>
     }
 }

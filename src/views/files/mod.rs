@@ -2,6 +2,7 @@
 
 mod document;
 mod edits;
+mod excerpt;
 mod hub;
 mod intake;
 mod internet;
