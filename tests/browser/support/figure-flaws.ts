@@ -1,25 +1,30 @@
 /**
- * The texts in a picture that are too small, cut off, or on each other. Text that you have to scroll to is cut off, but a
- * value that ends with an ellipsis is not. Runs in the page.
+ * The texts in a picture that are too small, cut off, or on each other. Text that you have to scroll to is cut off, and so is
+ * text with an ellipsis, unless `data-shortened` marks it as a value that is shortened on purpose. Runs in the page.
  */
 export function figureFlaws(picture: Element): string[] {
   const found = new Set<string>();
   const earlier: { node: Node; words: string; left: number; right: number; top: number; bottom: number }[] = [];
-  const texts = document.createTreeWalker(picture, NodeFilter.SHOW_TEXT);
 
-  for (let node = texts.nextNode(); node; node = texts.nextNode()) {
+  // The editor is in a shadow tree.
+  const childrenOf = (node: Node) => [...((node instanceof Element && node.shadowRoot) || node).childNodes];
+  const textsOf = (node: Node): Node[] => (node instanceof Text ? [node] : childrenOf(node).flatMap(textsOf));
+  const around = ({ parentNode, parentElement }: Element) => (parentNode instanceof ShadowRoot ? parentNode.host : parentElement);
+
+  for (const node of textsOf(picture)) {
     const words = node.textContent?.trim();
     const element = node.parentElement;
     if (!words || !element?.checkVisibility({ opacityProperty: true, visibilityProperty: true })) continue;
     // Messages travel across everything else.
     if (element.closest('.packets, .raft-packet')) continue;
 
+    const mayShorten = element.closest('[data-shortened]') !== null;
     const frames = [];
     let isForScreenReaders = false;
-    for (let frame: Element | null = element; frame && picture.contains(frame); frame = frame.parentElement) {
+    for (let frame: Element | null = element; frame && frame !== picture.parentElement; frame = around(frame)) {
       const { overflow, textOverflow, clipPath } = getComputedStyle(frame);
       if (clipPath === 'inset(50%)') isForScreenReaders = true;
-      if (overflow !== 'visible' || frame === picture) frames.push({ room: frame.getBoundingClientRect(), shortens: textOverflow === 'ellipsis' });
+      if (overflow !== 'visible' || frame === picture) frames.push({ room: frame.getBoundingClientRect(), shortens: mayShorten && textOverflow === 'ellipsis' });
     }
     if (isForScreenReaders) continue;
 
@@ -37,6 +42,7 @@ export function figureFlaws(picture: Element): string[] {
       }
       if (box.right <= box.left) continue;
 
+      if (words.includes('…') && !mayShorten) say('has an ellipsis');
       if (size < 11.95) say('is too small');
       if (frames.some(({ room }) => box.left < room.left || box.right > room.right || box.top < room.top || box.bottom > room.bottom)) {
         say('is cut off');
