@@ -117,8 +117,10 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
         let Some(control) = control_of(event) else { return };
         let scene = Scene { members: world.members.get_untracked(), known: world.kubernetes.get_untracked() };
         let is_replaying = world.playback.story.with_untracked(Option::is_some);
+        let is_needed = is_replaying
+            || world.spotlight.cast.with_untracked(|cast| cast.as_ref().is_some_and(|it| !it.targets.is_empty()));
 
-        match control.press(&scene, world.selected.get_untracked().as_ref(), is_replaying) {
+        match control.press(&scene, world.selected.get_untracked().as_ref(), is_needed) {
             press::Effect::Switch(node, fault) => {
                 world.end_story();
                 world.fault(&node, fault);

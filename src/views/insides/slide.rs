@@ -208,7 +208,7 @@ fn Caption(sentence: Signal<Sentence>, is_status: bool) -> impl IntoView {
     let piece = |(text, is_name): (String, bool)| view! { <span class:in-word=is_name>{text}</span> };
 
     view! {
-        <p class="in-sentence" role=is_status.then_some("status")>
+        <p class="in-sentence" data-shortened="" role=is_status.then_some("status")>
             {move || split_at_names(&sentence.read().text).into_iter().map(piece).collect_view()}
         </p>
     }

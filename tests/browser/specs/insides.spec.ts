@@ -131,7 +131,7 @@ test('each inside tells what its component does about a command, without scrolli
   await site.ready('./?inside=apiserver');
 
   for (const [component, command, sentence] of [
-    ['API server', 'Ask as a stranger', 'No rule allows stranger to list secrets'],
+    ['API server', 'Ask as a stranger', 'No rule allows the user stranger to list secrets'],
     ['etcd', 'Change a label', /you.*namespaces\/default/],
     ['controllers', 'Scale to 5', /wanted 5 pods for web-\w+ and saw 3, so it created 2 pods/],
     ['scheduler', 'Ask for 64 CPUs', 'No node passes the filters'],

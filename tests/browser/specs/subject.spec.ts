@@ -14,6 +14,9 @@ test.describe('on a laptop', () => {
     expect(await page.locator('#pane-console').boundingBox()).toEqual(atRest);
 
     await page.locator('.diagram [data-component="kube-apiserver"]').press('Enter');
+    await expect(page.locator('.panel').getByRole('button', { name: /^Stop/ })).toBeInViewport();
+    await expect(page.locator('#view-diagram')).toBeVisible();
+    await button(page, 'Look inside').click();
     await site.answers();
     await expect(page.locator('#view-diagram')).toBeHidden();
 

@@ -14,7 +14,7 @@ use crate::{
 use geometry::pair;
 use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
-use protocol::{Nodes, Part, Power, Role};
+use protocol::{Election, Nodes, Part, Power, Role};
 
 pub use geometry::{HEAD, arrowhead, head};
 
@@ -60,11 +60,18 @@ fn draw(edge: &Edge, repeats: bool, scene: &Scene, spotlight: &Spotlight) -> Nod
             _ => {}
         }
     }
+    // A process that has never run in this cluster calls nobody.
+    if edge.a.program().is_some() && !edge.is_shared() && states[0] == State::Absent && states[1] != State::Absent {
+        return el("g", "edge");
+    }
+
+    let stands_by = scene.known.component(&edge.a).is_some_and(|caller| caller.election == Some(Election::Waits));
     let is_bypass = edge.a == Part::Learner && edge.b.member() == Some(Nodes::FIRST);
     match broken {
         Some(_) if scene.known.is_off(&edge.b) => (mood, words) = (" absent", ""),
         Some(_) => mood = " broken",
         None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_) | Part::Node(_)) => mood = " absent",
+        None if stands_by => (mood, words) = (" idle", ""),
         None if is_bypass && spotlight.is_acting(&edge.b) => mood = " acts to-etcd",
         None if mood.is_empty() && spotlight.is_acting(&edge.a) && !edge.is_between_members() => mood = " acts",
         None if repeats => mood = " repeats",

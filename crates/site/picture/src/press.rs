@@ -50,8 +50,8 @@ impl Control {
         if let Self::Part(part) = self { Some(part) } else { None }
     }
 
-    /// `selected` is the part whose panel is open.
-    pub fn press(self, scene: &Scene, selected: Option<&Part>, is_replaying: bool) -> Effect {
+    /// `selected` is the part whose panel is open. A diagram that `is_needed` by a replay or a lesson stays in sight.
+    pub fn press(self, scene: &Scene, selected: Option<&Part>, is_needed: bool) -> Effect {
         let Scene { members, known } = scene;
         match self {
             Self::Arrow(_) => Effect::Explain,
@@ -62,10 +62,10 @@ impl Control {
                 Effect::Switch(node, fault)
             }
             Self::Part(part) => {
-                // The panel of a component that has never run says why. A replay needs the diagram.
+                // The panel of a component that has never run says why.
                 let has_run = known.knows(&part) || members.iter().any(|member| member.part() == part);
                 match target_of(&part) {
-                    Some(target) if (has_run || is_group(&part, scene)) && !is_replaying => Effect::OpenInside(target),
+                    Some(target) if (has_run || is_group(&part, scene)) && !is_needed => Effect::OpenInside(target),
                     _ => Effect::Select(Some(part).filter(|part| Some(part) != selected)),
                 }
             }

@@ -15,7 +15,7 @@ use crate::{
 };
 use fnv1a::Fnv64;
 use page::cluster::Scene;
-use protocol::{Election, MemberView, Part, Power, Program};
+use protocol::{Election, MemberView, Nodes, Part, Power, Program};
 
 /// The room that a swatch needs beside a name.
 const SWATCH: f32 = 26.0;
@@ -191,6 +191,8 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         };
         let status = first_fitting(&[status, short[0], short[1], ""], STRONG, room - used + 3.0);
         words = words.kid(span("status", status));
+    } else if has_api && !scene.known.nodes.is_empty() && Nodes::is_name(&own) {
+        words = words.kid(span("soft", first_fitting(&["not joined", ""], SMALL, room - used)));
     }
     let troubled = if at.h < 100.0 && has_failed() { " troubled" } else { "" };
     part(&format!("node c-node {health}{troubled}"), name)
@@ -231,7 +233,9 @@ fn chip(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     };
     let (about, job) = match election {
         Some(Election::Active) => ("running, active", "active"),
-        Some(Election::Waits) => ("running, waits for the Lease", "waits"),
+        Some(Election::Waits) => {
+            ("running, waits for the Lease", first_fitting(&["waits for its Lease", "waits"], SMALL, at.w - 10.0))
+        }
         None if *name == Part::Learner => ("where kubectl and etcdctl run", placed.job),
         None => (state.word(), fitting_job(name, at.w - 10.0)),
     };
@@ -272,7 +276,8 @@ fn member(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     let group = part(&format!("chip c-etcd {}{mood}{acts}", state.class()), name);
     let mut group = group.kid(button(body, name, &spoken(name), &about));
     let class = if state.is_broken() { "word" } else { "role" };
-    let role = first_fitting(&[role, role.trim_start_matches("pre-"), state.word()], STRONG, at.w - 14.0);
+    let shortest = if state == State::Absent { "absent" } else { state.word() };
+    let role = first_fitting(&[role, role.trim_start_matches("pre-"), shortest], STRONG, at.w - 14.0);
     let second = match state {
         _ if at.h < TWO_LINES => ("", ""),
         State::Missing => (class, state.word()),

@@ -218,7 +218,7 @@ fn sentence(request: &ApiRequest) -> String {
             count(request.watchers.len(), "watcher")
         ),
         (ApiOutcome::Refused { .. }, ApiStage::Authorization) => {
-            format!("No rule allows {user} to {verb} {resource}, so the request ends at authorization.")
+            format!("No rule allows the user {user} to {verb} {resource}, so the request ends at authorization.")
         }
         (ApiOutcome::Refused { .. }, ApiStage::Decoding) => {
             "The request does not fit the schema of this resource. Nothing reaches etcd.".into()

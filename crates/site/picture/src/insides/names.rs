@@ -15,7 +15,11 @@ pub fn shorten(picture: &mut Picture) {
 }
 
 fn shorten_texts(node: &mut Node) {
-    node.text = without_hashes(&node.text);
+    let short = without_hashes(&node.text);
+    if short != node.text {
+        node.text = short;
+        node.attributes.push(("data-shortened", String::new()));
+    }
     node.kids.iter_mut().for_each(shorten_texts);
 }
 

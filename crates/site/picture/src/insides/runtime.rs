@@ -30,9 +30,10 @@ pub fn draw(runtime: &RuntimeState, selection: Option<&str>, stage: usize) -> Pi
     let lead_in = lead_in(shown);
     let stage = Stage::new(stage, &lead_in);
     let newest = shown.containers.last();
+    let columns = vec![sandbox(shown, stage), shelf(runtime, shown, stage), containers(shown, stage)];
 
     Picture {
-        body: div("in-runtime", vec![div("in-yard", vec![sandbox(shown, stage), shelf(runtime, shown, stage)])]),
+        body: div("in-runtime", vec![div("in-yard", columns)]),
         lead_in,
         sentence: sentence(shown),
         is_trouble: newest.and_then(|container| container.exit_code).is_some_and(|code| code != 0),
@@ -59,12 +60,12 @@ fn shelf(runtime: &RuntimeState, sandbox: &SandboxState, stage: Stage) -> Node {
     let pulling = runtime
         .pulling
         .first()
-        .map(|name| span("in-image in-clipped in-off", &format!("pulling {}…", short_image(name))));
+        .map(|name| span("in-image in-clipped in-off", &format!("pulling {}", short_image(name))));
     let mut images: Vec<Node> = pulling.into_iter().chain(names.into_iter().map(image)).collect();
     let omitted = not_shown(images.len().saturating_sub(IMAGES_MAX), "image");
     images.truncate(IMAGES_MAX);
 
-    div("in-shelf", [stage.heading(IMAGE, "Image")].into_iter().chain(images).chain(omitted).collect())
+    div("in-column", vec![stage.heading(IMAGE, "Image"), div("in-shelf", images).kids_after(omitted)])
 }
 
 /// The runtime keeps the previous attempt for its log, but to a reader that is the same container.
@@ -87,6 +88,11 @@ fn address(sandbox: &SandboxState) -> &str {
 }
 
 fn sandbox(sandbox: &SandboxState, stage: Stage) -> Node {
+    let frame = card(&format!("in-sandbox {}", stage.class(SANDBOX)), &sandbox.pod.name, address(sandbox));
+    div("in-column", vec![stage.heading(SANDBOX, "Sandbox"), frame])
+}
+
+fn containers(sandbox: &SandboxState, stage: Stage) -> Node {
     let container = |container: &ContainerState| {
         let tone = match container.exit_code {
             _ if !stage.has_reached(CONTAINER) => "is-ahead",
@@ -106,16 +112,9 @@ fn sandbox(sandbox: &SandboxState, stage: Stage) -> Node {
     };
     let placeholder = sandbox.containers.is_empty().then(|| card("in-off", "No container yet", ""));
 
-    div(
-        &format!("in-sandbox {}", stage.class(SANDBOX)),
-        vec![
-            stage.heading(SANDBOX, "Sandbox"),
-            el("strong", "in-clipped").text(&sandbox.pod.name),
-            el("code", "").text(address(sandbox)),
-            stage.heading(CONTAINER, "Containers"),
-            div("in-containers", latest_attempts(sandbox).map(container).chain(placeholder).collect()),
-        ],
-    )
+    let cards = div("in-containers", latest_attempts(sandbox).map(container).chain(placeholder).collect());
+    let frame = div("in-sandbox", vec![cards, span("in-note", "in that sandbox")]);
+    div("in-column", vec![stage.heading(CONTAINER, "Containers"), frame])
 }
 
 fn network(sandbox: &SandboxState) -> String {

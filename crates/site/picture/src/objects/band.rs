@@ -113,12 +113,6 @@ impl Band {
         Self { cards, arrows, more, is_unfolded, target: picture.target, height: lowest }
     }
 
-    /// The width of its longest row, before it is moved.
-    pub fn width(&self) -> f32 {
-        let rects = self.shown().map(|card| card.rect).chain(self.more.iter().map(|(rect, _)| *rect));
-        rects.map(Rect::right).fold(0.0, f32::max)
-    }
-
     /// Moves the band to its place in the picture.
     pub fn moved_to(mut self, strip: Rect) -> Self {
         let rects = self.cards.iter_mut().map(|card| &mut card.rect).chain(self.more.iter_mut().map(|(rect, _)| rect));

@@ -81,7 +81,7 @@ impl Choice {
 
         let spaces = || sight.objects.spaces.iter();
         let mut apps: Vec<&App> = spaces().flat_map(|space| &space.apps).collect();
-        if !sight.is_step {
+        if !sight.is_step && sight.cast().is_none() {
             apps.sort_by_key(|app| !app.services.iter().any(|card| Some(Part::of(&card.subject)) == lead));
         }
         apps.into_iter().for_each(|app| chooser.app(app));

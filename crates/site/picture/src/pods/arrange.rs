@@ -87,7 +87,7 @@ pub fn caption(contents: &Contents) -> String {
     if contents.more > 0 {
         format!("+ {} more pods", contents.more)
     } else if contents.occupants.is_empty() {
-        "no pod is waiting".into()
+        "waiting pods".into()
     } else {
         "no node yet".into()
     }
@@ -125,7 +125,7 @@ impl Filling {
         }
 
         let flow = Flow { occupants: &contents.occupants, area, picture, has_rails: room.trunk.is_some() };
-        let attempts = ATTEMPTS.into_iter().filter(|_| area.h > DOTS).filter_map(|attempt| flow.slots(attempt));
+        let attempts = flow.attempts().filter(|_| area.h > DOTS).filter_map(|attempt| flow.slots(attempt));
         let slots = attempts.into_iter().find(|slots| flow.height(slots) <= area.h + 0.5).unwrap_or_default();
         Self {
             room: room.clone(),
@@ -176,6 +176,15 @@ struct Flow<'a> {
 }
 
 impl Flow<'_> {
+    /// A lesson speaks of its pods by name, so there, they lose their details before a name is cut.
+    fn attempts(&self) -> impl Iterator<Item = (Detail, f32)> {
+        let name = |it: &Occupant| width(words::without_hash(&it.pod).as_ref().unwrap_or(&it.pod.name), STRONG);
+        let widest = move || self.occupants.iter().map(name).fold(0.0, f32::max) + INDENT + 5.0;
+
+        let named = ATTEMPTS.into_iter().filter(|(detail, _)| self.picture.is_excerpt && *detail != Detail::Workload);
+        named.map(move |(detail, least)| (detail, least.max(widest()))).chain(ATTEMPTS)
+    }
+
     fn height(&self, slots: &[Slot]) -> f32 {
         let end = |slot: &Slot| if self.has_rails { slot.rail + 2.0 } else { slot.rect.bottom() };
         slots.iter().map(|slot| end(slot) - self.area.y).fold(0.0, f32::max)

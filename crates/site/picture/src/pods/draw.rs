@@ -188,7 +188,10 @@ fn group(occupant: &Occupant, look: &str, at: Rect) -> Node {
     let Occupant { pod, mark, alarm, notes, .. } = occupant;
     let body = rect("body", at, 11.0);
     let is_old = pod.revision < occupant.latest_revision;
-    let class = format!("pod{look} {}{}", mark.class(), if is_old { " old" } else { "" });
+    let mut class = format!("pod{look} {}{}", mark.class(), if is_old { " old" } else { "" });
+    if pod.is_stand_in {
+        class += " stand-in";
+    }
 
     match occupant.kind {
         Kind::Pod => {
@@ -226,7 +229,11 @@ fn tile(occupant: &Occupant, Slot { rect: at, lines, .. }: &Slot) -> Node {
     } else {
         words::shortened(pod, occupant.shares_prefix, room)
     };
-    group = group.kid(text("pod-name", (at.x + INDENT, y + 4.5), &name));
+    let mut label = text("pod-name", (at.x + INDENT, y + 4.5), &name);
+    if words::without_hash(pod).is_some_and(|short| name.ends_with(&short)) {
+        label = label.with("data-shortened", "");
+    }
+    group = group.kid(label);
 
     for (number, (words, health)) in (1_u8..).zip(lines) {
         let class =

@@ -258,12 +258,12 @@ impl<'a> Census<'a> {
         is_subject && service.namespace == pod.namespace
     }
 
-    /// Whether a pod is a ready endpoint that the rules do not list, although they list a dead address.
+    /// Whether a pod is a ready endpoint that the rules do not list, although they list others.
     fn is_unruled(&self, pod: &PodView) -> bool {
         let is_endpoint =
             |service: &&ServiceView| service.namespace == pod.namespace && service.pods.contains(&pod.name);
         let routing = self.lead.filter(is_endpoint).and_then(|service| service.routing.as_ref());
-        routing.is_some_and(|routing| {
+        routing.filter(|routing| !routing.destinations.is_empty()).is_some_and(|routing| {
             let proxy = State::of(&Program::KubeProxy.on(&routing.node), self.sight.scene);
             proxy != State::Running && routing.pods().all(|listed| listed.name != pod.name)
         })

@@ -24,6 +24,14 @@ pub fn describe(pod: &PodView) -> String {
     about + if pod.is_stand_in { ", a stand-in" } else { "" }
 }
 
+/// `web…6m8dl`, if a pod's name has the hash of a template.
+pub fn without_hash(pod: &PodView) -> Option<String> {
+    let PodView { name, workload, .. } = pod;
+    let (start, ending) = name.split_at_checked(name.len().saturating_sub(ENDING))?;
+    let has_hash = start.len() > workload.len() && start.starts_with(workload.as_str());
+    has_hash.then(|| format!("{workload}…{}", ending.trim_start_matches('-')))
+}
+
 /// A pod's name for a width. Omits the hash of the template first, then the namespace, then the first words if
 /// another workload shares them, or else the text before the suffix.
 pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> String {
@@ -31,8 +39,8 @@ pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> String {
     let size = STRONG;
     let at = if namespace == "default" || is_own(pod) { String::new() } else { format!("{namespace}/") };
     let (start, ending) = name.split_at_checked(name.len().saturating_sub(ENDING)).unwrap_or((name, ""));
-    let has_hash = start.len() > workload.len() && start.starts_with(workload.as_str());
-    let short = if has_hash { format!("{workload}…{}", ending.trim_start_matches('-')) } else { name.clone() };
+    let short = without_hash(pod).unwrap_or_else(|| name.clone());
+    let has_hash = short != *name;
     let telling = if has_hash { workload } else { name };
     let tails = telling
         .match_indices('-')

@@ -10,14 +10,14 @@ mod sheet;
 mod tests;
 
 use super::{Ground, Plan, Sight};
-use crate::layout::{EDGE, Picture, Rect};
-use crate::objects::band::{Band, Budget, ROW};
+use crate::layout::{EDGE, Picture};
+use crate::objects::band::{Band, Budget};
 use crate::objects::choice::{self, Choice};
-use crate::pods::{Census, Contents, Filling, Kind};
+use crate::pods::{Census, Contents, Filling, Kind, Occupant};
 use crate::routes::Routes;
 use crate::state::State;
 use lesson::spotlight::Target;
-use protocol::{PodState, PodView, Program};
+use protocol::{Part, PodState, PodView, Program};
 use roster::Roster;
 use sheet::{Needs, Sheet};
 
@@ -26,15 +26,17 @@ pub struct Excerpt {
     /// The most that it has needed so far, so that nothing moves back and forth.
     needs: Needs,
     picture: Picture,
+    /// The pods of the last plan, in their order. A new one comes after them, whatever its name.
+    order: Vec<Part>,
 }
 
 impl Excerpt {
     /// `None` if the ground needs the whole diagram.
     pub fn new(ground: &Ground) -> Option<Self> {
         let roster = Roster::new(ground)?;
-        let needs = Needs { band: if roster.has_cards { ROW } else { 0.0 }, has_queue: roster.has_queue };
+        let needs = Needs { band: 0.0, has_queue: roster.has_queue };
         let picture = Sheet::fitted(&roster, ground, needs);
-        Some(Self { roster, needs, picture })
+        Some(Self { roster, needs, picture, order: Vec::new() })
     }
 
     pub fn plan(&mut self, ground: &Ground, sight: &Sight) -> Plan {
@@ -50,9 +52,7 @@ impl Excerpt {
         }
 
         let picture = self.picture.clone();
-        let strip = picture.strip.unwrap_or_default();
-        let spare = strip.w - band.width();
-        let band = band.moved_to(Rect { x: strip.x + spare / 2.0, ..strip });
+        let band = band.moved_to(picture.strip.unwrap_or_default());
 
         let lead = choice::lead(sight).filter(|service| sight.names(&service.part()));
         let census = Census::of(sight, lead);
@@ -63,6 +63,7 @@ impl Excerpt {
                 let pods = sight.scene.known.pods.iter().filter(|pod| pod.node == room.node && is_drawn(pod, sight));
                 contents = census.contents(room, pods.cloned().collect());
                 contents.occupants.retain(|it| it.kind != Kind::Trace || is_drawn(&it.pod, sight));
+                contents.occupants.sort_by_key(|occupant| self.position(occupant));
                 contents.system.clear();
 
                 // A pod that is gone must not cost the others their details.
@@ -72,9 +73,16 @@ impl Excerpt {
             }
             rooms.push(Filling::of(&picture, room, contents));
         }
+        let with_tiles = rooms.iter().filter(|filling| !filling.slots.is_empty());
+        self.order = with_tiles.flat_map(|filling| &filling.contents.occupants).map(|it| it.pod.part()).collect();
 
         let routes = Routes::of(sight, &picture, &rooms, &band, lead);
         Plan { picture, rooms, band, routes }
+    }
+
+    fn position(&self, occupant: &Occupant) -> usize {
+        let part = occupant.pod.part();
+        self.order.iter().position(|known| *known == part).unwrap_or(self.order.len())
     }
 
     fn cards(&self, ground: &Ground, sight: &Sight) -> Band {
@@ -95,7 +103,7 @@ impl Excerpt {
 /// Whether the author has named a pod, its owner, or a Service that leads to it. CoreDNS has a card instead of its pods.
 fn is_drawn(pod: &PodView, sight: &Sight) -> bool {
     let part = pod.part();
-    let names = |target: &Target| !matches!(target, Target::Part(protocol::Part::Other(_))) && target.contains(&part);
+    let names = |target: &Target| !matches!(target, Target::Part(Part::Other(_))) && target.contains(&part);
     let mut services = sight.scene.known.services.iter().filter(|service| service.namespace == pod.namespace);
 
     sight.spotlight.drawn().iter().any(names)

@@ -9,6 +9,8 @@ use protocol::{Part, Program};
 /// The width that a node would like to have, and that of the place for pods without one.
 const NODE: f32 = 230.0;
 const QUEUE: f32 = 170.0;
+/// That place is mostly empty, so in a narrow row, it gets less than an equal share.
+const QUEUE_SHARE: f32 = 0.8;
 /// The distance between two nodes, through which the traffic runs.
 const GUTTER: f32 = 14.0;
 /// The width that an agent would like to have, the least one beside the name of its node, and the space between two.
@@ -33,17 +35,18 @@ impl Sheet<'_> {
             return queue.bottom();
         }
 
-        let queue = Rect { w: QUEUE.min(area.w / (count + 1) as f32), ..area };
+        let gutter = if roster.has_service { GUTTER } else { 1.5 * padding };
+        let queue = Rect { w: QUEUE.min(QUEUE_SHARE * area.w / (count + 1) as f32), ..area };
         let left = match (self.needs.has_queue, count) {
-            (true, _) => queue.right() + GUTTER,
+            (true, _) => queue.right() + gutter,
             (false, 1) if roster.has_service => area.x + GUTTER,
             (false, _) => area.x,
         };
-        let w = (area.right() - left + GUTTER) / count as f32 - GUTTER;
+        let w = (area.right() - left + gutter) / count as f32 - gutter;
 
         let mut bottom = area.y;
         for (index, host) in roster.nodes.iter().enumerate() {
-            let frame = Rect { x: left + index as f32 * (w + GUTTER), w, ..area };
+            let frame = Rect { x: left + index as f32 * (w + gutter), w, ..area };
             let trunk = if index + 1 == count { frame.x - GUTTER / 2.0 } else { frame.right() + GUTTER / 2.0 };
             bottom = self.place_node(host, frame, roster.has_service.then_some(trunk));
         }

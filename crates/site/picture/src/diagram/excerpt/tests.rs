@@ -1,6 +1,6 @@
 use crate::diagram::{Ground, Plan, Planner, Sight};
 use crate::layout::{Point, ZOOM_MIN, tests::check};
-use crate::poster::{first_scene, running_pod};
+use crate::poster::{first_scene, healthy_deployment, running_pod};
 use crate::still::ground;
 use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
@@ -61,6 +61,39 @@ fn only_what_is_named_is_drawn_and_a_step_moves_nothing() {
     assert_eq!(pods, ["cart"]);
     assert_eq!(after.picture, before.picture);
     assert_eq!(after.picture.way(&Program::Kubelet.on("worker1"), &Program::Scheduler.all()), None);
+}
+
+#[test]
+fn a_subject_that_grows_moves_nothing() {
+    let (mut scene, _) = first_scene();
+    let mut objects = scene.known.objects.open().unwrap();
+    let spotlight = showing("kube-apiserver, Deployment, pods");
+    let mut planner = Planner::new(Ground { cast: spotlight.cast.clone(), ..ground((824.0, 360.0)) });
+    let before = planner.plan(&Sight::new(&scene, &objects, None, &spotlight, &[]));
+
+    let mut rolling = healthy_deployment("cart", &["cart-1"]);
+    rolling.groups.extend(healthy_deployment("next", &["next-1"]).groups);
+    objects.spaces[0].apps[0].workloads.push(rolling);
+    scene.known.take(KubernetesNews { pods: vec![running_pod("default", "cart-1", "worker2")], ..Default::default() });
+    let after = planner.plan(&Sight::new(&scene, &objects, None, &spotlight, &[]));
+
+    let corner = |plan: &Plan| (plan.band.cards[0].rect.x, plan.band.cards[0].rect.y);
+    let pods: Vec<&str> = after.rooms[1].contents.occupants.iter().map(|it| &*it.pod.name).collect();
+    assert!(after.band.height > before.band.height);
+    assert_eq!(after.picture, before.picture);
+    assert_eq!(corner(&after), corner(&before));
+    assert_eq!(pods, ["web-3", "cart-1"]);
+    assert_eq!(after.rooms[1].slots[0], before.rooms[1].slots[0]);
+}
+
+#[test]
+fn a_kubelet_that_has_not_joined_has_no_arrow() {
+    let (scene, _) = first_scene();
+    let spotlight = showing("kube-apiserver, kubelet");
+    let picture = plan(&spotlight, &scene, Ground { nodes: Nodes::new(1, 3), ..ground(LAPTOP) }).picture;
+
+    let arrows = crate::arrows::draw_all(&picture.edges, &scene, &spotlight);
+    assert_eq!(arrows.iter().map(|arrow| !arrow.kids.is_empty()).collect::<Vec<_>>(), [true, true, false]);
 }
 
 #[test]
