@@ -88,7 +88,7 @@ impl<'a> Outcome<'a> {
             (Self::Status { index, revision, .. }, [_]) => {
                 format!("{who} reported index {index} and revision {revision}")
             }
-            (Self::Status { term, .. }, _) => format!("{who} reported term {term}"),
+            (Self::Status { .. }, _) => format!("{who} reported the same term and index"),
             (Self::Written, _) => return None,
         })
     }
