@@ -21,7 +21,8 @@ pub fn Prose(
                 }
             };
             let title = on_pick.map(|_| "Click to type this");
-            Either::Right(view! { <code translate="no" title=title on:click=pick>{code.to_owned()}</code> })
+            let html = lesson::wrapping::to_html(code);
+            Either::Right(view! { <code translate="no" title=title on:click=pick inner_html=html></code> })
         }
     };
     spans(&text).into_iter().map(span).collect_view()

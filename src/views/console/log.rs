@@ -6,8 +6,9 @@ use crate::base::{
     paint::{Create, el},
 };
 use leptos::prelude::*;
+use lesson::wrapping::pieces;
 use page::console::operations::{LINE_LIMIT, Op, clipped, ops};
-use page::console::prose::{is_explanation, is_prose, pieces};
+use page::console::prose::{is_explanation, is_prose};
 use page::console::text::{cells, is_echo_of, is_interrupt, is_progress, is_row};
 use page::help::{Span, spans};
 use page::time::duration;
@@ -178,6 +179,17 @@ impl Log {
         sheet.scroll_back_to(None);
     }
 
+    /// Scrolls back to a line, until you type or there is more output.
+    pub fn hold(&self, line: &Element) {
+        let mut sheet = self.0.borrow_mut();
+        if let Some(command) = sheet.pinned.take() {
+            _ = command.remove_attribute(PINNED);
+        }
+        sheet.beginning = Some(line.clone());
+        sheet.is_held = true;
+        sheet.keep_beginning();
+    }
+
     /// Shows the beginning of an answer again, after the console or its text has changed its height.
     pub fn keep_beginning(&self) {
         self.0.borrow().keep_beginning();
@@ -245,6 +257,7 @@ impl Sheet {
     }
 
     /// An answer of `why` is read from its beginning, even if it is longer than the console. On a phone, all output is.
+    /// An answer begins on the standard output, after any warnings, and a command without one ends with its error.
     fn hold_answer(&mut self, id: u64) {
         let Some(command) = self.commands.values().next_back().filter(|latest| latest.id == id) else { return };
         let last = command.text.trim_end().rsplit([';', '&', '\n']).next();
@@ -252,7 +265,8 @@ impl Sheet {
 
         if matches!(command.state, CommandState::Ended { .. }) && (is_why || dom::matches_media(NARROW)) {
             let lines = std::iter::successors(self.root.last_element_child(), Element::previous_element_sibling);
-            self.beginning = lines.take_while(|line| line.matches(".echo, [data-typed]") != Ok(true)).last();
+            let output = lines.take_while(|line| line.matches(".echo, [data-typed]") != Ok(true));
+            self.beginning = output.filter(|line| line.matches("[data-stderr], details") != Ok(true)).last();
             self.is_held = true;
             self.keep_beginning();
         }
@@ -417,6 +431,7 @@ impl Sheet {
             return;
         };
         dom::set(&line, "translate", "no");
+        _ = line.toggle_attribute_with_force("data-stderr", stream == Stream::Err);
         if stream == Stream::Echo {
             if self.echoes.len() == COMMANDS {
                 self.echoes.pop_front();

@@ -11,7 +11,7 @@ use crate::glossary::Glossary;
 use crate::lab::Move;
 use crate::note::Note;
 use crate::overview::Section;
-use crate::step;
+use crate::{step, wrapping};
 
 /// The parts of the site's configuration that the renderer needs.
 pub struct Context<'a> {
@@ -351,7 +351,7 @@ fn write_inlines(context: &Context<'_>, out: &mut String, spans: &[Inline]) {
     for span in spans {
         match span {
             Inline::Text(text) => out.push_str(&escape(text)),
-            Inline::Code(text) => out.push_str(&format!("<code>{}</code>", escape(text))),
+            Inline::Code(text) => out.push_str(&format!("<code>{}</code>", wrapping::to_html(text))),
             Inline::Emphasis(inner) => out.push_str(&format!("<em>{}</em>", inlines(context, inner))),
             Inline::Strong(inner) => out.push_str(&format!("<strong>{}</strong>", inlines(context, inner))),
             Inline::Link { target, text } => write_link(context, out, target, &inlines(context, text)),

@@ -57,6 +57,7 @@ mod tour;
 pub mod track;
 pub mod trial;
 mod variant;
+pub mod wrapping;
 
 pub use attempt::Attempt;
 pub use block::{Align, Block, Callout, Choice, Inline, Live, Prediction, Quiz, Reference, Run, Target};

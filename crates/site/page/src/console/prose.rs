@@ -24,21 +24,6 @@ pub fn is_explanation(command: &str, line: &str) -> bool {
     }
 }
 
-/// Splits a text at its flags, and says of each piece whether it is one. Browsers break lines after a dash, and a reader
-/// would type a space there.
-pub fn pieces(mut text: &str) -> Vec<(&str, bool)> {
-    let mut all = Vec::new();
-    let begins_flag = |pair: &[u8]| matches!(pair, [b' ' | b'`' | b'"' | b'\'', b'-']);
-    while let Some(space) = text.as_bytes().windows(2).position(begins_flag) {
-        let (before, rest) = text.split_at(space + 1);
-        let (flag, rest) = rest.split_at(rest.find([' ', '=']).unwrap_or(rest.len()));
-        all.extend([(before, false), (flag, true)]);
-        text = rest;
-    }
-    all.push((text, false));
-    all
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -48,11 +33,5 @@ mod tests {
         assert!(is_prose(" 1. The kubelet cannot pull the image."));
         assert!(!is_prose("web-1   1/1   Running   0   5m"));
         assert!(!is_prose("| 8e9e | started | etcd-0 |"));
-    }
-
-    #[test]
-    fn a_flag_is_one_piece() {
-        assert_eq!(pieces("scale web-1 --replicas=4"), [("scale web-1 ", false), ("--replicas", true), ("=4", false)]);
-        assert_eq!(pieces("with `--v=2`")[1], ("--v", true));
     }
 }

@@ -3,7 +3,7 @@
 //! Each of the record's [`texts`] is a line with [`Exam::began_at`], followed by a [`Pool`]. For a trial, the line begins
 //! with its path. Only an import adds a second text for a series.
 
-use super::markup::sanitize;
+use super::markup::make_safe;
 use crate::store::kinds::{
     exams::{Exam, Series},
     texts,
@@ -43,9 +43,7 @@ pub fn read(store: &dyn Records, exam: &Exam, current: &Pool) -> Option<Pool> {
     for task in &mut kept.tasks {
         let trusted = current.task(&task.slug);
         for html in [&mut task.text, &mut task.explanation] {
-            if trusted.is_none_or(|own| own.text != *html && own.explanation != *html) {
-                *html = sanitize(html);
-            }
+            *html = make_safe(html, trusted.iter().flat_map(|own| [&own.text, &own.explanation]));
         }
         task.host = task.host.as_deref().map(escape);
     }

@@ -1,7 +1,7 @@
 //! An incident's session keeps the files that its ticket has drawn. A ticket takes the files with the lowest random numbers,
 //! so it draws the same incident from these alone.
 
-use super::markup::sanitize;
+use super::markup::make_safe;
 use lesson::incident::{Fault, Incident, Stock, Ticket};
 use protocol::{LabSetup, Preparation};
 
@@ -44,7 +44,7 @@ fn kept_stock(current: &Stock, setup: &LabSetup) -> Option<Stock> {
     let trusted = html_fields(&mut current);
     for html in html_fields(&mut kept) {
         if !trusted.iter().any(|own| **own == *html) {
-            *html = sanitize(html);
+            *html = make_safe(html, trusted.iter().map(|own| &**own));
         }
     }
     Some(kept)

@@ -2,8 +2,14 @@
 
 const ALLOWED_ELEMENTS: &str = "br code em li ol p pre strong table tbody td th thead tr ul";
 
+/// The site's own HTML with the same text, whose markup may be newer, or else only that text and its structure.
+pub(super) fn make_safe<'a>(kept: &str, trusted: impl IntoIterator<Item = &'a String>) -> String {
+    let plain = sanitize(kept);
+    trusted.into_iter().find(|own| sanitize(own) == plain).cloned().unwrap_or(plain)
+}
+
 /// Removes all attributes, and all tags that do more than structure text.
-pub(super) fn sanitize(html: &str) -> String {
+fn sanitize(html: &str) -> String {
     let mut pieces = html.split('<');
     let mut sanitized = pieces.next().unwrap_or_default().to_owned();
 
@@ -21,6 +27,13 @@ pub(super) fn sanitize(html: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_text_keeps_its_links_when_the_markup_changes() {
+        let own = "<a href=\"x\">Use</a> <code><span>-n</span></code>".to_owned();
+        assert_eq!(make_safe("<a href=\"y\">Use</a> <code>-n</code>", [&own]), own);
+        assert_eq!(make_safe("<a href=\"x\">Try</a> <code>-n</code>", [&own]), "Try <code>-n</code>");
+    }
 
     #[test]
     fn only_text_and_its_structure_remain() {

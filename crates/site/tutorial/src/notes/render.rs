@@ -9,14 +9,12 @@ use super::{Action, Command, Library, Outdated, PICTURE, Page, components, intak
 use crate::render::is_on_the_web;
 use crate::scenario::ACTION;
 use crate::scripts;
-use lesson::html::escape;
+use lesson::{html::escape, wrapping};
 use pulldown_cmark::{Event, Tag, TagEnd};
 use std::collections::BTreeMap;
 
 /// The most bytes between `[[` and `]]`.
 const WIKI_LINK_MAX: usize = 300;
-/// The most characters of a flag that stay on one line, which has to fit a phone.
-const FLAG_MAX: usize = 20;
 
 struct Renderer<'a> {
     path: &'a str,
@@ -103,18 +101,6 @@ fn sentences(text: &str) -> String {
         _ => format!("<code>{}</code>", escape(part)),
     };
     text.split('`').enumerate().map(part).collect()
-}
-
-/// A browser would break a line after the hyphen of `-o`.
-fn with_whole_flags(command: &str) -> String {
-    let word = |word: &str| {
-        let length = word.find(|c: char| !c.is_ascii_alphanumeric() && c != '-').unwrap_or(word.len());
-        match word.split_at(length.min(FLAG_MAX)) {
-            (flag, rest) if flag.starts_with('-') => format!("<span>{flag}</span>{}", escape(rest)),
-            _ => escape(word),
-        }
-    };
-    command.split_inclusive(' ').map(word).collect()
 }
 
 fn web_link(address: &str) -> String {
@@ -221,7 +207,7 @@ impl Renderer<'_> {
     fn put_button(&mut self, command: &str, shown: &str, class: &str) -> String {
         let located = self.workplace.locate(command);
         let action = self.located_action(located, Action::Put);
-        format!("<code class=\"{class}\" role=\"button\" tabindex=\"0\" {action}>{}</code>", with_whole_flags(shown))
+        format!("<code class=\"{class}\" role=\"button\" tabindex=\"0\" {action}>{}</code>", wrapping::to_html(shown))
     }
 
     fn command(&mut self, found: &Found, shown: &str, line: usize) -> String {
