@@ -138,7 +138,9 @@ impl ConsoleTerminal {
         };
         let (ended, ended_at) = self.terminal.ended();
         let is_read = state == PromptState::Running && self.terminal.wants_input();
-        PromptView { terminal: self.id, state, text, ended, ended_at, takes_keys: self.terminal.takes_keys(), is_read }
+        let awaits_command = matches!(self.terminal.innermost_state(), State::Prompt | State::Closed);
+        let takes_keys = self.terminal.takes_keys();
+        PromptView { terminal: self.id, state, text, ended, ended_at, takes_keys, is_read, awaits_command }
     }
 
     /// The latest commands. The running one is last.
@@ -185,27 +187,41 @@ mod tests {
     use protocol::{PromptState, TerminalId};
     use shell::{Os, Progress, Vfs};
 
+    fn run(os: &Os) {
+        let until = os.now() + 3_000_000;
+        while let Some(next) = os.next_timer().or(Some(os.now())).filter(|next| *next <= until) {
+            if os.run(next, 1_000) == Progress::Idle && os.next_timer().is_none_or(|next| next > until) {
+                break;
+            }
+        }
+        os.run(until, 1_000);
+    }
+
+    #[test]
+    fn an_inner_shell_awaits_a_command_only_at_its_prompt() {
+        let os = Os::new(Vfs::new(1 << 20), 1);
+        let mut terminal = ConsoleTerminal::open(&os, TerminalId(0), crate::provision::login_session);
+
+        for (line, expected) in [("bash", true), ("echo 'a", false), ("b'", true), ("read name", false), ("", true)] {
+            terminal.submit(line);
+            run(&os);
+            let prompt = terminal.prompt();
+            assert_eq!((prompt.state, prompt.awaits_command), (PromptState::Running, expected), "{line}");
+        }
+    }
+
     #[test]
     fn enter_starts_a_new_shell_after_exit() {
         let os = Os::new(Vfs::new(1 << 20), 1);
         let mut terminal = ConsoleTerminal::open(&os, TerminalId(0), crate::provision::login_session);
-        let run = || {
-            let until = os.now() + 3_000_000;
-            while let Some(next) = os.next_timer().or(Some(os.now())).filter(|next| *next <= until) {
-                if os.run(next, 1_000) == Progress::Idle && os.next_timer().is_none_or(|next| next > until) {
-                    break;
-                }
-            }
-            os.run(until, 1_000);
-        };
         terminal.submit("(sleep 5; echo still there) & exit\necho never read");
-        run();
+        run(&os);
         assert_eq!(terminal.prompt().state, PromptState::Closed);
         terminal.submit("");
-        run();
+        run(&os);
         assert_eq!(terminal.prompt().state, PromptState::Ready);
         terminal.submit("history | wc -l");
-        run();
+        run(&os);
         let output: String = terminal.take_output(&mut 100_000).into_iter().map(|chunk| chunk.text).collect();
         assert!(output.contains("\nstill there\n") && output.ends_with("history | wc -l\n2\n"), "{output}");
         assert!(!output.contains("never read"), "{output}");

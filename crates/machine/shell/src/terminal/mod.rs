@@ -78,7 +78,7 @@ pub(crate) struct View {
 /// A shell that runs as a program at a terminal, perhaps on another machine.
 pub(crate) struct Nested {
     kernel: Rc<Kernel>,
-    session: SessionHandle,
+    view: Rc<View>,
 }
 
 /// The maximum number of finished commands that are kept until the owner takes them.
@@ -194,6 +194,11 @@ impl Terminal {
         }
     }
 
+    /// The state of the shell that gets the next line, which may be that of `ssh`.
+    pub fn innermost_state(&self) -> State {
+        self.tty.innermost().map_or_else(|| self.state(), |shell| shell.view.state.get())
+    }
+
     /// The number of finished commands, and when the last one ended in virtual microseconds.
     pub fn ended(&self) -> (u32, u64) {
         self.view.ended.get()
@@ -239,7 +244,7 @@ impl Terminal {
     /// those of the new shell.
     pub fn complete(&self, line: &str, cursor: usize) -> Option<(usize, Vec<Candidate>)> {
         let (nested, own) = (self.tty.innermost(), (self.os.kernel(), &self.view.session));
-        let (kernel, session) = nested.as_ref().map_or(own, |shell| (&shell.kernel, &shell.session));
+        let (kernel, session) = nested.as_ref().map_or(own, |shell| (&shell.kernel, &shell.view.session));
         let session = &*session.borrow();
         (kernel.code.interpreter.get()?.complete)(Unfinished { kernel, session, line, cursor })
     }

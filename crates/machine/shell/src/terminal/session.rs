@@ -45,7 +45,7 @@ struct Console {
 pub(crate) async fn run_nested(process: Process, tty: Tty, session: Session) -> i32 {
     let view = View::of(session);
     prompt::sit_down(&process, &tty, &view);
-    let nested = Rc::new(Nested { kernel: process.kernel.clone(), session: view.session.clone() });
+    let nested = Rc::new(Nested { kernel: process.kernel.clone(), view: view.clone() });
     tty.nest(&nested);
     let stdin = process.stdin.clone();
     let shell = Shell::new(process, view.session.clone());
