@@ -23,7 +23,8 @@ pub fn complete(root: &'static Command, words: &[String]) -> Vec<Candidate> {
     let found = find(root, before.get(1..).unwrap_or_default());
     let is_flag = last.starts_with('-');
     let names = if is_flag { found.complete_flag(last) } else { found.complete_command(last) };
-    if names.is_empty() && !is_flag {
+    // The flags are incomplete while the last one waits for its value.
+    if !is_flag && (names.is_empty() || found.flags().is_err()) {
         return argument(&found, before, last);
     }
     names.into_iter().map(|it| Candidate { text: it.text, help: it.help.to_owned(), complete: it.complete }).collect()

@@ -59,6 +59,7 @@ fn tab_completes_in_the_innermost_shell() {
     };
     check(&mut page, "touch at-base\nssh worker1\ntouch at-home", "@worker1");
     assert_eq!([completed(&page, "cat at-"), completed(&page, "k descr")], ["at-home ", "describe "]);
+    assert!(completed(&page, "k create -f ").contains("at-home "));
     check(&mut page, "sudo -i\ntouch at-root", "root@worker1");
     assert_eq!(completed(&page, "cat at-"), "at-root ");
     check(&mut page, "exit\nexit", "closed");
