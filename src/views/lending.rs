@@ -89,6 +89,16 @@ impl Lender {
         dom::listen(text.root().element(), ev::click, move |event| follow_press(&event));
         dom::listen(text.root().element(), ev::input, move |event| follow_press(&event));
 
+        // Typing at the note's prompt is a use of its current step.
+        dom::listen(document(), ev::input, move |event| {
+            let step = dom::query(&text.root().element(), ".note-step[data-card]");
+            if event_target::<Element>(&event).id() == PROMPT
+                && let Some(spot) = step.and_then(|step| lender.spot_of(&step))
+            {
+                lender.lending.write().choose(spot);
+            }
+        });
+
         Effect::new(move || {
             let target = document().get_element_by_id(&router.fragment.read());
             if target.as_ref().is_some_and(|target| target.id() == PROMPT) {
@@ -159,7 +169,12 @@ impl Lender {
         self.lending.update(change);
 
         if is_in_panes && self.lending.get_untracked().at() != before && !self.layout.narrow.get_untracked() {
-            request_animation_frame(focus_panes);
+            request_animation_frame(|| {
+                // A slider reports a press before it takes the focus.
+                if document().active_element().is_none_or(|it| it.matches(".notes input") != Ok(true)) {
+                    focus_panes();
+                }
+            });
         }
     }
 }

@@ -195,6 +195,18 @@ fn its_console_takes_your_lines_and_survives_an_editor_and_a_program_that_never_
 }
 
 #[test]
+fn a_line_without_a_command_holds_nothing_up() {
+    let mut rehearsal = open(COUNTER);
+    for line in ["", "# a remark", "etcdctl put count 7"] {
+        rehearsal.send(Event::Type(line.into()));
+        rehearsal.rest().unwrap();
+    }
+
+    assert_eq!(rehearsal.stage.main_run().watched, "7");
+    assert!(rehearsal.stage.console().iter().all(|line| line.kind != LineKind::Notice));
+}
+
+#[test]
 fn its_session_has_each_result_once_however_often_it_is_replayed() {
     let mut rehearsal = open(COUNTER);
     for _ in 0..2 {

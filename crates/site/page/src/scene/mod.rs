@@ -134,6 +134,7 @@ impl Stage {
             Event::Type(text) if self.runs.iter().all(Run::takes_input) => {
                 self.runs.iter_mut().for_each(|run| run.give_line(&text));
             }
+            Event::Type(text) if text.trim().is_empty() => {}
             Event::Type(text) => self.act(Act::Run(text)),
             Event::Act(act) => self.act(act),
             Event::Interrupt => self.runs.iter_mut().for_each(Run::interrupt),

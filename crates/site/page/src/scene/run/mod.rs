@@ -71,6 +71,7 @@ pub struct Run {
     queue: VecDeque<Order>,
     typed: Option<Typed>,
     ended: u32,
+    is_prompt_free: bool,
     last_command: u64,
     transcript: Transcript,
     /// What the shell shows before your line.
@@ -119,7 +120,7 @@ impl Run {
         Self {
             side,
             phase: Phase::Asleep,
-            session: Session::of_lab(SEED, scene.sides[side].world.clone()),
+            session: Session::of_lab(SEED, scene.sides[side].world.clone()).with_alias_k(),
             replayed_until: 0,
             outbox: Vec::new(),
             now: 0,
@@ -132,6 +133,7 @@ impl Run {
             queue: VecDeque::new(),
             typed: None,
             ended: 0,
+            is_prompt_free: false,
             last_command: 0,
             transcript: Transcript::default(),
             prompt: String::new(),

@@ -131,7 +131,23 @@ impl Run {
         }
         self.last_command = frame.commands.iter().map(|command| command.id).fold(self.last_command, u64::max);
 
-        let Some(prompt) = frame.prompts.iter().find(|prompt| prompt.terminal == TERMINAL) else { return };
+        // A frame only has a prompt that has changed.
+        if let Some(prompt) = frame.prompts.iter().find(|prompt| prompt.terminal == TERMINAL) {
+            self.take_prompt(prompt);
+        }
+
+        // A line without a command, such as a comment, leaves the count as it is.
+        let is_taken = self.session.log.last().is_some_and(|logged| self.now > logged.at + SECOND);
+        let has_ended = |typed: &mut super::Typed| {
+            self.is_prompt_free && (self.ended > typed.ended_before || self.has_hung || typed.is_logged && is_taken)
+        };
+        if self.typed.take_if(has_ended).is_some() {
+            self.clock.act(self.now);
+        }
+    }
+
+    fn take_prompt(&mut self, prompt: &protocol::PromptView) {
+        self.is_prompt_free = matches!(prompt.state, PromptState::Ready | PromptState::Closed);
         self.ended = prompt.ended;
         self.prompt.clone_from(&prompt.text);
         if prompt.takes_keys && self.typed.is_some() && !self.has_hung {
@@ -139,12 +155,6 @@ impl Run {
             self.give(Input::CloseTerminal { terminal: TERMINAL });
             self.give(Input::OpenTerminal { terminal: TERMINAL });
             self.transcript.push(LineKind::Notice, NO_FULL_SCREEN.to_owned());
-        }
-
-        let is_free = matches!(prompt.state, PromptState::Ready | PromptState::Closed);
-        let has_ended = |typed: &mut super::Typed| is_free && (prompt.ended > typed.ended_before || self.has_hung);
-        if self.typed.take_if(has_ended).is_some() {
-            self.clock.act(self.now);
         }
     }
 
