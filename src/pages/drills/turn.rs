@@ -3,6 +3,7 @@
 use super::verdict::{Explanations, ModelLine};
 use super::{Setting, changes::Changes, link::RoundLink, log::Log, progress::Dots};
 use crate::base::{dom, flow::FlowLink, route::Route};
+use crate::pages::learning::NextUp;
 use crate::views::hooks::{closest, in_next_frame};
 use crate::views::prompt::{Keys, Prompt};
 use crate::views::prose::Prose;
@@ -80,6 +81,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
             </div>
             <Changes link />
         </div>
+        {(link.setting == Setting::Page).then(|| view! { <div class="drill-onward"><NextUp /></div> })}
     }
 }
 
@@ -100,7 +102,7 @@ fn Top(link: RoundLink) -> impl IntoView {
     });
 
     let badge = link.select_turn(|turn| match turn.purpose {
-        Purpose::Example => Some("New command"),
+        Purpose::Example => Some("Example"),
         Purpose::Recall => Some("Now from memory"),
         Purpose::Question => None,
     });

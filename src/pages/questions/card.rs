@@ -92,7 +92,7 @@ pub fn Card(
                             <BoardView
                                 board=picture
                                 order=order.get_value()
-                                is_open=link.select(Asking::takes_answer)
+                                is_open=link.select(Asking::takes_presses)
                                 on_event=Callback::new(move |event| link.send(event))
                             />
                         </div>

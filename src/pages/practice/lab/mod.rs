@@ -92,6 +92,7 @@ fn AfterLab(link: LabLink) -> impl IntoView {
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
     let progress: Progress = expect_context();
+    crate::base::layout::mark_page("has-solved-card");
 
     let next_lab = move || {
         let (route, direction, title) = match catalog.lab_after(&link.slug(), progress) {

@@ -49,7 +49,7 @@ impl Turn {
     /// The model answer with its label, if the bar shows it.
     pub fn model_line(&self) -> Option<(&'static str, String)> {
         if let Some(Feedback::Right { shorter: Some(line), .. }) = self.feedback() {
-            return Some(("Shorter:", line));
+            return Some(("In fewer words:", line));
         }
 
         let model = self.question.as_ref().filter(|_| self.is_revealed)?.model();

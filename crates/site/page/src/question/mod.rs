@@ -209,6 +209,7 @@ impl Asking {
                 self.send(ToWorld::Complete { id, terminal: TERMINAL, line: line.text, cursor });
             }
 
+            event @ Event::Press(_) if self.takes_presses() => self.change_answer(&event),
             event if self.takes_answer() => self.change_answer(&event),
             _ => {}
         }
@@ -237,7 +238,12 @@ impl Asking {
         }
     }
 
-    /// Whether a press on the picture counts.
+    /// Whether a press on the picture counts. You may know the answer from an earlier visit, before the cluster runs.
+    pub fn takes_presses(&self) -> bool {
+        !self.is_handed_in && matches!(self.phase, Phase::Asleep | Phase::Starting | Phase::Open)
+    }
+
+    /// Whether you have all that you need to answer.
     pub fn takes_answer(&self) -> bool {
         match self.phase {
             _ if self.is_handed_in => false,

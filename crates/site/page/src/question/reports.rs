@@ -20,7 +20,7 @@ impl Asking {
     pub(super) fn receive(&mut self, report: FromWorld, typed: &Line) {
         match report {
             FromWorld::Loaded => {
-                self.send(ToWorld::Start(self.draw.session.clone()));
+                self.send(ToWorld::Start(self.draw.session.clone().with_alias_k()));
                 self.send(ToWorld::Clock(ClockControl::Pause));
             }
             FromWorld::SessionRefused { reason } => self.fail(reason),

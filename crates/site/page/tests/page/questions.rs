@@ -373,6 +373,13 @@ fn an_answer_outlives_its_worker_and_an_empty_one_is_not_judged() {
 }
 
 #[test]
+fn a_part_can_be_chosen_while_the_cluster_starts() {
+    let mut asking = Asking::new(QUESTIONS.get("find-member").unwrap().draw(1), 1);
+    asking.handle(Event::Press(2));
+    assert_eq!((&asking.answer, asking.takes_answer()), (&Answer::Find(Some(2)), false));
+}
+
+#[test]
 fn a_draft_gives_the_same_answer_again_and_a_damaged_one_does_no_harm() {
     for name in ["build-cluster", "trace-etcd", "find-member"] {
         let draw = QUESTIONS.get(name).unwrap().draw(1);

@@ -59,7 +59,7 @@ pub fn status(asking: &Asking) -> String {
             let titles: Vec<String> = order.iter().map(|part| title(&parts[*part])).collect();
             format!("Your order: {}. To remove a part, choose it again.", titles.join(", "))
         }
-        (_, Answer::Find(None)) => "Look around in the console. Then choose the part that has stopped.".into(),
+        (_, Answer::Find(None)) => "Look around at this prompt. Then choose the part that has stopped.".into(),
         (_, Answer::Find(Some(part))) => format!("You suspect {}.", name(&parts[*part])),
     }
 }
