@@ -125,6 +125,13 @@ impl Keys {
             }
         });
 
+        let insert_picked = move |code: &String, _: Option<&String>, _| {
+            self.candidates_start.set_value(self.line().cursor);
+            self.pick(code);
+            dom::focus(PROMPT);
+        };
+        Effect::watch(move || self.task.picked.get(), insert_picked, false);
+
         let route = expect_context::<Router>().route;
         Effect::new(move |typed_on: Option<Route>| {
             // Another page may have another cluster.
@@ -415,11 +422,12 @@ impl Keys {
             return;
         }
 
-        let is_command = matches!(self.prompt_state(), Some(PromptState::Ready | PromptState::Closed));
-        if is_command && self.task.take_line(&text) {
+        let awaits_command = self.world.prompt.read_untracked().as_ref().is_some_and(|prompt| prompt.awaits_command);
+        if awaits_command && self.task.take_line(&text) {
             return self.show(&Line::default());
         }
 
+        let is_command = matches!(self.prompt_state(), Some(PromptState::Ready | PromptState::Closed));
         let entered = if text.len() > INPUT_LIMIT {
             let limit = INPUT_LIMIT / 1024;
             let size = text.len() / 1024;

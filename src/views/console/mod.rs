@@ -1,5 +1,6 @@
 //! The console: a log and an input line, as accessible as a page and as familiar as a terminal.
 
+mod evidence;
 pub mod field;
 mod full_screen;
 mod help;
@@ -199,6 +200,7 @@ pub fn Console(
     Effect::new(move |_| output.closed(&world.terminals.open.get()));
 
     mention_alias(world, output);
+    evidence::follow_task(output);
 
     let dialogs = use_dialogs();
     let click = move |event: MouseEvent| {
@@ -213,7 +215,7 @@ pub fn Console(
                 dialogs.open(SiteDialog::Report { quote: Some(notice) });
             }
             // The space below the output has nothing to read, so a tap there asks for the keyboard.
-            None if event_target::<web_sys::Element>(&event).matches(".flow") == Ok(true) => {
+            None if event_target::<web_sys::Element>(&event).matches(".flow, .below-input") == Ok(true) => {
                 keys.open_early();
                 dom::focus(PROMPT);
             }

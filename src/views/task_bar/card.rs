@@ -25,6 +25,8 @@ pub(super) struct Card {
     on_line: Option<Callback<String, bool>>,
     /// Whether you have done anything for the task. Until then, what it says is no reply.
     is_used: StoredValue<bool>,
+    /// The finished task from which you have come.
+    finished: StoredValue<Option<Element>, LocalStorage>,
     /// Asks to show the reply, once it is drawn.
     wanted: Trigger,
 }
@@ -38,6 +40,7 @@ impl Card {
             on_press,
             on_line,
             is_used: StoredValue::new(false),
+            finished: StoredValue::new_local(None),
             wanted: Trigger::new(),
         }
     }
@@ -46,10 +49,10 @@ impl Card {
         self.is_used.try_set_value(true);
     }
 
-    /// You have entered a command. The same mistake again would leave the reply as it is.
+    /// You have entered a command, so you need the whole card. The same mistake again would leave the reply as it is.
     pub fn note_command(self) {
         self.note_use();
-        if self.bar.read_untracked().state == TaskState::Wrong {
+        if self.bar.read_untracked().state == TaskState::Wrong || self.sight.get_untracked() == Sight::CutOff {
             self.wanted.notify();
         }
     }
@@ -80,6 +83,7 @@ impl Card {
 
     /// Scrolls toward the card, without skipping any of the text that follows `finished`.
     pub fn approach_from(self, finished: &Element) {
+        self.finished.try_set_value(Some(finished.clone()));
         self.scroll(|bounds, text| bounds.way_from(edges(finished, text).1));
     }
 
@@ -135,12 +139,16 @@ impl Card {
         // A hint or an explanation must not push the buttons out of view.
         let height = StoredValue::new(0.0);
         use_resize_observer(answer, move |_, _| {
-            self.scroll(|bounds, _| {
+            self.scroll(|bounds, text| {
                 let before = Bounds { bottom: bounds.reply + height.try_get_value().unwrap_or(0.0), ..bounds };
                 height.try_set_value(bounds.bottom - bounds.reply);
 
-                let follows = self.is_used.get_value() && before.sight() == Sight::InView;
-                if follows { bounds.way_to_reply().max(0.0) } else { 0.0 }
+                let way = match self.finished.get_value() {
+                    _ if self.is_used.get_value() => bounds.way_to_reply(),
+                    Some(finished) => bounds.way_from(edges(&finished, text).1),
+                    None => 0.0,
+                };
+                if before.sight() == Sight::InView { way.max(0.0) } else { 0.0 }
             });
         });
 
@@ -173,9 +181,12 @@ impl Card {
     fn measure(self) -> Option<(Bounds, Element)> {
         let root = self.root.try_get_untracked()?.filter(|root| root.client_height() > 0)?;
         let text = text_around(&root)?;
-        let (reply, bottom) = edges(&dom::query(&root, ANSWER)?, &text);
+        let (top, end) = edges(&root, &text);
+        let (reply, end_of_buttons) = edges(&dom::query(&root, ANSWER)?, &text);
 
-        Some((Bounds { top: edges(&root, &text).0, reply, bottom, height: text.client_height().into() }, text))
+        // Buttons that stick to the edge cover a part of the card, which you have to see before you begin.
+        let bottom = if self.is_used.get_value() { end_of_buttons } else { end };
+        Some((Bounds { top, reply, bottom, height: text.client_height().into() }, text))
     }
 }
 

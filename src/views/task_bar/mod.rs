@@ -8,7 +8,7 @@ mod place;
 
 pub use card::BORROWERS;
 pub use lead::TaskLead;
-pub use place::{Rank, TaskPlace, TaskSlot};
+pub use place::{IsEvidence, Rank, TaskPlace, TaskSlot};
 
 use crate::base::{
     dom,
@@ -21,6 +21,9 @@ use leptos::prelude::*;
 use page::task_bar::{Bar, Button, TaskState};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
+
+/// Above the console, a tap on a name or a path in the task types it.
+const PICKABLE: &str = ".task-slot :is(.task-title, .task-more) code:not(pre *, a *, .button *)";
 
 /// Where a bar stands.
 #[derive(Clone, Copy, Default)]
@@ -106,6 +109,13 @@ fn draw(
         }
     };
 
+    let pick = move |event: MouseEvent| {
+        if let Some(code) = closest(&event, PICKABLE).and_then(|code| code.text_content()) {
+            layout.reveal(Pane::Console);
+            place.picked.set(code);
+        }
+    };
+
     let task_text = move || match on_pick {
         Some(on_pick) => view! { <Prose text=task.get() on_pick /> }.into_any(),
         None => view! { <Prose text=task.get() /> }.into_any(),
@@ -139,12 +149,14 @@ fn draw(
                 class="task-bar"
                 class:is-card=move || rank.is_some() && !is_docked.get()
                 class:is-current=is_current
+                class:has-one-button=move || help.read().len() + next.read().iter().len() == 1
                 aria-label=move || if is_current.get() { Some("Your task") } else { other_name }
                 tabindex="-1"
                 data-state=move || state.get().name()
                 node_ref=root
                 on:keydown=go_on
                 on:mousedown=leave_focus_in_prompt
+                on:click=pick
                 on:click:capture=move |_| card.note_use()
                 on:input=move |_| card.note_use()
             >
@@ -180,7 +192,7 @@ fn draw(
 fn AnswerButton(bar: Memo<Bar<()>>) -> impl IntoView {
     let layout: Layout = expect_context();
     let is_shortcut = move || layout.shows(Pane::Console);
-    let is_needed = move || layout.has_panes() && !bar.read().is_next_due() && !(layout.has_tabs() && is_shortcut());
+    let is_needed = move || layout.has_panes() && bar.read().needs_console() && !(layout.has_tabs() && is_shortcut());
     let answer = move |_| {
         layout.reveal(Pane::Console);
         // Safari only opens its keyboard during the tap, and the pane is visible after this task's effects.
@@ -226,7 +238,8 @@ fn close_keyboard_for_verdict(bar: Memo<Bar<()>>) {
 /// You go on typing after a hint, and a phone would close its keyboard.
 fn leave_focus_in_prompt(event: MouseEvent) {
     let is_typing = document().active_element().is_some_and(|focused| focused.tag_name() == "TEXTAREA");
-    if is_typing && closest(&event, ".task-buttons button, .step-choices button, .task-lead, code[title]").is_some() {
+    let controls = format!(".task-buttons button, .step-choices button, .task-lead, code[title], {PICKABLE}");
+    if is_typing && closest(&event, &controls).is_some() {
         event.prevent_default();
     }
 }

@@ -8,7 +8,11 @@ use crate::base::{
     layout::{Layout, Pane},
 };
 use leptos::{html, prelude::*};
+use std::sync::Arc;
 use web_sys::Element;
+
+/// Whether a line of output is one that a task has asked for.
+pub type IsEvidence = Arc<dyn Fn(&str) -> bool + Send + Sync>;
 
 /// Of several tasks, you are at the one with the highest rank.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,6 +40,10 @@ pub struct TaskPlace {
     last_id: StoredValue<u32>,
     /// Whether the task has accepted your latest command.
     pub has_accepted: RwSignal<bool>,
+    /// Set while you are at a finished step that has asked for output.
+    pub evidence: RwSignal<Option<IsEvidence>>,
+    /// The code in the task that you have tapped, which the prompt inserts. Each `set` is a tap.
+    pub picked: RwSignal<String>,
 }
 
 impl TaskPlace {
@@ -46,6 +54,8 @@ impl TaskPlace {
             claims: RwSignal::default(),
             last_id: StoredValue::new(0),
             has_accepted: RwSignal::new(false),
+            evidence: RwSignal::default(),
+            picked: RwSignal::default(),
         };
         provide_context(place);
         place
@@ -151,7 +161,12 @@ pub fn TaskSlot() -> impl IntoView {
     slot.on_load(move |slot| _ = slot.append_child(&place.element()));
 
     view! {
-        <div class="task-slot" hidden=move || !place.is_taken() || layout.shows(Pane::Notes) node_ref=slot></div>
+        <div
+            class="task-slot"
+            class:awaits-choice=move || place.current().is_some_and(|card| card.bar.read().awaits_choice)
+            hidden=move || !place.is_taken() || layout.shows(Pane::Notes)
+            node_ref=slot
+        ></div>
         <Show when=move || place.is_taken() && layout.shows(Pane::Notes)>
             <div class="to-task">
                 <button type="button" class="button primary task-shortcut" on:click=move |_| place.focus()>

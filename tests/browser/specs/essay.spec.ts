@@ -71,7 +71,7 @@ test('a chapter opens in its state, leads to the next, and is ticked off on Lear
   expect(await site.outputOf('ls mine')).toEqual(['mine']);
   await site.run('source etcd.env; etcdctl put /desired/web "restartPolicy: Sometimes"');
   await taskButton(page, 'Next').click();
-  await expect(taskBar(page)).toContainText('End of the chapter');
+  await expect(taskBar(page)).toContainText('Finish the chapter');
   expect(await violations(page, '.chapters-head')).toEqual([]);
 
   await readOn(page);

@@ -9,7 +9,7 @@ test('a double click selects a name, and copy and paste work at once', async ({ 
   for (const [at, keys] of ['Control+', 'Control+Shift+'].entries()) {
     const [name] = rows[at].split(' ');
     await site.input.fill('k logs ');
-    await site.log.getByText(name).dblclick();
+    await site.log.getByText(name).dblclick({ position: { x: 60, y: 8 } });
     await page.keyboard.press(`${keys}c`);
     await page.keyboard.press(`${keys}v`);
     await expect(site.input).toHaveValue(`k logs ${name}`);

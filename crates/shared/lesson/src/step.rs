@@ -120,7 +120,6 @@ impl Task {
     /// A sentence on how an output differs from the expected one; `None` if it fits.
     pub fn mismatch(&self, output: &str) -> Option<String> {
         let lines: Vec<String> = output.lines().map(single_spaced).collect();
-        let contains = |line: &str, piece: &str| line_fits(&format!("…{}…", single_spaced(piece)), line);
 
         let mut remaining = lines.iter();
         if let Some(late) = self.expected.iter().find(|piece| !remaining.any(|line| contains(line, piece))) {
@@ -142,6 +141,16 @@ impl Task {
         let piece = self.forbidden.iter().find(|piece| lines.iter().any(|line| contains(line, piece)))?;
         Some(format!("The output should not contain “{piece}”."))
     }
+
+    /// Whether a line has a piece of the expected output.
+    pub fn expects(&self, line: &str) -> bool {
+        let line = single_spaced(line);
+        self.expected.iter().any(|piece| contains(&line, piece))
+    }
+}
+
+fn contains(line: &str, piece: &str) -> bool {
+    line_fits(&format!("…{}…", single_spaced(piece)), line)
 }
 
 /// The words of a text with one space between them.

@@ -56,6 +56,8 @@ pub struct Bar<Action> {
     pub next: Option<Button<Action>>,
     /// Whether your part is done, and `next` skips the wait for its effect. Enter then presses it too.
     pub skips_wait: bool,
+    /// Whether you answer with a choice on the card, before anything is to be typed.
+    pub awaits_choice: bool,
 }
 
 impl<Action> Bar<Action> {
@@ -69,21 +71,27 @@ impl<Action> Bar<Action> {
             help: Vec::new(),
             next: None,
             skips_wait: false,
+            awaits_choice: false,
         }
     }
 
     /// The same bar with other actions.
     pub fn map<Other>(self, mut convert: impl FnMut(Action) -> Other) -> Bar<Other> {
-        let Self { state, task, position, reply, help, next, skips_wait } = self;
+        let Self { state, task, position, reply, help, next, skips_wait, awaits_choice } = self;
         let mut button = |Button { label, action }| Button { label, action: convert(action) };
 
         let help = help.into_iter().map(&mut button).collect();
-        Bar { state, task, position, reply, help, next: next.map(button), skips_wait }
+        Bar { state, task, position, reply, help, next: next.map(button), skips_wait, awaits_choice }
     }
 
     /// Whether `next` is the thing to do now, rather than an answer in the console.
     pub fn is_next_due(&self) -> bool {
         self.state == TaskState::Done || self.skips_wait
+    }
+
+    /// Whether the console is where you go on.
+    pub fn needs_console(&self) -> bool {
+        !self.is_next_due() && !self.awaits_choice
     }
 
     /// The button that Enter at an empty prompt presses.

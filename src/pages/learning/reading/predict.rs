@@ -71,8 +71,8 @@ pub fn Verdict(judgment: Memo<Judgment>) -> impl IntoView {
         Judgment::Open => EitherOf5::A(()),
         Judgment::Reminder => EitherOf5::B("Choose what you expect above, or press again."),
         Judgment::Right => EitherOf5::C("You predicted it."),
-        Judgment::Wrong { feedback, answer } => EitherOf5::D(view! {
-            "It turns out differently."
+        Judgment::Wrong { choice, feedback, answer } => EitherOf5::D(view! {
+            "You expected “" <span inner_html=choice use:decorate></span> "”"
             <Reasons reasons=feedback />
             <RightAnswer answer />
         }),

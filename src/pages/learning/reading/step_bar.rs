@@ -67,11 +67,16 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
             Offer::Help(_) => step.open_help(reading),
             Offer::PassPrediction => step.has_passed.set(true),
             Offer::Next => {
+                // Above a phone's console, the card has only shown the first paragraph of the result.
+                let is_shortened = untrack(|| layout.narrow.get() && !layout.shows(Pane::Notes));
+                let result = parts.result.filter(|_| is_shortened);
+                let last_read = result.and_then(|result| result.find(":scope > :first-child:not(:last-child)"));
+
                 // A class follows the task bar, and the text would take the room of the picture.
                 if !untrack(|| layout.is_for(Purpose::Teach)) {
                     layout.reveal(Pane::Notes);
                 }
-                task.read_on_from(step.place.element(), layout);
+                task.read_on_from(last_read.unwrap_or(step.place).element(), layout);
             }
             _ => layout.reveal_result(),
         }
@@ -110,7 +115,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
                 {step.judgment.map(|judgment| view! { <Verdict judgment /> })}
                 <Moved part=parts.result />
                 <Show when=move || has_typed_on.get()>
-                    <p class="step-aside">"Try what you like. Commands count for the next step once you choose Next."</p>
+                    <p class="step-aside">"Try what you like. Nothing is judged until you choose Next."</p>
                 </Show>
             </Show>
         }
@@ -118,7 +123,12 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
 
     view! {
         <TaskBar bar on_press on_line remarks>
-            <div class="step-brief" class:is-asked=move || situation.read().is_asked on:click=insert>
+            <div
+                class="step-brief"
+                class:is-asked=move || situation.read().is_asked
+                hidden=move || situation.read().is_finding_place()
+                on:click=insert
+            >
                 <Show when=move || !is_done.get()><Moved part=parts.text /></Show>
                 <div aria-live=move || if is_done.get() { "off" } else { "polite" }>
                     <Show when=shows_commands><Moved part=parts.commands /></Show>

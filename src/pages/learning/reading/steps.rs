@@ -126,6 +126,7 @@ fn Step(
 
     mark_situation(place, situation, has_card);
     let is_restored = keep_guess(step, reading);
+    share_evidence(step, task.clone(), has_card, reading);
     show_values(step, task, reading);
 
     let host = NodeRef::<Div>::new();
@@ -208,6 +209,7 @@ impl StepHandle {
         let order = step.prediction.as_ref().map(|question| shuffled(question, dom::random_seed));
 
         let parts = Parts::of(place);
+        let only_waits = step.task.solution.is_empty();
         let stages = StoredValue::new(parts.stages(is_asked));
         let new_tries = Memo::new(move |_| reading.status().read().new_tries);
         let opened = Overridable::<usize>::until(move || new_tries.get());
@@ -223,6 +225,7 @@ impl StepHandle {
                 shown: chapters.steps_around(index).unwrap_or(0..status.states.len()),
                 is_asked,
                 has_values,
+                only_waits,
                 level: status.levels[index],
                 is_place: status.place == Some(index) && status.is_ready,
                 may_be_stuck: status.may_be_stuck && status.current == index,
@@ -347,6 +350,20 @@ fn show_values(step: StepHandle, task: Task, reading: FlowHandle<Steps>) {
             element.set_text_content(element.get_attribute("data-value").and_then(|name| values.get(&name)));
         }
         step.title.set(title_of(step.place));
+    });
+}
+
+/// Tells the console which lines the result on the card is about.
+fn share_evidence(step: StepHandle, task: Task, has_card: Memo<bool>, reading: FlowHandle<Steps>) {
+    let evidence = expect_context::<TaskPlace>().evidence;
+    let shows_result = Memo::new(move |_| has_card.get() && step.situation.read().state == StepState::Done);
+
+    Effect::new(move || {
+        if shows_result.get() && !task.expected.is_empty() {
+            let task = task.drawn(reading.status().read_untracked().draw);
+            evidence.set(Some(std::sync::Arc::new(move |line: &str| task.expects(line))));
+            on_cleanup(move || _ = evidence.try_set(None));
+        }
     });
 }
 

@@ -16,6 +16,7 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
 
     let steps = StoredValue::new(steps);
     let shown = Memo::new(move |_| status.with(|status| status.step_with_card().or(status.current.checked_sub(1))));
+    let is_ready = Memo::new(move |_| status.read().is_ready);
     let cue = Memo::new(move |_| status.read().cue);
     let subject = Memo::new(move |previous: Option<&Option<Spotlight>>| {
         // The picture does not visit each step that the page does on the way to a later one.
@@ -35,17 +36,19 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
         Some(subject)
     });
 
-    Effect::new(move |previous: Option<(_, Option<_>)>| {
-        let (last_cue, last_view) = previous.unwrap_or_default();
+    Effect::new(move |previous: Option<(_, Option<_>, Option<usize>)>| {
+        let (last_cue, last_view, last_step) = previous.unwrap_or_default();
         let view = subject.read().as_ref().and_then(|subject| subject.view.clone());
         let was_away = world.spotlight.shows_all.get_untracked();
         world.spotlight.set(Narrator::Step, subject.get());
         let has_returned = was_away && !world.spotlight.shows_all.get_untracked();
 
-        // What the reader has opened only gives way to the result of a step.
-        let is_obeyed = cue.get().is_some() && cue.get() != last_cue;
+        // What the reader has opened gives way to the result of a step, and to the next step.
+        let step = shown.get().filter(|_| is_ready.get());
+        let has_gone_on = last_step.is_some_and(|last| step == Some(last + 1));
+        let is_needed = has_gone_on || cue.get().is_some() && cue.get() != last_cue;
         let left_open = last_view.or_else(|| world.spotlight.view_of_text());
-        if is_obeyed {
+        if is_needed {
             world.end_story();
             layout.pressed.set(None);
             world.selected.set(None);
@@ -53,10 +56,10 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
         }
         let is_untouched = (has_returned || left_open.is_some_and(|view| layout.is_showing(&view)))
             && world.spotlight.narrator.get_untracked() != Some(Narrator::Player);
-        if let Some(view) = view.as_ref().filter(|_| is_obeyed || is_untouched) {
+        if let Some(view) = view.as_ref().filter(|_| is_needed || is_untouched) {
             layout.show(view);
         }
-        (cue.get(), view)
+        (cue.get(), view, step)
     });
     on_cleanup(move || world.spotlight.set(Narrator::Step, None));
 

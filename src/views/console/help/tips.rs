@@ -93,6 +93,12 @@ impl Tips {
         let rows = std::iter::successors(root.last_element_child(), Element::previous_element_sibling);
         let latest: Vec<Element> = rows.take_while(|row| !row.has_attribute("data-typed")).collect();
 
+        // An accepted command has no mistake to point at.
+        let typed = dom::all(root, "[data-typed]").pop();
+        if let Some(mark) = typed.and_then(|row| dom::query(&row, ".tip-mark")) {
+            _ = mark.replace_with_with_str_1(&mark.text_content().unwrap_or_default());
+        }
+
         for (card, tip) in self.placed.write_value().iter_mut() {
             let folded = || view! { <LoggedTip tips=self tip=tip.clone() summary=Some(MORE_DETAIL) /> };
             if latest.contains(card)
@@ -132,7 +138,7 @@ impl Tips {
         let Some(placement) = place(&texts, found) else { return };
         let next_row = rows.get(placement.next_row).map(|row| &row.element);
 
-        if let Some((row, bytes)) = placement.mark {
+        if let Some((row, bytes)) = placement.mark.filter(|_| !self.has_accepted.get_untracked()) {
             underline(&rows[row].element, &texts[row], bytes);
         }
 

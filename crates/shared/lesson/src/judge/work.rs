@@ -488,7 +488,6 @@ impl<'a> Work<'a> {
         let title = code(&one.deed.call.title());
         match self.explanation(one) {
             Some(sentence) => format!("{title} failed. {sentence}"),
-            None if one.is_unsent() => format!("{title} failed before it sent a request."),
             None => format!("{title} failed, so it has not done what the task asks for."),
         }
     }

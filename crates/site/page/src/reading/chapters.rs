@@ -24,8 +24,8 @@ pub fn is_ticked(chapter: &Chapter, status: &StepsStatus) -> bool {
 /// The bar at the end of a chapter, or else of the whole note.
 pub fn bar(chapter: Option<&Chapter>, status: &StepsStatus) -> Bar<Action> {
     let (title, onward) = match chapter {
-        Some(_) => ("End of the chapter", "Next chapter"),
-        None => ("End of the note", "Next page"),
+        Some(_) => ("Finish the chapter", "Next chapter"),
+        None => ("Finish the note", "Next page"),
     };
     let mut bar = Bar::open(title, "");
     bar.state = TaskState::Done;

@@ -15,6 +15,8 @@ pub struct Situation {
     pub shown: Range<usize>,
     pub is_asked: bool,
     pub has_values: bool,
+    /// Whether it has nothing to enter or to press.
+    pub only_waits: bool,
     pub level: Option<Level>,
     /// Whether the reader has stopped here in an earlier cluster.
     pub is_place: bool,
@@ -113,7 +115,14 @@ impl Offer {
 impl Situation {
     /// Whether it is the reader's turn to predict.
     pub fn is_predicting(&self) -> bool {
-        self.awaits_prediction && self.obstacle.is_none() && matches!(self.state, StepState::Current(Progress::Open(_)))
+        let StepState::Current(progress) = &self.state else { return false };
+        let is_untried = self.only_waits || matches!(progress, Progress::Open(_));
+        self.awaits_prediction && self.obstacle.is_none() && is_untried
+    }
+
+    /// Whether the reader has done this step before, and only the cluster that is starting knows where they are.
+    pub fn is_finding_place(&self) -> bool {
+        self.level.is_some() && matches!(self.obstacle, Some((TaskState::Waiting, _)))
     }
 
     /// Whether the reader can enter a command for the step.
@@ -126,11 +135,13 @@ impl Situation {
     /// The task bar for this step. `can_undo` says whether a command has been entered for it.
     pub fn bar(&self, title: String, can_undo: bool) -> Bar<Offer> {
         if let Some((state, reply)) = self.obstacle {
+            let title = if self.is_finding_place() { "Finding your place".to_owned() } else { title };
             return Bar { state, reply: reply.to_owned(), ..Bar::open(title, "") };
         }
 
         let mut bar = Bar::open(title, format!("Step {} of {}", self.index + 1 - self.shown.start, self.shown.len()));
         (bar.state, bar.reply) = self.reply();
+        bar.awaits_choice = self.is_predicting();
 
         if bar.state == TaskState::Wrong && can_undo {
             bar.help.push(Offer::Undo.button());
@@ -144,7 +155,7 @@ impl Situation {
         }
 
         let is_waiting = matches!(&self.state, StepState::Current(Progress::Waiting(missing)) if !missing.is_empty());
-        bar.skips_wait = is_waiting && !self.may_be_stuck;
+        bar.skips_wait = is_waiting && !self.may_be_stuck && !bar.awaits_choice;
         if bar.skips_wait {
             bar.next = Some(Offer::FastForward.button());
         } else if bar.state == TaskState::Done {
@@ -262,6 +273,7 @@ mod tests {
             shown: 0..3,
             is_asked: true,
             has_values: false,
+            only_waits: false,
             level: None,
             is_place: false,
             may_be_stuck: false,
@@ -311,6 +323,11 @@ mod tests {
 
         assert_eq!(situation.bar(String::new(), false).position, "");
         assert_eq!(drawn(&situation), (TaskState::Waiting, Vec::new()));
+
+        for (level, title) in [(None, "Store a key"), (Some(Level::Helped), "Finding your place")] {
+            situation.level = level;
+            assert_eq!(situation.bar("Store a key".to_owned(), false).task, title);
+        }
     }
 
     #[test]
@@ -319,6 +336,12 @@ mod tests {
         situation.awaits_prediction = true;
 
         assert_eq!(situation.bar(String::new(), false).reply, "");
+        assert_eq!(drawn(&situation).1, ["I don't know"]);
+        assert!(!situation.bar(String::new(), false).needs_console());
+
+        situation.state = StepState::Current(Progress::Waiting("The pod is still there.".into()));
+        assert_eq!(drawn(&situation).1, ["Fast-forward"]);
+        situation.only_waits = true;
         assert_eq!(drawn(&situation).1, ["I don't know"]);
     }
 

@@ -10,8 +10,9 @@ pub enum Judgment {
     /// The reader has tried to go on without choosing.
     Reminder,
     Right,
-    /// With why the choices are wrong, and the text of the right one.
+    /// With the text of the choice, why it is wrong, and the text of the right one.
     Wrong {
+        choice: Html,
         feedback: Vec<Html>,
         answer: Html,
     },
@@ -52,7 +53,11 @@ impl Prediction {
         let answer = right_choice.map(|choice| choice.text.clone()).unwrap_or_default();
         match judge(&self.question, chosen) {
             Some(true) => Judgment::Right,
-            Some(false) => Judgment::Wrong { feedback: feedback(&self.question, chosen), answer },
+            Some(false) => {
+                let choices = chosen.iter().filter_map(|index| self.question.choices.get(*index));
+                let choice = choices.map(|choice| choice.text.as_str()).collect::<Vec<_>>().join(", ");
+                Judgment::Wrong { choice, feedback: feedback(&self.question, chosen), answer }
+            }
             None => Judgment::Unanswered { answer },
         }
     }
@@ -89,7 +94,7 @@ mod tests {
         assert_eq!(prediction.judgment(&[1], true), Judgment::Right);
         assert_eq!(
             prediction.judgment(&[0], true),
-            Judgment::Wrong { feedback: vec!["Not a.".into()], answer: "b".into() }
+            Judgment::Wrong { choice: "a".into(), feedback: vec!["Not a.".into()], answer: "b".into() }
         );
         assert_eq!(prediction.judgment(&[], true), Judgment::Unanswered { answer: "b".into() });
     }

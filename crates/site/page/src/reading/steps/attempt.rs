@@ -10,7 +10,7 @@ use calendar::micros::SECOND;
 use lesson::judge::{self, Judgment, Reply};
 use lesson::step::{Task, check_interval, press_targets, single_spaced};
 use lesson::{Move, goals};
-use protocol::{Frame, Input, Verdict};
+use protocol::{Frame, Input, Logged, Verdict};
 
 /// How long a move waits for the prompt or for a leader, and a step for a cluster with a known defect.
 const SHORT_TIMEOUT: u64 = 8 * SECOND;
@@ -509,6 +509,15 @@ fn has_typed(task: &Task, entries: &[Entry]) -> bool {
 
     let is_only_commands = !scripts.is_empty() && scripts.len() == task.solution.len();
     is_only_commands && ends_with_commands(&inputs.join("\n"), &scripts.join("\n"))
+}
+
+/// Whether the latest buttons that were pressed are the whole solution of a step.
+pub(super) fn has_pressed(task: &Task, log: &[Logged]) -> bool {
+    let mut pressed = log.iter().rev().filter_map(|logged| match &logged.input {
+        Input::Fault { component, fault } => Some(Move::Press { component: component.clone(), fault: *fault }),
+        _ => None,
+    });
+    task.solution.iter().rev().all(|wanted| pressed.next().as_ref() == Some(wanted))
 }
 
 /// Whether an input ends with a script, whose first word is not an argument of another command there.

@@ -25,7 +25,7 @@ use super::transcript::{News, Transcript};
 use super::trouble::{Cause, Outage, Trouble};
 use crate::cluster::Cluster;
 use crate::store::Browser;
-use attempt::{Attempt, Step, obeys};
+use attempt::{Attempt, Step, has_pressed, obeys};
 use credit::Standing;
 use lesson::chapter::Chapter;
 use lesson::step::Task;
@@ -422,7 +422,12 @@ impl Steps {
         if self.awaits_next(session) {
             self.follow_plan(effects);
         } else if self.current < self.scope.end {
-            let is_obeyed = new_inputs.iter().any(|logged| obeys(&self.tasks[self.current], &logged.input));
+            let task = &self.tasks[self.current];
+            let is_obeyed = new_inputs.iter().any(|logged| obeys(task, &logged.input));
+            if is_obeyed && self.turn.attempt.is_untried() && self.text.is_proved() && has_pressed(task, &session.log) {
+                self.transcript.entries.retain(|entry| !entry.is_interrupted);
+                self.turn.attempt = Attempt::continuing(task.solution.len(), frame.now);
+            }
             if is_obeyed && !self.is_catching_up() {
                 self.give_cue();
             }

@@ -115,6 +115,15 @@ fn the_command_of_a_later_step_skips_nothing_but_its_result_is_yours() {
 }
 
 #[test]
+fn the_button_of_a_step_begins_the_wait_for_its_effect() {
+    let note = parse("```step kill\nKill it\n--- press\nKill etcd-1\n--- check\necho Not yet.; exit 1\n```");
+    let mut reader = Reader::arrive(Browser::start(), &note);
+
+    reader.press("etcd-1", Fault::Kill);
+    reader.until(|reader| reader.states() == [Current(page::reading::Progress::Waiting("Not yet.".into()))]);
+}
+
+#[test]
 fn a_step_names_a_stopped_member() {
     let mut reader = reader();
     reader.press("etcd-0", Fault::Kill);
