@@ -86,6 +86,10 @@ fn track_page(place: Place, progress: &TrackProgress<'_>, history: &History<'_>)
         view! { <TrackItem place standing score is_current=current == Some(item) following=Following::item(track, item) /> }
     });
 
+    if let Some(shortcut) = place.find(".shortcuts") {
+        _ = shortcut.element().toggle_attribute_with_force("hidden", progress.is_passed());
+    }
+
     let bar = progress_bar(progress);
     let lead = match current {
         Some(item) => {

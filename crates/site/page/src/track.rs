@@ -150,9 +150,10 @@ impl<'a> History<'a> {
         Some(Onward { track: track.clone(), number: at + 1, lead })
     }
 
-    /// What is left of the essentials, or else the choice between the other tracks.
+    /// What is left of the essentials if they are still ahead, or else the choice between the other tracks.
     pub fn after_track(&self, finished: &Outline) -> Lead {
-        if let Some(essentials) = self.course.track(ESSENTIALS).filter(|track| track.slug != finished.slug)
+        let mut later = self.course.tracks.iter().skip_while(|track| track.slug != finished.slug).skip(1);
+        if let Some(essentials) = later.find(|track| track.slug == ESSENTIALS)
             && let Some(item) = TrackProgress::new(essentials, self).current(self)
         {
             return self.lead_to(essentials, item, &format!("Next track: {}", essentials.title));

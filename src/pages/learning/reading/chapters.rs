@@ -5,7 +5,8 @@ use crate::base::layout::{Layout, Pane, Purpose};
 use crate::base::{dom, router::Router};
 use crate::link::world_link::{Phase, ReadingFacet};
 use crate::link::{reading::FlowHandle, store};
-use crate::pages::learning::{course::use_course, links::Signpost};
+use crate::pages::learning::course::{use_course, use_progress_changes};
+use crate::pages::learning::links::Signpost;
 use crate::views::hooks::in_next_frame;
 use crate::views::{console::PROMPT, task_bar::TaskBar};
 use leptos::prelude::*;
@@ -19,7 +20,7 @@ use page::track::History;
 use std::ops::Range;
 use std::sync::Arc;
 use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
+use web_sys::{Element, HtmlElement};
 
 /// The chapters of a note, of which it may have none; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -75,6 +76,10 @@ impl Chapters {
         Self { book, places, open }
     }
 
+    pub fn is_one_page(self) -> bool {
+        self.open.get().is_none()
+    }
+
     /// The steps of the chapter that has the step with this index; `None` while the text is one page.
     pub fn steps_around(self, step: usize) -> Option<Range<usize>> {
         self.open.get()?;
@@ -105,7 +110,11 @@ pub fn OpenChapter(root: Place, chapters: Chapters, reading: FlowHandle<Steps>) 
     mark_ticks(head, chapters, reading);
     open_cluster(chapters);
 
-    (!router.embedded).then(|| view! { <TrackLead chapters /> })
+    if router.embedded {
+        return None;
+    }
+    mark_other_notes(head);
+    Some(view! { <TrackLead chapters /> })
 }
 
 fn mark_open(head: Place, chapters: Chapters) {
@@ -133,12 +142,32 @@ fn mark_open(head: Place, chapters: Chapters) {
 fn mark_ticks(head: Place, chapters: Chapters, reading: FlowHandle<Steps>) {
     Effect::new(move || {
         let status = reading.status().read();
-        for (tick, chapter) in
-            dom::all(&head.element(), ".chapter-tick").iter().zip(&chapters.book.read_value().chapters)
-        {
-            _ = tick.toggle_attribute_with_force("hidden", !chapters::is_ticked(chapter, &status));
+        let items = dom::all(&head.element(), "li:not(.other-note)");
+        for (item, chapter) in items.iter().zip(&chapters.book.read_value().chapters) {
+            set_tick(item, chapters::is_ticked(chapter, &status));
         }
     });
+}
+
+/// Each other note of the course has one link for all its chapters.
+fn mark_other_notes(head: Place) {
+    let course = use_course();
+    let changes = use_progress_changes();
+
+    Effect::new(move || {
+        changes.track();
+        let Some(course) = course.get().flatten() else { return };
+        let history = History::read(store::get(), &course);
+        for item in dom::all(&head.element(), ".other-note") {
+            set_tick(&item, item.get_attribute("data-note").is_some_and(|slug| history.has_done_chapters(&slug)));
+        }
+    });
+}
+
+fn set_tick(item: &Element, is_done: bool) {
+    if let Some(tick) = dom::query(item, ".chapter-tick") {
+        _ = tick.toggle_attribute_with_force("hidden", !is_done);
+    }
 }
 
 /// Opens the cluster of each chapter to which you turn, and turns to the chapter of a cluster that you open.

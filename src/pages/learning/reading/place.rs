@@ -44,10 +44,10 @@ pub fn ReadersPlace(root: Place, steps: Vec<Place>, chapters: Chapters, reading:
     });
 
     // A link that appears while the reader is at the first step would move the text.
-    let is_offered = place.get_untracked().is_some();
+    let is_offered = Memo::new(move |_| chapters.is_one_page() && place.get_untracked().is_some());
     let link = move || {
         // A chapter is short, and its bar leads to your step.
-        let index = place.get().filter(|index| chapters.steps_around(*index).is_none())?;
+        let index = is_offered.get().then(|| place.get())??;
         let step = steps.read_value()[index];
         let focus = move |_| {
             let control = step.find(".task-bar").or_else(|| step.find(".step-controls"));
@@ -61,5 +61,5 @@ pub fn ReadersPlace(root: Place, steps: Vec<Place>, chapters: Chapters, reading:
             </p>
         })
     };
-    header.filter(|_| is_offered).map(|at| view! { <Mount at>{link}</Mount> })
+    header.map(|at| view! { <Mount at>{link}</Mount> })
 }

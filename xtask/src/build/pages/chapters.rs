@@ -71,6 +71,8 @@ fn links(base: &str, note: &Note, course: &[&Note]) -> String {
         )
     };
 
+    let tick = "<span class=\"chapter-tick\" role=\"img\" aria-label=\"done\" hidden></span>";
+
     let mut items = String::new();
     let mut first = 1;
     for part in course {
@@ -80,12 +82,11 @@ fn links(base: &str, note: &Note, course: &[&Note]) -> String {
         if part.slug == note.slug {
             for (number, chapter) in (first..).zip(&part.chapters) {
                 let link = link(&format!("{page}#{}", chapter.id), number.to_string(), &chapter.title);
-                let tick = "<span class=\"chapter-tick\" role=\"img\" aria-label=\"done\" hidden></span>";
                 let _ = write!(items, "<li>{link}{tick}</li>");
             }
         } else {
             let link = link(&page, format!("{first}–{last}"), &part.title);
-            let _ = write!(items, "<li class=\"other-note\">{link}</li>");
+            let _ = write!(items, "<li class=\"other-note\" data-note=\"{}\">{link}{tick}</li>", escape(&part.slug));
         }
         first = last + 1;
     }

@@ -162,6 +162,12 @@ impl<'a> History<'a> {
         }
     }
 
+    /// Whether all chapters of the note with this slug are done.
+    pub fn has_done_chapters(&self, slug: &str) -> bool {
+        let is_done = |chapter: &Chapter| self.of_page(&format!("notes/{slug}#{}", chapter.id)).is_done();
+        self.course.syllabus.note(slug).is_some_and(|note| note.chapters.iter().all(is_done))
+    }
+
     /// What is stored for a page as a whole, for example by a trial.
     pub(super) fn recorded(&self, id: &str) -> Standing {
         let level = Standing::from(self.learning.levels.of(id));

@@ -66,6 +66,18 @@ fn what_has_become_a_chapter_finishes_only_that_chapter() {
 }
 
 #[test]
+fn the_chapters_of_a_note_are_only_done_together() {
+    let first = "alone notes/etcd-in-kubernetes#chapter-kubernetes-runs-etcd-in-a-pod";
+    let both = format!("{first}\nalone notes/what-kubernetes-keeps#chapter-find-kubernetes-keys-in-etcd");
+
+    for (levels, expected) in [(first, false), (both.as_str(), true)] {
+        with_history(&course(), &[(Kind::Levels, levels)], |history| {
+            assert_eq!(history.has_done_chapters("etcd-in-kubernetes"), expected);
+        });
+    }
+}
+
+#[test]
 fn the_etcd_chapters_of_e58ecbd3_stay_finished_unless_they_have_new_tasks() {
     let mut levels = String::new();
     for (note, steps) in [

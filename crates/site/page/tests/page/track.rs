@@ -150,6 +150,15 @@ fn a_finished_note_that_was_merged_gives_its_level_to_the_new_one() {
 }
 
 #[test]
+fn only_a_track_before_the_essentials_leads_to_them() {
+    with_history(&COURSE, &[], |history| {
+        let after = |slug| history.after_track(COURSE.track(slug).unwrap()).address;
+        assert!(after("from-zero").starts_with(ESSAY));
+        assert_eq!(after("etcd"), "learn#choose");
+    });
+}
+
+#[test]
 fn every_track_ends_with_its_trial() {
     for track in &COURSE.tracks {
         let last = track.items.last().unwrap();
