@@ -58,6 +58,7 @@ pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, now: u64) -> Scene {
         if matches!(topic, Topic::RestoredKeys(_)) { account::of_store(view) } else { account::tell(view) };
     account.shows_versions |= cast.has(Detail::Versions);
     account.omits_other_leases = true;
+    let is_about_leases = account.leads_with_leases;
 
     if let (Topic::Directory(revision), [Panel::Chain(stations)]) = (topic, &mut account.subjects[..])
         && let Some(directory) = stations.last_mut()
@@ -84,7 +85,7 @@ pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, now: u64) -> Scene {
     }
 
     let has_succeeded = !matches!(scene.tone, Tone::Plain | Tone::Failure);
-    if has_succeeded && !scene.subjects.is_empty() && !scene.has_anchors() {
+    if has_succeeded && !is_about_leases && !scene.subjects.is_empty() && !scene.has_anchors() {
         scene.lines.clear();
     }
     scene

@@ -265,6 +265,7 @@ fn place_queues(lines: &mut [Line], view: &KeysView) {
                 _ => (Tone::Plain, "waits"),
             };
             let mark = match client {
+                Some(Client::Other) => Mark::new(tone, if place == 0 { "first in line" } else { state }),
                 Some(client) => Mark::new(tone, format!("{} {state}", words::client(client))),
                 None if place == 0 => Mark::new(Tone::Failure, format!("blocks {}", code(&queue.name))),
                 None => continue,
