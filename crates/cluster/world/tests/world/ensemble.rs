@@ -82,4 +82,8 @@ fn a_deleted_pod_stays_in_its_owner_until_your_next_change() {
     assert_eq!((traces(&refused), refused.refusal.map(|refusal| refusal.code)), (pods, Some(409)));
 
     assert_eq!(traces(&after(&mut page, "kubectl create configmap next")), 0);
+
+    show(&mut page, &["ConfigMap"], Vec::new());
+    let brief = after(&mut page, "kubectl create configmap brief; kubectl delete configmap brief");
+    assert!(brief.items.iter().any(|item| item.is_deleted && item.subject.name == "brief"));
 }

@@ -146,6 +146,13 @@ impl Stock {
         self.folders.iter().find(|folder| folder.kind == kind)
     }
 
+    /// The object that was written to a key at a revision, if it has been deleted since.
+    pub(super) fn deleted_since(&self, key: &str, revision: i64) -> Option<Subject> {
+        let subject = self.folders.iter().find_map(|folder| folder.subject_at(key))?;
+        (revision <= self.revision && self.get(&subject.kind, &subject.namespace, &subject.name).is_none())
+            .then_some(subject)
+    }
+
     /// All objects of a kind.
     pub(super) fn all(&self, kind: &str) -> &[Stored] {
         self.folder(kind).map_or(&[], |folder| &folder.all)
@@ -189,14 +196,19 @@ impl Folder {
         has_changed || before.next().is_some()
     }
 
+    fn subject_at(&self, key: &str) -> Option<Subject> {
+        let path = key.strip_prefix(&self.prefix)?;
+        let (namespace, name) = path.split_once('/').unwrap_or(("", path));
+        Some(Subject { kind: self.kind.clone(), namespace: namespace.into(), name: name.into() })
+    }
+
     /// `None` for data written by hand that is not an object.
     fn parse(&self, kv: KeyValue) -> Option<Stored> {
-        let path = std::str::from_utf8(kv.key.as_slice()).ok()?.strip_prefix(&self.prefix)?;
-        let (namespace, name) = path.split_once('/').unwrap_or(("", path));
+        let subject = self.subject_at(std::str::from_utf8(kv.key.as_slice()).ok()?)?;
+        let (namespace, name) = (subject.namespace.as_str(), subject.name.as_str());
         let is_encrypted = kv.value.as_slice().starts_with(b"k8s:enc:");
         let named = || Object::from(json!({ "metadata": { "name": name, "namespace": namespace } }));
         let object = if is_encrypted { named() } else { object(&kv.value)? };
-        let subject = Subject { kind: self.kind.clone(), namespace: namespace.into(), name: name.into() };
         let (created, revision) = (kv.create_revision, kv.mod_revision);
         let is_pod = self.kind == "Pod" && !is_encrypted;
         let diagnosis = if is_pod { Diagnosis::of(&object) } else { Diagnosis::default() };

@@ -37,19 +37,21 @@ pub(super) fn of(reader: &Reader, details: &[Detail], memory: &mut Memory, has_c
     }
     let mut ensemble = memory.objects.get_or_insert_with(|| objects(reader, details)).clone();
     ensemble.is_stale = store(&reader.world.cluster).is_none();
-    ensemble.changed_at = traces::latest_change(reader);
+    let writes = traces::latest_writes(reader);
+    ensemble.changed_at = writes.iter().map(|write| write.at).min();
 
     if is_present {
         if has_changed {
             memory.traces.note(reader, &ensemble.items);
         }
         memory.traces.add_to(&mut ensemble);
+        traces::add_unseen(reader, &writes, &mut ensemble.items);
     }
     memory.trips.add_to(reader, &mut ensemble);
 
     if let Some(history) = reader.world.history.as_ref().filter(|_| is_present) {
         let asked = requests::of_latest_command(reader, history.prepared_at.max(memory.trips.visited_at));
-        ensemble.refusal = requests::refusal(&asked);
+        ensemble.refusal = requests::refusal(&asked, &writes);
         if details.contains(&Detail::Labels) {
             ensemble.search = requests::search(reader, &asked, &ensemble.items);
         }

@@ -6,6 +6,7 @@ use kube_api::selector::Selector;
 use protocol::Subject;
 use protocol::decisions::{ApiOutcome, ApiRequest};
 use protocol::mechanisms::{Item, RefusedRequest, Search};
+use protocol::store::ObjectWrite;
 
 /// Its requests for resources from a time on, oldest first.
 pub(super) fn of_latest_command(reader: &Reader, since: u64) -> Vec<ApiRequest> {
@@ -18,9 +19,10 @@ pub(super) fn of_latest_command(reader: &Reader, since: u64) -> Vec<ApiRequest> 
     requests
 }
 
-pub(super) fn refusal(requests: &[ApiRequest]) -> Option<RefusedRequest> {
+pub(super) fn refusal(requests: &[ApiRequest], writes: &[&ObjectWrite]) -> Option<RefusedRequest> {
     // A command that writes also reads, and may well expect to find nothing.
-    let request = requests.iter().rfind(|request| request.is_write).or(requests.last())?;
+    let read = requests.last().filter(|last| writes.iter().all(|write| write.command != last.command));
+    let request = requests.iter().rfind(|request| request.is_write).or(read)?;
     let ApiOutcome::Refused { code, .. } = request.outcome else { return None };
 
     let ApiRequest { verb, resource, object, .. } = request.clone();

@@ -44,7 +44,7 @@ impl Traces {
     }
 
     pub fn add_to(&mut self, ensemble: &mut Ensemble) {
-        self.gone.retain(|(at, _)| Some(*at) >= ensemble.changed_at);
+        self.gone.retain(|(at, _)| ensemble.changed_at.is_some_and(|changed_at| *at >= changed_at));
         let items = &mut ensemble.items;
 
         for item in items.iter_mut().filter(|item| item.health != Health::Missing) {
@@ -81,12 +81,25 @@ fn trace(item: &Item) -> Item {
     trace
 }
 
-/// The time of the first write of the latest command that has written anything.
-pub(super) fn latest_change(reader: &Reader) -> Option<u64> {
-    let cluster = &reader.world.cluster;
-    let components = cluster.components().iter().filter_map(|actor| cluster.sim.actor(actor.node)?.component());
-    let writes: Vec<&ObjectWrite> = components.flat_map(|component| component.object_writes()).collect();
+/// Adds what you have written, if it was gone again before the picture could show it.
+pub(super) fn add_unseen(reader: &Reader, writes: &[&ObjectWrite], items: &mut Vec<Item>) {
+    for subject in writes.iter().filter_map(|write| reader.stock.deleted_since(&write.key, write.revision)) {
+        let is_named = reader.query.objects.iter().any(|it| it.kind == subject.kind && it.contains(&subject));
+        if is_named && items.iter().all(|item| item.subject != subject) {
+            let within = super::find(items, "Namespace", "", &subject.namespace);
+            items.push(Item { within, ..trace(&Item::new(subject, Health::Idle)) });
+        }
+    }
+}
 
-    let latest = writes.iter().max_by_key(|write| write.at)?;
-    writes.iter().filter(|write| write.command == latest.command).map(|write| write.at).min()
+/// The writes of your latest command that has written anything.
+pub(super) fn latest_writes<'a>(reader: &Reader<'a>) -> Vec<&'a ObjectWrite> {
+    let world = reader.world;
+    let components = world.cluster.components().iter().filter_map(|it| world.cluster.sim.actor(it.node)?.component());
+    let mut writes: Vec<&ObjectWrite> = components.flat_map(|component| component.object_writes()).collect();
+
+    let since = world.history.as_ref().map_or(0, |history| history.prepared_at);
+    let latest = writes.iter().max_by_key(|write| write.at).map(|write| write.command);
+    writes.retain(|write| Some(write.command) == latest && write.at >= since);
+    writes
 }

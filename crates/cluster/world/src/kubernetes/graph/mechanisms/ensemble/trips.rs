@@ -69,7 +69,7 @@ fn latest_trip(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<
     // A request of yours that misses every object still ends the one before it.
     let (last_index, last) = ended().rfind(|(index, it)| command(it) != 0 || !stops_of(*index).is_empty())?;
     let is_counted = command(last) != 0 || last.client().is_some() && last.at() + PAUSE < reader.now;
-    let is_client_deleted = last.client().is_some_and(|it| reader.stock.get("Pod", &it.namespace, &it.pod).is_none());
+    let is_client_deleted = is_from_deleted_pod(reader, last);
     let mut trip = Trip { client: client(last), is_client_deleted, address: address(last), ways: Vec::new() };
 
     let mut counts: BTreeMap<(Vec<usize>, Answer), u32> = BTreeMap::new();
@@ -90,7 +90,9 @@ fn latest_trip(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<
 
 /// Your latest request, if it has gone no further than the name server.
 fn latest_lookup(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<Lookup> {
-    let index = requests.iter().rposition(|request| command(request) != 0 || is_from_bare_pod(request, items))?;
+    // The pod of `kubectl run --rm` is gone by the time you look.
+    let is_yours = |it: &Request| command(it) != 0 || is_from_bare_pod(it, items) || is_from_deleted_pod(reader, it);
+    let index = requests.iter().rposition(is_yours)?;
     let client = Some(&requests[index]).filter(|request| request.is_query()).map(client)?;
     let lookup =
         name_server::lookups(&name_server::of(reader.stock)?, reader.stock, &requests[..=index], reader.now).pop()?;
@@ -111,6 +113,10 @@ fn is_visit(request: &Request) -> bool {
 fn is_from_bare_pod(request: &Request, items: &[Item]) -> bool {
     let client = client(request);
     client.kind == "Pod" && items.iter().any(|item| item.subject == client && !item.is_replica)
+}
+
+fn is_from_deleted_pod(reader: &Reader, request: &Request) -> bool {
+    request.client().is_some_and(|it| reader.stock.get("Pod", &it.namespace, &it.pod).is_none())
 }
 
 fn command(request: &Request) -> u64 {
