@@ -138,7 +138,7 @@ impl Scale {
 
         if area.h < BAR {
             let plain = format!("{} requests {amount}", pod.workload);
-            let full = if pod.priority == 0 { plain.clone() } else { format!("{plain}, {priority}") };
+            let full = if pod.priority == 0 { plain.clone() } else { format!("{}, {priority}", pod.workload) };
             canvas.label(Style::Soft, area, &[&full, &plain, &format!("{} {amount}", pod.workload), &amount]);
             return;
         }

@@ -202,7 +202,10 @@ pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64)
         }
 
         let pixels = |length: f64| (length as i32).to_string();
-        let label = |x: f64| el("text", class(&mark.event)).with("x", &pixels(x)).with("y", "15").text(&text);
+        let label = |x: f64| {
+            let label = el("text", class(&mark.event)).with("x", &pixels(x)).with("y", "15").text(&text);
+            if matches!(mark.event, Event::Command(_)) { label.with("data-shortened", "") } else { label }
+        };
         nodes.push(match followed {
             None => label(left + length / 2.0).with("aria-hidden", "true").on_press(Action::LookAt(mark.at)),
             Some(command) => el("g", "track-follow")

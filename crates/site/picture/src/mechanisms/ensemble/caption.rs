@@ -82,7 +82,8 @@ fn of_trip(Trip { client, is_client_deleted, address, ways }: &Trip) -> String {
         let words = match answer {
             Answer::Http(status) => format!("HTTP {status}"),
             Answer::Other => "connected".to_owned(),
-            Answer::Refused => "refused".to_owned(),
+            // A node records an address that nobody has in the same way.
+            Answer::Refused => "failed to connect".to_owned(),
             Answer::None => "no answer".to_owned(),
         };
         if count(answer) > 1 { format!("{words} ({} times)", count(answer)) } else { words }
