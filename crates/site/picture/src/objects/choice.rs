@@ -61,7 +61,9 @@ pub fn lead<'a>(sight: &Sight<'a>) -> Option<&'a ServiceView> {
         let is_add_on = service.namespace != "default";
         let id = sight.card(&service.part()).map(|card| card.id);
         let age = sight.cards().position(|card| Some(card.id) == id);
-        let is_aside = (!sight.names(&service.part()), !sight.spotlight.contains(&service.part()));
+        // In a lesson, a Service that leads nowhere leaves the lines to one that has some.
+        let has_no_lines = sight.cast().is_some() && service.receivers().is_empty();
+        let is_aside = (!sight.names(&service.part()), has_no_lines, !sight.spotlight.contains(&service.part()));
         (is_aside, !sight.is_visited(service), is_quiet, is_add_on, age)
     })
 }

@@ -4,7 +4,6 @@ use super::roster::Roster;
 use crate::diagram::Ground;
 use crate::labels::{STRONG, first_fitting};
 use crate::layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TARGET, ZOOM_MIN};
-use crate::objects::band::ROW;
 use crate::pods::ONE_ROW;
 use crate::{kubernetes, outline};
 use protocol::{Part, Program};
@@ -16,8 +15,8 @@ const WIDTH_WITH_CARDS: f32 = 660.0;
 const TRAY_MAX: f32 = 136.0;
 /// The space between the edge of a tray and its pods.
 const TRAY_PADDING: f32 = 4.0;
-/// The height of a Deployment's card during a rollout.
-const TALL_CARD: f32 = 78.0;
+/// The height that is kept free for cards: a row of them with three lines.
+const BAND: f32 = 60.0;
 
 /// What depends on the cluster.
 #[derive(Clone, Copy, PartialEq)]
@@ -38,13 +37,10 @@ pub struct Spacing {
     pub padding: f32,
     /// The least height of the room for pods.
     tray: f32,
-    /// The height that is kept free for cards.
-    band: f32,
 }
 
-const EASY: Spacing = Spacing { chip: 42.0, across: 72.0, down: 32.0, padding: 8.0, tray: 90.0, band: TALL_CARD };
-const TIGHT: Spacing =
-    Spacing { chip: 36.0, across: 22.0, down: 18.0, padding: 4.0, tray: ONE_ROW + TRAY_PADDING, band: ROW };
+const EASY: Spacing = Spacing { chip: 42.0, across: 72.0, down: 32.0, padding: 8.0, tray: 90.0 };
+const TIGHT: Spacing = Spacing { chip: 36.0, across: 22.0, down: 18.0, padding: 4.0, tray: ONE_ROW + TRAY_PADDING };
 const FLAT: Spacing = Spacing { chip: 26.0, down: 12.0, ..TIGHT };
 
 /// A layout in the making.
@@ -70,9 +66,9 @@ impl<'a> Sheet<'a> {
         let trays = if roster.has_own_pods && !roster.nodes.is_empty() { 2.0 } else { 1.0 };
         sheet.tray = (sheet.tray + (height - margin - sheet.height(used)) / trays).clamp(FLAT.tray, TRAY_MAX);
 
-        // Further rows of cards only move the lower edge of the nodes.
-        sheet.needs.band = needs.band.max(spacing.band);
-        sheet.tray = (sheet.tray - (sheet.needs.band - spacing.band) / trays).max(FLAT.tray);
+        // Cards that need more only move the lower edge of the nodes.
+        sheet.needs.band = needs.band.max(BAND);
+        sheet.tray = (sheet.tray - (sheet.needs.band - BAND) / trays).max(FLAT.tray);
 
         let high = sheet.height(used);
         sheet.picture.width = width;
@@ -89,13 +85,14 @@ impl<'a> Sheet<'a> {
 
     fn new(roster: &'a Roster, needs: Needs, spacing: Spacing, zoom: f32) -> Self {
         let picture = Picture { target: (TARGET / zoom).ceil().max(TARGET), is_excerpt: true, ..Picture::default() };
-        Self { roster, needs: Needs { band: spacing.band, ..needs }, spacing, tray: spacing.tray, picture }
+        Self { roster, needs: Needs { band: BAND, ..needs }, spacing, tray: spacing.tray, picture }
     }
 
     /// The most generous spacing that fits, and the pixels for each unit.
     fn scale(roster: &'a Roster, ground: &Ground, needs: Needs) -> (Spacing, f32) {
         let (width, height) = ground.size;
-        for spacing in [EASY, Spacing { across: EASY.across, band: EASY.band, ..TIGHT }] {
+        let low = Spacing { across: EASY.across, ..TIGHT };
+        for spacing in [EASY, Spacing { tray: EASY.tray, ..low }, low] {
             let sheet = Self::new(roster, needs, spacing, 1.0);
             let (natural, margin) = (sheet.natural_width(), 2.0 * spacing.padding);
             let zoom = (width / (natural + margin)).min(height / (sheet.height(natural) + margin));

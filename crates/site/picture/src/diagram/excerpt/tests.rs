@@ -71,15 +71,13 @@ fn a_subject_that_grows_moves_nothing() {
     let mut planner = Planner::new(Ground { cast: spotlight.cast.clone(), ..ground((824.0, 360.0)) });
     let before = planner.plan(&Sight::new(&scene, &objects, None, &spotlight, &[]));
 
-    let mut rolling = healthy_deployment("cart", &["cart-1"]);
-    rolling.groups.extend(healthy_deployment("next", &["next-1"]).groups);
-    objects.spaces[0].apps[0].workloads.push(rolling);
+    objects.spaces[0].apps[0].workloads.push(healthy_deployment("cart", &["cart-1"]));
     scene.known.take(KubernetesNews { pods: vec![running_pod("default", "cart-1", "worker2")], ..Default::default() });
     let after = planner.plan(&Sight::new(&scene, &objects, None, &spotlight, &[]));
 
     let corner = |plan: &Plan| (plan.band.cards[0].rect.x, plan.band.cards[0].rect.y);
     let pods: Vec<&str> = after.rooms[1].contents.occupants.iter().map(|it| &*it.pod.name).collect();
-    assert!(after.band.height > before.band.height);
+    assert_eq!(after.band.shown().count(), 2);
     assert_eq!(after.picture, before.picture);
     assert_eq!(corner(&after), corner(&before));
     assert_eq!(pods, ["web-3", "cart-1"]);
