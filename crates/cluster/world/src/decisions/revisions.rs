@@ -32,7 +32,10 @@ impl Reader<'_> {
         let knows_members = state.running && !self.is_past && state.members.iter().all(|peer| !peer.name.is_empty());
         members.retain(|other| match knows_members {
             true => state.members.iter().any(|peer| peer.name == other.name),
-            false => (other.name == MIRROR) == (name == MIRROR),
+            false => match other.cluster_id.zip(state.cluster) {
+                Some((theirs, own)) => theirs == own,
+                None => other.name == name || !other.is_unlisted && (other.name == MIRROR) == (name == MIRROR),
+            },
         });
         let voters = match state.running && !self.is_past {
             true => state.members.iter().filter(|peer| !peer.is_learner).count(),

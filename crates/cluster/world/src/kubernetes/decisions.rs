@@ -9,6 +9,18 @@ use kube_runtime::decisions::field_changes;
 use protocol::decisions::{ApiRequest, Component, Decisions, FieldChange, ServicePort, ServiceRules};
 use protocol::{Election, Part, Program};
 
+/// Whether a scheduler or a controller manager is idle, as after a restart, when the Lease still names its predecessor.
+pub(super) fn lacks_lease(cluster: &Cluster, actor: sim::NodeId, part: &Part) -> bool {
+    let Some(program @ (Program::Scheduler | Program::ControllerManager)) = part.program() else { return false };
+
+    // Up to the time 0, it has no decisions to copy.
+    match ask(cluster, actor, Component::Program(program), 0) {
+        Some(Decisions::Scheduler(scheduling)) => !scheduling.is_leader,
+        Some(Decisions::Controllers(loops)) => !loops.is_leader,
+        _ => false,
+    }
+}
+
 impl Objects for Registry {
     fn pod_with_address(&self, address: &str) -> Option<String> {
         self.pod_at(address.parse().ok()?).map(str::to_owned)

@@ -270,10 +270,14 @@ impl Reporter for Observer {
             changes.unpowered.extend(off.map(str::to_owned));
             // Other actors are not on the diagram.
             let part @ (Part::Process(..) | Part::Balancer) = component.name.as_str().into() else { continue };
+            let power = view::power(cluster, component.node);
+            let waits = power == Power::Running
+                && cluster.past.is_none()
+                && decisions::lacks_lease(cluster, component.node, &part);
             let view = ComponentView {
-                election: self.registry.election(&part),
+                election: if waits { Some(protocol::Election::Waits) } else { self.registry.election(&part) },
                 part,
-                power: view::power(cluster, component.node),
+                power,
                 cut_off: component.condition.cut_outgoing || component.condition.cut_incoming,
             };
             // A component that has never run does not exist yet.

@@ -125,6 +125,23 @@ fn components_and_nodes_have_panels() {
     }
 }
 
+#[test]
+fn a_restarted_controller_manager_waits_for_its_lease() {
+    let mut page = Page::open(fresh());
+    page.pass(30 * SECOND, 100_000);
+    page.take_news();
+
+    for fault in [Fault::Kill, Fault::Restart] {
+        page.say(ToWorld::Input(Input::Fault { component: "kube-controller-manager".into(), fault }));
+        page.pass(SECOND, 100_000);
+    }
+    let election = |page: &mut Page| page.take_news().components.last().map(|view| view.election);
+    assert_eq!(election(&mut page), Some(Some(protocol::Election::Waits)));
+
+    page.pass(30 * SECOND, 100_000);
+    assert_eq!(election(&mut page), Some(None));
+}
+
 /// Presses a button, and returns the component's state after each of several seconds.
 fn powers(page: &mut Page, component: &str, fault: Option<Fault>, seconds: &[u64]) -> Vec<Power> {
     if let Some(fault) = fault {
