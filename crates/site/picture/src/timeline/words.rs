@@ -17,7 +17,11 @@ pub fn followed(event: &Event) -> Option<&CommandView> {
 pub fn labels(event: &Event) -> [String; 2] {
     let (long, short) = match event {
         Event::Command(command) => {
-            let mut words: Vec<&str> = command.text.split_whitespace().filter(|word| !word.starts_with('-')).collect();
+            let mut words: Vec<&str> = command.text.split_whitespace().collect();
+            if matches!(words[..], ["kubectl" | "k", "-n" | "--namespace", _, _, ..]) {
+                words.drain(1..3);
+            }
+            words.retain(|word| !word.starts_with('-'));
             // Variables before a program, such as `ETCDCTL_API=3`, do not say what it does.
             words.drain(..words.iter().position(|word| !word.contains('=')).unwrap_or(0));
 
