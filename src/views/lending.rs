@@ -9,7 +9,6 @@ use crate::views::hooks::{after, closest};
 use crate::views::task_bar::{BORROWERS, Placement, Rank};
 use leptos::{ev, html::Div, prelude::*};
 use page::lending::{Activity, Lending, Spot};
-use protocol::PromptState;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
 
@@ -156,7 +155,7 @@ impl Lender {
         let prompt = document().active_element().and_then(|focused| focused.dyn_into::<HtmlTextAreaElement>().ok());
         let activity = Activity {
             is_typing: prompt.is_some_and(|prompt| !prompt.value().is_empty()),
-            is_note_busy: world.prompt.read_untracked().as_ref().is_some_and(|it| it.state == PromptState::Running),
+            is_note_busy: world.prompt.read_untracked().as_ref().is_some_and(|it| !it.awaits_command),
             is_borrower_busy: self.is_borrower_busy.get_value(),
         };
         self.change(|lending| lending.look(&spots, activity));

@@ -72,7 +72,7 @@ pub fn Verdict(judgment: Memo<Judgment>) -> impl IntoView {
         Judgment::Reminder => EitherOf5::B("Choose what you expect above, or press again."),
         Judgment::Right => EitherOf5::C("You predicted it."),
         Judgment::Wrong { choice, feedback, answer } => EitherOf5::D(view! {
-            "You expected “" <span inner_html=choice use:decorate></span> "”"
+            "You expected “" <span inner_html=choice.trim_end_matches('.').to_owned() use:decorate></span> ".”"
             <Reasons reasons=feedback />
             <RightAnswer answer />
         }),
