@@ -47,6 +47,11 @@ impl Bounds {
 
     /// The shortest way to show the card. Of one that is too tall, the reply comes first, and then the buttons.
     pub fn way_to_reply(self) -> f64 {
+        let is_too_tall = self.bottom - self.top > self.height - MARGIN;
+        if is_too_tall && self.reply >= MARGIN && self.bottom <= self.height {
+            return 0.0;
+        }
+
         let to_top = (self.top - MARGIN).min(0.0);
         to_top.max(self.way_to_end()).min(self.reply - MARGIN)
     }
@@ -92,6 +97,7 @@ mod tests {
         let ways = [-300.0, 100.0, 300.0, 900.0].map(|top| card(top, 200.0).way_to_reply());
         assert_eq!(ways, [-312.0, 0.0, 0.0, 612.0]);
         assert_eq!([550.0, 900.0].map(|size| card(0.0, size).way_to_reply()), [62.0, 88.0]);
+        assert_eq!(card(-80.0, 550.0).way_to_reply(), 0.0, "a board stays still under your finger");
     }
 
     #[test]
