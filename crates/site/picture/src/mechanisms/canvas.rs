@@ -74,15 +74,17 @@ impl Style {
         width(words, size)
     }
 
-    /// Cuts nothing off: a word that is too long breaks at its punctuation, or else anywhere.
+    /// Cuts nothing off: a word that is too long breaks at its punctuation, before a capital, or else anywhere.
     pub fn wrap(self, words: &str, room: f32) -> Vec<String> {
         let fits = |text: &str| self.width(text.trim_end()) <= room;
         let mut pieces: Vec<&str> = words.split_inclusive(' ').collect();
-        for breaks_after in [|letter: char| letter.is_ascii_punctuation(), |_| true] {
-            pieces = pieces
-                .into_iter()
-                .flat_map(|it| if fits(it) { vec![it] } else { it.split_inclusive(breaks_after).collect() })
-                .collect();
+        let rules: [fn(char, char) -> bool; 3] = [
+            |before, _| before.is_ascii_punctuation(),
+            |before, after| before.is_lowercase() && after.is_uppercase(),
+            |_, _| true,
+        ];
+        for breaks in rules {
+            pieces = pieces.into_iter().flat_map(|it| if fits(it) { vec![it] } else { split(it, breaks) }).collect();
         }
 
         let mut lines: Vec<String> = Vec::new();
@@ -94,6 +96,20 @@ impl Style {
         }
         lines
     }
+}
+
+/// Splits a word between the letters for which `breaks` holds.
+fn split(word: &str, breaks: fn(char, char) -> bool) -> Vec<&str> {
+    let mut pieces = Vec::new();
+    let mut start = 0;
+    for (before, (at, after)) in word.chars().zip(word.char_indices().skip(1)) {
+        if breaks(before, after) {
+            pieces.push(&word[start..at]);
+            start = at;
+        }
+    }
+    pieces.push(&word[start..]);
+    pieces
 }
 
 /// Texts below each other. An empty one takes no room.
@@ -345,6 +361,7 @@ mod tests {
         let words = format!("image registry.example.com/team/shop {}", "w".repeat(40));
         let lines = Style::Soft.wrap(&words, 100.0);
 
+        assert_eq!(Style::Soft.wrap("ServiceAccount", 80.0), ["Service", "Account"]);
         assert_eq!(lines.concat(), words);
         assert!(lines.iter().all(|line| Style::Soft.width(line.trim_end()) <= 100.0), "{lines:?}");
     }

@@ -40,7 +40,7 @@ fn of_lookup(Lookup { client, name, result }: &Lookup) -> String {
         LookupResult::NoSuchName => "no such name",
         LookupResult::Unanswered => "no answer",
     };
-    format!("{} looked up {name}: {answer}", client.name)
+    format!("Pod {} looked up {name}: {answer}", client.name)
 }
 
 fn of_deletions(items: &[Item]) -> Option<String> {

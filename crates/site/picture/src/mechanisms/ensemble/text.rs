@@ -123,9 +123,7 @@ fn of_item(blocks: &Blocks, block: &Block, format: Format) -> Vec<Phrase> {
     let alarm = if item.health == Health::Bad { Tone::Bad } else { Tone::Busy };
     phrases.extend(item.cause.iter().map(|cause| one(Style::Toned(alarm), cause)));
     phrases.extend(item.notes.iter().map(|note| one(Style::Soft, note)));
-    for (name, value) in &item.fields {
-        phrases.push(vec![(Style::Soft, format!("{name}:")), (Style::Toned(Tone::Rule), value.clone())]);
-    }
+    phrases.extend(item.fields.iter().map(field));
     phrases.extend(labels(blocks, item));
 
     for container in &item.containers {
@@ -133,6 +131,10 @@ fn of_item(blocks: &Blocks, block: &Block, format: Format) -> Vec<Phrase> {
         phrases.push(one(Style::Tag(tone), &format!("{} {}: {state}", role_name(container.role), container.name)));
     }
     phrases
+}
+
+fn field((name, value): &(String, String)) -> Phrase {
+    vec![(Style::Soft, format!("{name}:")), (Style::Toned(Tone::Rule), value.clone())]
 }
 
 fn title(blocks: &Blocks, block: &Block, format: Format) -> Phrase {
@@ -195,6 +197,9 @@ fn of_fold(blocks: &Blocks, index: usize) -> Vec<Phrase> {
         let (state, health) = same[0];
         let words = if same.len() == folded.len() { state.to_owned() } else { format!("{} × {state}", same.len()) };
         phrases.push(one(Style::Toned(tone(health)), &words));
+    }
+    if blocks.limits.has_details && folded.iter().all(|it| it.fields == item.fields) {
+        phrases.extend(item.fields.iter().map(field));
     }
     if blocks.limits.has_details && folded.iter().all(|it| it.labels == item.labels && it.selector == item.selector) {
         phrases.extend(labels(blocks, item));
