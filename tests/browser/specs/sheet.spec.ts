@@ -94,6 +94,8 @@ async function* playLab(site: Site, path: string) {
   await page.locator('.task-bar.is-current button', { hasText: 'Check' }).waitFor({ timeout: 180_000 });
   yield 'start';
 
+  // A phone does not show the solution and the console together.
+  await page.setViewportSize(SCREENS[0].size);
   await hurry(page, 10);
   await solve(site, page);
   await isSolved(page);
