@@ -18,6 +18,8 @@ pub const ONE_ROW: f32 = TILE + RAIL;
 /// The width of the mark before a name.
 pub const INDENT: f32 = 23.0;
 const GAP: f32 = 6.0;
+/// The room for the revision after a name.
+const BADGE: f32 = 26.0;
 /// With more pods than this, none has a tile of its own.
 const TILES_MAX: usize = 60;
 
@@ -178,7 +180,10 @@ struct Flow<'a> {
 impl Flow<'_> {
     /// A lesson speaks of its pods by name, so there, they lose their details before a name is cut.
     fn attempts(&self) -> impl Iterator<Item = (Detail, f32)> {
-        let name = |it: &Occupant| width(words::without_hash(&it.pod).as_ref().unwrap_or(&it.pod.name), STRONG);
+        let name = |it: &Occupant| {
+            let badge = if it.latest_revision > 0 { BADGE } else { 0.0 };
+            width(words::without_hash(&it.pod).as_ref().unwrap_or(&it.pod.name), STRONG) + badge
+        };
         let widest = move || self.occupants.iter().map(name).fold(0.0, f32::max) + INDENT + 5.0;
 
         let named = ATTEMPTS.into_iter().filter(|(detail, _)| self.picture.is_excerpt && *detail != Detail::Workload);
