@@ -1,7 +1,7 @@
 //! The state of a component, as the diagram shows it.
 
 use page::cluster::Scene;
-use protocol::{CauseKind, MemberView, Part, PodPhase, Power, Program, Role};
+use protocol::{CauseKind, MemberView, Nodes, Part, PodPhase, Power, Program, Role};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
@@ -20,8 +20,11 @@ impl State {
     pub fn of(part: &Part, Scene { members, known }: &Scene) -> Self {
         let member = || members.iter().find(|member| part.member() == Some(&member.name));
         let process = known.component(part).map(|component| (component.power, component.cut_off));
+        // Unlike other processes, the first member is reported before `kubeadm init`.
+        let is_planned = |it: &MemberView| it.name == Nodes::FIRST && it.last_index == 0 && known.nodes.is_empty();
+
         match process.or_else(|| member().map(|member| (member.power, member.cut_off))) {
-            Some((Power::Stopped, _)) if member().is_some_and(|member| member.is_unlisted) => Self::Absent,
+            Some((Power::Stopped, _)) if member().is_some_and(|it| it.is_unlisted || is_planned(it)) => Self::Absent,
             Some((Power::Stopped, _)) => Self::Stopped,
             Some((Power::Paused, _)) => Self::Paused,
             Some((Power::Running, true)) => Self::CutOff,
