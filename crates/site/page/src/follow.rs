@@ -29,6 +29,10 @@ pub fn hops(story: &Story) -> Vec<Option<Hop>> {
                 Focus { at, object: Some(write.object.clone()?), revision: None }
             }
             Some(write) => Focus { at: write.at, object: write.object.clone(), revision: Some(write.revision) },
+            // The world keeps no moment for a key that is not an object, so a member needs the revision of its answer.
+            None if actor.member().is_some() => {
+                Focus { at: end, object: None, revision: story.steps.last().and_then(revision) }
+            }
             None => Focus { at: end, object: service(step), revision: None },
         };
         Some(Hop { actor, focus })
