@@ -178,7 +178,7 @@ struct Flow<'a> {
 }
 
 impl Flow<'_> {
-    /// A lesson speaks of its pods by name, so there, they lose their details before a name is cut.
+    /// A lesson speaks of its pods by name, so there, they lose details, and replicas share a tile, before a name is cut.
     fn attempts(&self) -> impl Iterator<Item = (Detail, f32)> {
         let name = |it: &Occupant| {
             let badge = if it.latest_revision > 0 { BADGE } else { 0.0 };
@@ -187,7 +187,9 @@ impl Flow<'_> {
         let widest = move || self.occupants.iter().map(name).fold(0.0, f32::max) + INDENT + 5.0;
 
         let named = ATTEMPTS.into_iter().filter(|(detail, _)| self.picture.is_excerpt && *detail != Detail::Workload);
-        named.map(move |(detail, least)| (detail, least.max(widest()))).chain(ATTEMPTS)
+        let has_replicas = || self.occupants.iter().any(|it| words::without_hash(&it.pod).is_some());
+        let shared = ATTEMPTS.last().copied().filter(|_| self.picture.is_excerpt && has_replicas());
+        named.map(move |(detail, least)| (detail, least.max(widest()))).chain(shared).chain(ATTEMPTS)
     }
 
     fn height(&self, slots: &[Slot]) -> f32 {
