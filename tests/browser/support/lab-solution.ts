@@ -24,6 +24,7 @@ export async function solve(site: Site, page: Page) {
     const pressed = await step.locator('strong').allTextContents();
     if (pressed.length > 0) {
       const [, action, component] = /^(Kill|Stop|Restart|Pause|Resume|Cut off|Reconnect) (.*)$/.exec(pressed[0]) ?? [];
+      if (await page.locator('.no-picture').isVisible()) await page.getByRole('button', { name: 'Whole cluster' }).click();
       await site.act(component, action);
     } else {
       await step.getByRole('button', { name: 'Put into the console' }).click();
