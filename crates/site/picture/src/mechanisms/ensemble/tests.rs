@@ -7,6 +7,8 @@ use protocol::objects::LinkState;
 
 const PHONE: Point = (374.0, 170.0);
 const LAPTOP: Point = (810.0, 270.0);
+/// Without the timeline, as beside most notes. Only this has room for a third pod below two that are centered.
+const BESIDE_NOTE: Point = (820.0, 320.0);
 const PROJECTOR: Point = (1150.0, 540.0);
 
 fn add(ensemble: &mut Ensemble, kind: &str, name: &str, within: Option<usize>) -> usize {
@@ -113,7 +115,7 @@ fn played<const N: usize>(steps: [Ensemble; N]) -> [Arrangement; N] {
     let mut stage = Stage::default();
     steps.map(|mut ensemble| {
         ensemble.changed_at = Some(stage.changed_at.unwrap_or(0) + 1);
-        stage.draw(&ensemble, &Query::default(), &[], Pane::new(LAPTOP));
+        stage.draw(&ensemble, &Query::default(), &[], Pane::new(BESIDE_NOTE));
         stage.latest.clone()
     })
 }
