@@ -165,10 +165,16 @@ test.describe('with a service worker', () => {
     await expectWork(site, 'NEW');
   });
 
-  // The old build needs trials, which came with release 0.6.
-  test('an essay and a running trial outlast a deployment that is cut off halfway', async ({ site, page, context, host }) => {
+  // The old build needs own notes, which came with release 0.7.
+  test('an essay, own notes and a running trial outlast a deployment that is cut off halfway', async ({ site, page, context, host }) => {
+    await site.open('your-notes');
+    await page.getByRole('textbox', { name: 'Or paste your notes' }).fill('# Week 2\n\nRead it with `etcdctl get mine`.');
+    await button(page, 'Open the text').click();
+    await expect(button(page, 'etcdctl get mine')).toBeVisible();
+    const ownNote = page.url();
+
     const doneSteps = page.locator('.note-step[data-state=done]');
-    const expectBoth = async (build: Build) => {
+    const expectAll = async (build: Build) => {
       await clearHttpCache(page);
       await site.open('trials/etcd');
       await expectBuild(page, build);
@@ -178,6 +184,9 @@ test.describe('with a service worker', () => {
       await site.open(`${ESSAY}#one-page`);
       await expectWork(site, build);
       await expect.poll(() => doneSteps.count()).toBeGreaterThanOrEqual(16);
+
+      await site.open(ownNote);
+      await expect(button(page, 'etcdctl get mine')).toBeVisible();
     };
 
     await site.ready(`${ESSAY}#one-page`);
@@ -202,13 +211,13 @@ test.describe('with a service worker', () => {
     expect(await site.outputOf('etcdctl put mine kept')).toEqual(['OK']);
 
     await leaveSite(page);
-    await expectBoth('OLD');
+    await expectAll('OLD');
 
     host.reconnect();
     await site.ready(START);
     expect(await saveCopy(page)).toBe(SAVED);
     host.disconnect();
-    await expectBoth('NEW');
+    await expectAll('NEW');
   });
 
   // The old build needs the essay, which came with release 0.5.
