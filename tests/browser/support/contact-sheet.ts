@@ -16,7 +16,7 @@ export async function saveSheets(browser: Browser, shots: Shot[], columns: numbe
 
   for (let first = 0; first < shots.length; first += perSheet) {
     const cells = shots.slice(first, first + perSheet).map(({ caption, png, flaws }) => ({ caption, flaws, data: png.toString('base64') }));
-    await page.setContent(`<!doctype html><body style="display: grid; grid-template-columns: repeat(${columns}, minmax(0, 1fr)); gap: 8px">`);
+    await page.setContent(`<!doctype html><body style="background: white; display: grid; grid-template-columns: repeat(${columns}, minmax(0, 1fr)); gap: 8px">`);
     await page.evaluate(async (cells) => {
       for (const { caption, flaws, data } of cells) {
         const image = new Image();
