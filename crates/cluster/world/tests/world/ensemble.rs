@@ -25,7 +25,7 @@ fn after(page: &mut Page, line: &str) -> Ensemble {
 
     let report = |it: &FromWorld| if let FromWorld::Inside(Inside::Mechanism(it)) = it { it.open() } else { None };
     match out.iter().filter_map(report).flat_map(|report| report.samples).next_back() {
-        Some((_, Facts::Ensemble(ensemble))) => ensemble,
+        Some((_, Facts::Ensemble(ensemble))) => *ensemble,
         other => panic!("{line} gives {other:?}"),
     }
 }

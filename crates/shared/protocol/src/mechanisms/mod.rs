@@ -67,5 +67,5 @@ pub enum Facts {
     Room(Vec<Room>),
     Contents(Contents),
     Lives(Lives),
-    Ensemble(Ensemble),
+    Ensemble(Box<Ensemble>),
 }

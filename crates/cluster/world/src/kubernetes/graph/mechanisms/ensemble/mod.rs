@@ -56,7 +56,7 @@ pub(super) fn of(reader: &Reader, details: &[Detail], memory: &mut Memory, has_c
             ensemble.search = requests::search(reader, &asked, &ensemble.items);
         }
     }
-    Facts::Ensemble(ensemble)
+    Facts::Ensemble(Box::new(ensemble))
 }
 
 fn objects(reader: &Reader, details: &[Detail]) -> Ensemble {
