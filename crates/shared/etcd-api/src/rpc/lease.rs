@@ -64,13 +64,6 @@ pub struct LeaseCheckpointRequest {
     pub checkpoints: Vec<LeaseCheckpoint>,
 }
 
-/// The response to [`LeaseCheckpointRequest`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LeaseCheckpointResponse {
-    /// The response header.
-    pub header: ResponseHeader,
-}
-
 /// Renews a lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeaseKeepAliveRequest {
