@@ -390,6 +390,13 @@ impl Cluster {
         self.members.iter().chain(&self.contained)
     }
 
+    /// The processes with the same cluster ID as this one, including itself.
+    pub fn peers_of(&self, node: NodeId) -> Vec<&Member> {
+        let id = |node| self.server(node).and_then(Server::cluster_id);
+        let own = id(node);
+        self.all_members().filter(|member| member.node == node || own.is_some() && id(member.node) == own).collect()
+    }
+
     /// The members that listen on the addresses of nodes.
     pub fn on_nodes(&self) -> impl Iterator<Item = &Member> {
         self.all_members().filter(|member| !member.has_own_network())

@@ -2,7 +2,7 @@
 //! record of its kind, so a step never shows the effects of a later one.
 
 use super::{Step, is_learner, list, number, program, sentence};
-use crate::cluster::{Cluster, LEARNER_NAME};
+use crate::cluster::{Cluster, LEARNER_NAME, Member};
 use etcd::{
     rpc::Request,
     server::{Msg as EtcdMsg, Note as EtcdNote},
@@ -30,8 +30,9 @@ enum Phase {
 /// The steps of a command, in chronological order.
 pub(super) fn steps(cluster: &Cluster, command: &CommandView) -> Vec<Step> {
     let program = program(&command.text);
-    let (steps, completed) = (Vec::new(), Vec::new());
-    let mut builder = StoryBuilder { cluster, program, steps, completed, began: 0, answers: 0, entry: 0, term: 0 };
+    let (steps, completed, peers) = (Vec::new(), Vec::new(), Vec::new());
+    let mut builder =
+        StoryBuilder { cluster, program, steps, completed, peers, began: 0, answers: 0, entry: 0, term: 0 };
     for record in cluster.sim.trace().since(EventId(0)).filter(|record| record.cause.root == command.id) {
         builder.take(record);
     }
@@ -44,6 +45,8 @@ struct StoryBuilder<'a> {
     steps: Vec<Step>,
     /// The completed phases of the current request.
     completed: Vec<Phase>,
+    /// The members of the etcd cluster that has logged the entry. A world can have several clusters.
+    peers: Vec<&'a Member>,
     /// The time at which the latest step has begun.
     began: u64,
     /// How many members have acknowledged to the leader that they stored the entry.
@@ -75,6 +78,7 @@ impl StoryBuilder<'_> {
                 self.answers += usize::from(answer);
             }
             Kind::Note(Note::Etcd(EtcdNote::Appended { last, .. })) if !self.completed.contains(&Phase::Logged) => {
+                self.peers = self.cluster.peers_of(here);
                 let (name, others) = (self.name(here), self.others(here));
                 if self.completed.contains(&Phase::Voting) {
                     let words = format!("{name} has the votes of a majority and leads in term {}", self.term);
@@ -98,7 +102,7 @@ impl StoryBuilder<'_> {
 
     /// Adds the step in which a majority has stored the entry.
     fn commit(&mut self, at: u64) {
-        let (all, stored) = (self.cluster.members().len(), self.answers + 1);
+        let (all, stored) = (self.peers.len(), self.answers + 1);
         let is_pending = self.completed.contains(&Phase::Logged) && !self.completed.contains(&Phase::Stored);
         if all == 1 || stored <= all / 2 || !is_pending {
             return;
@@ -113,7 +117,7 @@ impl StoryBuilder<'_> {
 
         let stored = sentence(&number(stored.min(all)));
         let words = format!("{stored} of {} members have confirmed entry {}: it is committed", number(all), self.entry);
-        let everybody = self.cluster.members().iter().map(|member| member.name.clone());
+        let everybody = self.peers.iter().map(|member| member.name.clone());
         self.begin_step(Phase::Stored, &words, &everybody.collect::<Vec<_>>(), at);
         if let Some(step) = self.steps.last_mut() {
             step.wire = answers;
@@ -198,7 +202,7 @@ impl StoryBuilder<'_> {
     /// command.
     fn end(mut self) -> Vec<Step> {
         let open = self.completed.contains(&Phase::Logged) && !self.completed.contains(&Phase::Answered);
-        if open && !self.completed.contains(&Phase::Stored) && self.cluster.members().len() > 1 {
+        if open && !self.completed.contains(&Phase::Stored) && self.peers.len() > 1 {
             let until = self.steps.last().map_or(0, |step| step.until);
             let caption = "No majority has stored the entry, so it is not committed, and the request waits".to_owned();
             self.steps.push(Step { caption, until, ..Step::default() });
@@ -212,7 +216,7 @@ impl StoryBuilder<'_> {
     }
 
     fn others(&self, node: NodeId) -> Vec<String> {
-        let others = self.cluster.members().iter().filter(|member| member.node != node);
+        let others = self.peers.iter().filter(|member| member.node != node);
         others.map(|member| member.name.clone()).collect()
     }
 }

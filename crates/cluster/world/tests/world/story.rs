@@ -101,3 +101,25 @@ fn the_story_of_a_write_contains_its_majority() {
         ],
     );
 }
+
+#[test]
+fn a_server_of_another_etcd_cluster_has_no_part_in_the_story() {
+    let mut page = Page::open(Session::fresh(5, Setup::Etcd { members: 3 }));
+    page.run(
+        "etcd --name other --listen-client-urls http://127.0.0.1:42379 --advertise-client-urls http://127.0.0.1:42379 \
+         --listen-peer-urls http://127.0.0.1:42380 2> log &",
+    );
+    page.wait(3_000_000);
+    assert_eq!(page.driver.world().members().len(), 4);
+
+    check(
+        &mut page,
+        "etcdctl put greeting hello",
+        &[
+            "etcdctl asks etcd-0 to store the key greeting",
+            "The leader, etcd-0, adds entry 9 to its log and sends it to etcd-1 and etcd-2",
+            "Two of three members have confirmed entry 9: it is committed",
+            "etcd-0 answers etcdctl",
+        ],
+    );
+}

@@ -60,7 +60,7 @@ impl KeysCache {
             name => cluster.find(name),
         };
         let Some(member) = chosen else { return KeysView { member: query.member.clone(), ..KeysView::default() } };
-        let peers = peers_of(cluster, member.node);
+        let peers = cluster.peers_of(member.node);
         if let Some(command) = &mut command {
             command.is_elsewhere = asked.is_some_and(|asked| peers.iter().all(|peer| peer.node != asked));
         }
@@ -160,7 +160,7 @@ fn default_member<'a>(
 
     let first_running = || cluster.members().iter().find(|member| cluster.is_running(member.node));
     let known = asked.or_else(first_running).or(cluster.members().first())?;
-    let peers = peers_of(cluster, known.node);
+    let peers = cluster.peers_of(known.node);
     if let Some(past) = &cluster.past {
         // Today's leader may have been down or behind then.
         let standing = |member: &&Member| {
@@ -172,13 +172,6 @@ fn default_member<'a>(
     }
     let applied = |member: &&Member| cluster.server(member.node).and_then(Server::inspect).map(|state| state.applied);
     leader(cluster, &peers).or_else(|| peers.into_iter().rev().max_by_key(applied))
-}
-
-/// The processes with the same cluster ID as this one, including itself.
-fn peers_of(cluster: &Cluster, node: NodeId) -> Vec<&Member> {
-    let id = |node| cluster.server(node).and_then(Server::cluster_id);
-    let own = id(node);
-    cluster.all_members().filter(|member| member.node == node || own.is_some() && id(member.node) == own).collect()
 }
 
 /// A leader that was cut off may not know about its successor, so the highest term decides.
