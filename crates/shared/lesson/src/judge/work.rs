@@ -488,7 +488,7 @@ impl<'a> Work<'a> {
         let title = code(&one.deed.call.title());
         match self.explanation(one) {
             Some(sentence) => format!("{title} failed. {sentence}"),
-            None => format!("{title} failed, so it has not done what the task asks for."),
+            None => format!("{title} failed, and the task is not done yet."),
         }
     }
 
