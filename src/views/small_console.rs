@@ -63,5 +63,6 @@ pub fn ShellPrompt(
                 <button type="button" on:click=move |_| on_interrupt.run(())>"Ctrl-C"</button>
             </Keys>
         </div>
+        <div class="small-blank" on:click=move |_| field.focus()></div>
     }
 }
