@@ -5,11 +5,13 @@ import { button, expect, test, violations } from '../support/site';
 test('the etcd playground tells a story without loading Kubernetes', async ({ site, page }) => {
   const requested: string[] = [];
   page.context().on('request', (request) => requested.push(request.url()));
+  await page.setViewportSize({ width: 1366, height: 650 });
   await site.ready('etcd');
 
   await page.getByRole('button', { name: /^Kill the leader/ }).click();
   await playToEnd(player(page, 'Kill the leader'));
   await expect(button(page, 'Done')).toBeVisible({ timeout: 60_000 });
+  await expect(player(page, 'Kill the leader')).toBeInViewport({ ratio: 1 });
   await expect(page.locator('#etcd-keys')).toContainText('new-leader');
   expect(await violations(page)).toEqual([]);
 
