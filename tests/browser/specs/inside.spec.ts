@@ -116,6 +116,7 @@ test('the only member of a cluster leaves room for the store, and keeps its log 
   const etcd = await view(page);
   await expect(etcd.getByRole('table', { name: 'Keys' }).getByText(/^(written|deleted)$/).first()).toBeInViewport();
   await etcd.getByRole('button', { name: 'etcd controlplane', exact: true }).click();
+  await expect(page.getByRole('region', { name: 'etcd controlplane details' })).toBeVisible();
   await site.act('etcd controlplane', 'Stop');
   await etcd.getByRole('button', { name: 'Raft log' }).click();
   await expect(etcd.getByRole('cell', { name: 'on its disk' }).first()).toBeInViewport();

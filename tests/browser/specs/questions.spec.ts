@@ -5,7 +5,7 @@ import { button, excess, expect, test, violations } from '../support/site';
 const picture = (page: Page) => page.getByRole('group', { name: 'The picture', exact: true });
 const part = (page: Page, name: string) => picture(page).getByRole('button', { name: new RegExp(`^${name}`) });
 const bar = (page: Page) => page.getByRole('region', { name: 'Your task' });
-const status = (page: Page) => bar(page).getByRole('status');
+const status = (page: Page) => bar(page).getByRole('status').and(page.locator('.task-reply'));
 const SLOW = { timeout: 60_000 };
 
 test('a diagram is built by keyboard, and a wrong arrow is explained by the real calls', { tag: '@gate' }, async ({ page }) => {

@@ -88,6 +88,8 @@ test('of many scenes, one has a worker, and the others keep what you did', async
   const [first, last] = [scenes.first(), scenes.last()];
   expect(await scenes.count()).toBeGreaterThanOrEqual(8);
 
+  // After typing, the step below keeps the panes while it is in view, unless you press the scene.
+  await first.locator('figcaption').click();
   await show(first);
   await first.locator('.scene-live .scene-controls button').first().click();
   await expect(commands(page)).toContainText('scaled', SLOW);
@@ -170,9 +172,10 @@ test('a goal keeps its tick, Enter gives the panes back, and a cluster of etcd c
   await scene.getByRole('button', { name: 'Crash the server' }).click();
   await expect(bar(page)).toHaveAttribute('data-state', 'done', SLOW);
   await expect(bar(page)).toBeInViewport({ ratio: 1 });
+  await expect(scene.locator('.scene-result')).toBeInViewport();
   await prompt(page).press('Enter');
   await expect(site.input).toBeFocused();
-  await expect(scene.locator('.scene-result')).toBeInViewport();
+  await expect(scene.locator('+ *')).toBeInViewport();
 
   await page.reload();
   await expect(bar(page)).toContainText('You reached this goal earlier.', SLOW);
