@@ -4,6 +4,7 @@ use anyhow::{Context, Error, Result};
 use calendar::micros::SECOND;
 use lesson::drill::{Deck, Staging};
 use lesson::folder::Content;
+use lesson::spotlight::Spotlight;
 use page::kept::lab::Goal;
 use protocol::decisions::{COMPONENTS, Target};
 use protocol::objects::Packed;
@@ -147,6 +148,7 @@ impl Cluster {
                 worker.send(&ToWorld::Insides(Packed::of(&insides.to_vec())))?;
             }
             self.open_page(worker)?;
+            show_drawing(worker, &note.spotlight)?;
 
             do_steps(worker, note, FIRST_STEPS)?;
             if self == Self::Etcd {
@@ -161,6 +163,7 @@ impl Cluster {
             Goal { items: vec![lab.title.clone()], check: lab.check.clone() }.keep_in(&mut setup);
             worker.start(Session::of_lab(seed, setup).with_alias_k())?;
             self.open_page(worker)?;
+            show_drawing(worker, &lab.spotlight())?;
 
             worker.run_all(self.first_commands())?;
             worker.send(&ToWorld::Check { id: 1, script: lab.check.clone() })?;
@@ -215,8 +218,15 @@ fn do_steps(worker: &mut Worker, note: &lesson::Note, count: usize) -> Result<()
 
 /// What the page asks for while it shows the diagram, even before the world is ready.
 fn show_diagram() -> ToWorld {
-    let objects = page::cluster::diagram_query(&lesson::spotlight::Spotlight::default());
+    let objects = page::cluster::diagram_query(&Spotlight::default());
     ToWorld::Subscribe(Subscription::Objects(objects))
+}
+
+/// What the page asks of a ready world, if a lesson has chosen a drawing as its picture.
+fn show_drawing(worker: &mut Worker, spotlight: &Spotlight) -> Result<()> {
+    let Some(query) = page::mechanism::query(spotlight) else { return Ok(()) };
+    worker.send(&ToWorld::Mechanism(Packed::of(&query)))?;
+    worker.pass(1_000)
 }
 
 fn first_drills(worker: &mut Worker, content: &Content, deck: &Deck, seed: u64) -> Result<()> {
@@ -281,7 +291,7 @@ fn store_beside_diagram(worker: &mut Worker, seed: u64) -> Result<()> {
     open_front_page(worker, seed)?;
     worker.run_all(&GREETING[..1])?;
 
-    let objects = page::cluster::diagram_query(&lesson::spotlight::Spotlight::default());
+    let objects = page::cluster::diagram_query(&Spotlight::default());
     worker.send(&ToWorld::Subscribe(Subscription::ObjectsAndKeys(objects, KeysQuery::default())))?;
     let later = ["type etcdctl", "etcdctl get / --prefix --keys-only", "kubectl create deployment shop --image=nginx"];
     for command in GREETING.into_iter().chain(later) {
