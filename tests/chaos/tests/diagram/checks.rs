@@ -172,6 +172,9 @@ fn holds_for_pod(sentence: &str, pod: &Object, truth: &Truth) -> bool {
     let is_unplaced = pod.text("/spec/nodeName").is_empty();
     match sentence {
         "liveness probe fails" | "restarted: liveness probe failed" => truth.has_event(pod, "failed liveness probe"),
+        "its node rebooted" | "restarted: node rebooted" => {
+            last_end["reason"] == "Unknown" && last_end["exitCode"] == 255
+        }
         "readiness probe fails" => container["ready"] == false && truth.has_event(pod, "Readiness probe failed"),
         "readiness probe has not passed yet" => container["ready"] == false,
         "image not found" => pod.text("/spec/containers/0/image").ends_with("no-such-tag"),
