@@ -20,7 +20,7 @@ static OF_NODES: [Flag; 1] = [Flag::switch("show-capacity", "show what nodes hav
 static OF_PODS: [Flag; 4] = [
     Flag::switch("all-namespaces", "use all namespaces").short('A'),
     Flag::switch("containers", "show each container"),
-    Flag::text("field-selector", "field selector"),
+    Flag::text("field-selector", "field selector").unsupported(),
     Flag::switch("sum", "show the sum of all"),
 ];
 
