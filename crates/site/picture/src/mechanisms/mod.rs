@@ -67,6 +67,6 @@ fn absence(film: &Film, period: &Period) -> &'static str {
     match film.query.mechanism {
         Mechanism::Reach => "There is no pod with an address of its own to connect to.",
         Mechanism::Access(_) => "The identity appears here once the API server knows it.",
-        _ => "There is no such pod now.",
+        _ => "While the pod exists, it appears here.",
     }
 }
