@@ -186,8 +186,13 @@ fn transaction_words(request: &TxnRequest, outcome: Option<&Outcome>) -> String 
 fn op_words(op: &Op, outcome: Option<&Outcome>) -> String {
     match op {
         Op::Put(r) => format!("put {}", r.key.to_lossy()),
-        Op::DeleteRange(r) if r.range_end.is_empty() => format!("delete {}", r.key.to_lossy()),
-        Op::DeleteRange(r) => format!("delete from {} to {}", r.key.to_lossy(), r.range_end.to_lossy()),
+        // A zero byte stands for an open end of the range.
+        Op::DeleteRange(r) => match (&r.key[..], &r.range_end[..]) {
+            (_, []) => format!("delete {}", r.key.to_lossy()),
+            ([0], [0]) => "delete all keys".to_owned(),
+            (_, [0]) => format!("delete from {} onward", r.key.to_lossy()),
+            _ => format!("delete from {} to {}", r.key.to_lossy(), r.range_end.to_lossy()),
+        },
         Op::Txn(r) => transaction_words(r, outcome),
         Op::Compact(r) => format!("compact up to revision {}", r.revision),
         Op::LeaseGrant(r) => format!("grant lease {:x} for {} s", r.id, r.ttl),

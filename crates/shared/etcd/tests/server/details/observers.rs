@@ -35,6 +35,18 @@ fn the_view_describes_the_entries_of_the_log() {
 }
 
 #[test]
+fn the_view_has_words_for_the_open_ends_of_a_range() {
+    let mut cluster = cluster(1, 1);
+    for (key, expected) in [("a", "delete from a onward"), ("\0", "delete all keys")] {
+        let request = DeleteRangeRequest { key: key.into(), range_end: "\0".into(), prev_kv: false };
+        cluster.call(0, Request::from(request)).expect("the member runs");
+
+        let view = cluster.server(0).view();
+        assert_eq!(view.entries.last().map(|entry| entry.words.as_str()), Some(expected));
+    }
+}
+
+#[test]
 fn a_local_cluster_has_the_names_and_ports_of_a_procfile() {
     let cluster = cluster(3, 1);
     let members = cluster.server(0).view().members;
