@@ -32,7 +32,7 @@ pub(super) fn steps(cluster: &Cluster, command: &CommandView) -> Vec<Step> {
     let program = program(&command.text);
     let (steps, completed, peers) = (Vec::new(), Vec::new(), Vec::new());
     let mut builder =
-        StoryBuilder { cluster, program, steps, completed, peers, began: 0, answers: 0, entry: 0, term: 0 };
+        StoryBuilder { cluster, program, steps, completed, peers, began: 0, voters: 0, entry: 0, term: 0 };
     for record in cluster.sim.trace().since(EventId(0)).filter(|record| record.cause.root == command.id) {
         builder.take(record);
     }
@@ -49,8 +49,8 @@ struct StoryBuilder<'a> {
     peers: Vec<&'a Member>,
     /// The time at which the latest step has begun.
     began: u64,
-    /// How many members have acknowledged to the leader that they stored the entry.
-    answers: usize,
+    /// How many members had a vote when the leader logged the entry.
+    voters: usize,
     /// The entry, and the term of an election.
     entry: u64,
     term: u64,
@@ -70,14 +70,9 @@ impl StoryBuilder<'_> {
                     step.add_message(self.cluster, record);
                 }
             }
-            Kind::Delivered { sent, .. } => {
-                let answer = self.cluster.sim.trace().get(*sent).is_some_and(|sent| {
-                    let Kind::Sent { msg, .. } = &sent.kind else { return false };
-                    matches!(&**msg, Msg::Etcd(EtcdMsg::Peer(peer)) if peer.message.kind == MessageKind::AppResp)
-                });
-                self.answers += usize::from(answer);
-            }
-            Kind::Note(Note::Etcd(EtcdNote::Appended { last, .. })) if !self.completed.contains(&Phase::Logged) => {
+            Kind::Note(Note::Etcd(EtcdNote::Appended { last, voters, .. }))
+                if !self.completed.contains(&Phase::Logged) =>
+            {
                 self.peers = self.cluster.peers_of(here);
                 let (name, others) = (self.name(here), self.others(here));
                 if self.completed.contains(&Phase::Voting) {
@@ -90,9 +85,10 @@ impl StoryBuilder<'_> {
                     format!("The leader, {name}, adds entry {last} to its log and sends it to {}", list(&others))
                 };
                 self.entry = *last;
+                self.voters = *voters;
                 self.begin_step(Phase::Logged, &words, &[name], at);
             }
-            Kind::Note(Note::Etcd(EtcdNote::Committed { .. })) => self.commit(at),
+            Kind::Note(Note::Etcd(EtcdNote::Committed { index })) => self.commit(*index, at),
             _ => {}
         }
         if let Some(step) = self.steps.last_mut() {
@@ -100,11 +96,10 @@ impl StoryBuilder<'_> {
         }
     }
 
-    /// Adds the step in which a majority has stored the entry.
-    fn commit(&mut self, at: u64) {
-        let (all, stored) = (self.peers.len(), self.answers + 1);
+    /// Adds the step in which a majority has stored the entry, once the commit index has reached it.
+    fn commit(&mut self, index: u64, at: u64) {
         let is_pending = self.completed.contains(&Phase::Logged) && !self.completed.contains(&Phase::Stored);
-        if all == 1 || stored <= all / 2 || !is_pending {
+        if self.voters == 1 || index < self.entry || !is_pending {
             return;
         }
 
@@ -115,8 +110,9 @@ impl StoryBuilder<'_> {
             answers.extend(before.wire.extract_if(.., |message| message.kind == WireKind::AppendAnswer));
         }
 
-        let stored = sentence(&number(stored.min(all)));
-        let words = format!("{stored} of {} members have confirmed entry {}: it is committed", number(all), self.entry);
+        let (majority, all) = (sentence(&number(self.voters / 2 + 1)), number(self.voters));
+        let members = if self.voters < self.peers.len() { "voting members" } else { "members" };
+        let words = format!("{majority} of {all} {members} have confirmed entry {}: it is committed", self.entry);
         let everybody = self.peers.iter().map(|member| member.name.clone());
         self.begin_step(Phase::Stored, &words, &everybody.collect::<Vec<_>>(), at);
         if let Some(step) = self.steps.last_mut() {
@@ -129,12 +125,14 @@ impl StoryBuilder<'_> {
         match msg {
             Msg::Net(Message::Call { request, .. }) if is_learner(self.cluster, from) => {
                 // A new request starts with the first phase.
-                (self.completed, self.answers) = (Vec::new(), 0);
+                self.completed.clear();
                 let words = format!("{} asks {receiver} {}", self.program, describe_request(request));
                 self.begin_step(Phase::Asked, &words, &[LEARNER_NAME.to_owned(), receiver], at);
             }
             Msg::Net(Message::Reply { result, .. }) if is_learner(self.cluster, to) => {
-                self.commit(at);
+                if result.is_ok() {
+                    self.commit(self.entry, at);
+                }
                 let words = match result {
                     Ok(_) => format!("{sender} answers {}", self.program),
                     Err(status) => format!("{sender} refuses: {}", status.message),
@@ -151,7 +149,7 @@ impl StoryBuilder<'_> {
             }
             Msg::Etcd(EtcdMsg::Peer(peer)) => match peer.message.kind {
                 // The leader sends its commit index to the other members.
-                MessageKind::App if peer.message.entries.is_empty() => self.commit(at),
+                MessageKind::App if peer.message.entries.is_empty() => self.commit(peer.message.commit, at),
                 MessageKind::Prop => {
                     let words = format!("Only the leader can write, so {sender} passes the request on to {receiver}");
                     self.begin_step(Phase::PassedOn, &words, &[sender, receiver], at);
@@ -202,7 +200,7 @@ impl StoryBuilder<'_> {
     /// command.
     fn end(mut self) -> Vec<Step> {
         let open = self.completed.contains(&Phase::Logged) && !self.completed.contains(&Phase::Answered);
-        if open && !self.completed.contains(&Phase::Stored) && self.peers.len() > 1 {
+        if open && !self.completed.contains(&Phase::Stored) && self.voters > 1 {
             let until = self.steps.last().map_or(0, |step| step.until);
             let caption = "No majority has stored the entry, so it is not committed, and the request waits".to_owned();
             self.steps.push(Step { caption, until, ..Step::default() });

@@ -28,7 +28,7 @@ pub(super) fn at(cluster: &Cluster, times: &[u64]) -> Vec<Vec<MemberView>> {
         let change = match &record.kind {
             Kind::Note(Note::Etcd(note)) => match note {
                 EtcdNote::Became { role, term } => Change::Role(role_of(*role), *term),
-                EtcdNote::Appended { first, last } => Change::Log(*first, *last),
+                EtcdNote::Appended { first, last, .. } => Change::Log(*first, *last),
                 EtcdNote::Committed { index } => Change::Commit(*index),
                 EtcdNote::Applied { index, revision } => Change::Applied(*index, *revision),
                 _ => continue,

@@ -1,7 +1,7 @@
 //! The story of a command: a few steps with captions, derived from the causes in the trace.
 
 use crate::stored::Page;
-use protocol::{FromWorld, KubernetesNews, Nodes, STEPS_MAX, Session, Setup, Story, ToWorld};
+use protocol::{Fault, FromWorld, Input, KubernetesNews, Nodes, STEPS_MAX, Session, Setup, Story, ToWorld};
 use std::collections::BTreeMap;
 
 /// Runs a command, waits until the cluster is idle, and requests the story.
@@ -122,4 +122,35 @@ fn a_server_of_another_etcd_cluster_has_no_part_in_the_story() {
             "etcd-0 answers etcdctl",
         ],
     );
+}
+
+#[test]
+fn a_learner_gets_the_entry_but_only_voters_make_the_majority() {
+    let mut page = Page::open(Session::fresh(5, Setup::Etcd { members: 3 }));
+    page.wait(10_000_000);
+    page.run("etcdctl member add etcd-3 --learner --peer-urls=http://127.0.0.1:42380 | grep ^ETCD > settings");
+    page.run(
+        "(set -a; . ./settings; etcd --listen-client-urls http://127.0.0.1:42379 \
+         --advertise-client-urls http://127.0.0.1:42379 --listen-peer-urls http://127.0.0.1:42380 2> log) &",
+    );
+    page.wait(5_000_000);
+
+    check(
+        &mut page,
+        "etcdctl put greeting hello",
+        &[
+            "etcdctl asks etcd-0 to store the key greeting",
+            "The leader, etcd-0, adds entry 11 to its log and sends it to etcd-1, etcd-2 and etcd-3",
+            "Two of three voting members have confirmed entry 11: it is committed",
+            "etcd-0 answers etcdctl",
+        ],
+    );
+
+    for name in ["etcd-1", "etcd-2"] {
+        let kill = Input::Fault { component: name.into(), fault: Fault::Kill };
+        page.driver.handle(ToWorld::Input(kill), &mut Vec::new());
+    }
+    let story = story(&mut page, "etcdctl put greeting again").expect("the write reaches the leader");
+    let last = story.steps.last().expect("a story has steps");
+    assert_eq!(last.caption, "No majority has stored the entry, so it is not committed, and the request waits");
 }

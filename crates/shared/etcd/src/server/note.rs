@@ -38,6 +38,8 @@ pub enum Note {
         first: u64,
         /// The index of the last entry.
         last: u64,
+        /// The number of voting members, of which a majority has to store the entries.
+        voters: usize,
     },
     /// The member advanced its commit index.
     Committed {
@@ -98,7 +100,7 @@ impl Payload for Note {
             Note::Voted { candidate, term, pre, granted } => {
                 [3, *candidate, *term, u64::from(*pre), u64::from(*granted)]
             }
-            Note::Appended { first, last } => [4, *first, *last, 0, 0],
+            Note::Appended { first, last, .. } => [4, *first, *last, 0, 0],
             Note::Committed { index } => [5, *index, 0, 0, 0],
             Note::Applied { index, revision } => [6, *index, revision.cast_unsigned(), 0, 0],
             Note::ReadConfirmed { index } => [7, *index, 0, 0, 0],
@@ -140,8 +142,8 @@ impl fmt::Display for Note {
                 if *granted { "gave" } else { "refused" },
                 if *pre { "a pre-vote" } else { "its vote" },
             ),
-            Note::Appended { first, last } if first == last => write!(f, "appended entry {first}"),
-            Note::Appended { first, last } => write!(f, "appended entries {first} to {last}"),
+            Note::Appended { first, last, .. } if first == last => write!(f, "appended entry {first}"),
+            Note::Appended { first, last, .. } => write!(f, "appended entries {first} to {last}"),
             Note::Committed { index } => write!(f, "committed up to {index}"),
             Note::Applied { index, revision } => write!(f, "applied up to {index}: revision {revision}"),
             Note::ReadConfirmed { index } => write!(f, "read index {index} confirmed"),

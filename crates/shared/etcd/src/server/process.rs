@@ -397,7 +397,7 @@ impl Process {
         }
         self.read_states(&ready.read_states, out);
         if let (Some(first), Some(last)) = (ready.entries.first(), ready.entries.last()) {
-            out.note(Note::Appended { first: first.index, last: last.index });
+            out.note(Note::Appended { first: first.index, last: last.index, voters: self.members.voters().count() });
         }
         let image = ready.snapshot.as_ref().and_then(|snapshot| self.install(snapshot, out));
         if self.ended.is_some() {

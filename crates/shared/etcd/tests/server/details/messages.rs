@@ -184,7 +184,7 @@ fn every_message_has_a_label_and_a_kind() {
     for (msg, label, kind) in cases {
         assert_eq!((msg.to_string().as_str(), msg.kind()), (label, kind));
     }
-    assert_eq!(Note::Appended { first: 3, last: 5 }.to_string(), "appended entries 3 to 5");
+    assert_eq!(Note::Appended { first: 3, last: 5, voters: 3 }.to_string(), "appended entries 3 to 5");
 }
 
 #[test]
