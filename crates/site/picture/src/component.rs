@@ -100,10 +100,12 @@ pub fn target_of(part: &Part) -> Option<Target> {
 
 /// The ids under which to look for the description of a part, in order: its own, then that of its kind.
 pub fn content_ids(part: &Part, has_kubernetes: bool) -> [&str; 2] {
+    // The section on etcd itself is about its job in Kubernetes.
+    let any_member = if has_kubernetes { ETCD } else { "etcd-0" };
     let id = match part {
         // Other names of members may be those of something else.
-        Part::Member(name) if name.starts_with(ETCD) => return [name, ETCD],
-        Part::Member(_) => ETCD,
+        Part::Member(name) if name.starts_with(ETCD) => return [name, any_member],
+        Part::Member(_) => return [any_member, ETCD],
         Part::Learner if !has_kubernetes => "machine",
         Part::Learner | Part::Kubectl => "kubectl",
         Part::Balancer => "load-balancer",
@@ -217,6 +219,9 @@ mod tests {
 
         let index = content.index();
         assert_eq!(note_of(&Part::Learner, false).as_deref(), Some("etcdctl"));
+        for name in ["etcd-a", "default"] {
+            assert_eq!(note_of(&Part::Member(name.into()), false).as_deref(), Some("quorum-and-raft"));
+        }
         for (from, note) in &parts {
             assert_eq!(note_of(from, true).as_deref(), Some(*note), "{from}");
             assert!(index.note(note).is_some(), "{note}");
