@@ -48,6 +48,7 @@ pub fn main(otherwise: fn(&[String]) -> Result<ExitCode, String>) -> ExitCode {
 
 fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String>) -> Result<ExitCode, String> {
     let Some((command, rest)) = words.split_first() else { return otherwise(words) };
+    let asks_for_help = rest.iter().any(|word| word == "--help" || word == "-h");
     let outcome = match command.as_str() {
         "run" => return run::run(rest),
         "check" => return check::run(rest),
@@ -55,6 +56,8 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
         "up" => return up::run(rest),
         "fault" | "skip" | "save" => up::order(command, rest),
         "serve" => serve::run(rest),
+        // The commands for authors have no help of their own.
+        _ if asks_for_help => output::print(help::USAGE).map(drop),
         "conformance" => conformance::command(rest),
         "labs" => labs::run(rest),
         "incidents" => labs::incidents::run(rest),

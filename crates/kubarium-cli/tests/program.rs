@@ -131,6 +131,13 @@ fn piped_line_is_answered_before_the_next_one_is_written() {
 }
 
 #[test]
+fn the_commands_for_authors_print_their_help() {
+    for command in ["labs", "incidents", "drills", "runs", "answer", "conformance", "bench"] {
+        check(PROGRAM, &format!("{command} --help"), "", (0, &format!("\n  {command} "), ""));
+    }
+}
+
+#[test]
 fn invalid_arguments_are_rejected_with_a_reason_and_exit_code_2() {
     check(PROGRAM, "--version", "", (0, concat!("kubarium ", env!("CARGO_PKG_VERSION")), ""));
     check(PROGRAM, "--help", "", (0, "usage: kubarium", ""));
