@@ -22,6 +22,7 @@ pub fn snapshot(world: PracticeFacet) -> Snapshot {
         session_id: entry.id,
         now,
         can_type: phase == Phase::Ready && world.prompt.with_untracked(Option::is_some),
+        commands_ended: world.prompt.read_untracked().as_ref().map_or(0, |prompt| prompt.ended),
         phase,
         is_touched: world.is_touched(),
         is_foreign: entry.origin == Origin::Opened,

@@ -23,6 +23,8 @@ pub struct Snapshot {
     pub now: u64,
     /// Whether the console has a prompt.
     pub can_type: bool,
+    /// The number of commands that have ended in its terminal.
+    pub commands_ended: u32,
     /// Whether the session has inputs.
     pub is_touched: bool,
     /// Whether the session is from a link or a file, which may contain the solution.

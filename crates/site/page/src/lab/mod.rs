@@ -125,6 +125,9 @@ struct Attempt {
     asked_at: Option<u64>,
     /// Whether nothing has changed since the last check was requested.
     is_current: bool,
+    /// Whether a command has ended since then. The learner waits for its verdict, so that check has no pause.
+    is_due: bool,
+    commands_ended: Option<u32>,
     /// Whether the learner has ever pressed Check, after which the feedback follows every check.
     wants_feedback: bool,
     /// The length of the log when Check has failed, until the learner does something.
@@ -268,7 +271,7 @@ impl Lab {
             }
             Event::Open if self.status == Status::Closed => effects.push(Effect::Open),
             Event::GoalChanged { item_count } => self.item_count = item_count,
-            Event::ClusterChanged => self.attempt.is_current = false,
+            Event::ClusterChanged => self.note_change(cluster),
             Event::Timer => {
                 self.has_timer = false;
                 if self.needs_check() {
@@ -309,11 +312,21 @@ impl Lab {
             effects.push(Effect::RecordProgress { is_solved: false });
         }
 
-        if self.needs_check() && !self.has_timer {
+        if self.needs_check() && self.attempt.is_due {
+            self.check(now, &mut effects);
+            // Its late effects, such as the output of a background job, get the usual check.
+            self.attempt.is_current = false;
+        } else if self.needs_check() && !self.has_timer {
             self.has_timer = true;
             effects.push(Effect::SetTimer((self.check_duration * PAUSE_FACTOR).clamp(PAUSE_MIN, PAUSE_MAX)));
         }
         effects
+    }
+
+    fn note_change(&mut self, cluster: &Snapshot) {
+        let before = self.attempt.commands_ended.replace(cluster.commands_ended);
+        self.attempt.is_due |= before.is_some_and(|count| count != cluster.commands_ended);
+        self.attempt.is_current = false;
     }
 
     fn start_over(&mut self, cluster: &Snapshot, effects: &mut Vec<Effect>) {
@@ -337,6 +350,7 @@ impl Lab {
     fn check(&mut self, now: u64, effects: &mut Vec<Effect>) {
         self.attempt.asked_at = Some(now);
         self.attempt.is_current = true;
+        self.attempt.is_due = false;
         effects.push(Effect::Check);
     }
 

@@ -167,6 +167,20 @@ fn starting_over_asks_only_if_it_gives_up_work() {
 }
 
 #[test]
+fn a_command_that_has_ended_is_checked_without_a_pause() {
+    let after = |commands_ended| Snapshot { commands_ended, ..ready("lab") };
+    let mut page = Page::new(preparing("lab"));
+    page.switch_to(after(0));
+
+    assert_eq!(page.switch_to(after(1)), [Effect::Check]);
+    assert_eq!(page.switch_to(after(2)), [], "one check runs at a time");
+    assert_eq!(page.answer(missing("1 3")), [Effect::Check]);
+
+    assert_eq!(page.answer(missing("1")), []);
+    assert_eq!(page.send(Event::Timer), [Effect::Check], "a command can have late effects");
+}
+
+#[test]
 fn automatic_checks_come_one_at_a_time_and_leave_time_for_the_cluster() {
     let mut page = Page::new(preparing("lab"));
     assert_eq!(page.switch_to(ready("lab")), [STARTED, Effect::SetTimer(1_000)]);

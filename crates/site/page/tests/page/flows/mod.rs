@@ -28,6 +28,7 @@ fn ready(exercise: &str) -> Snapshot {
         phase: Phase::Ready,
         now: 0,
         can_type: true,
+        commands_ended: 0,
         is_touched: true,
         is_foreign: false,
         is_elsewhere: false,
