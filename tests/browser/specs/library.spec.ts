@@ -103,7 +103,8 @@ test('without locks, an idle tab replaces nothing, and two tabs that type keep a
   await written(page);
   await idle.page.goto('about:blank');
   await other.outputOf('etcdctl put mine other');
-  await reconnect.evaluate((restore) => restore());
+  // A command dismisses the notice, so no write may succeed before its Enter.
+  await reconnect.evaluate((restore) => addEventListener('keydown', restore, { capture: true, once: true }));
   await other.answers();
   await expect(about(other.page)).toContainText('Both are kept');
   for (const [tab, value] of [[site, 'second'], [other, 'other']] as const) {
