@@ -243,6 +243,13 @@ impl<T: Theater> Director<T> {
             spare => format!("{} of {all} members are a majority, and {spare} more could fail.", all - 1),
         };
         self.say(at, "Writes work again", text, Vec::new());
+
+        self.read().await?;
+        self.revive().await?;
+        ensure(are_in_sync(&self.theater.members()), "The old leader has not caught up.")?;
+        let text =
+            format!("You start {} again, and it copies the entries that it has missed. No key is lost.", old.name);
+        self.say(self.now(), "The old leader returns", text, vec![old.part()]);
         Ok(())
     }
 

@@ -225,7 +225,7 @@ fn a_cluster_survives_a_control_plane_node_without_power() {
     assert_eq!(connected(), 3);
 }
 
-/// Each story also proves the repair of the one before it, and the second pass begins in a restored cluster.
+/// Each story leaves the default endpoint running, and the second pass begins in a restored cluster.
 #[test]
 fn the_stories_of_etcd_are_told_and_keep_your_keys() {
     let stories = [
@@ -246,7 +246,7 @@ fn the_stories_of_etcd_are_told_and_keep_your_keys() {
         for (story, claim, value) in stories.repeat(2) {
             let told = page.tell(Breakage::Etcd(story));
             assert!(told.contains(claim), "{release:?}: {told}");
-            let keys = etcdctl("get '' --prefix --endpoints 127.0.0.1:2379,127.0.0.1:22379");
+            let keys = etcdctl("get '' --prefix");
             assert!(keys.contains(&format!("mine\nprecious\nstory\n{value}\n")), "{release:?}: {told}{keys}");
         }
         assert_eq!(etcdctl("endpoint health --cluster").matches("is healthy").count(), usize::from(members));

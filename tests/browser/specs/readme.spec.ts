@@ -1,0 +1,29 @@
+// The README's three things to try, in a row and in one profile, and the step after each.
+import { player, playToEnd } from '../support/player';
+import { button, door, expect, test } from '../support/site';
+
+test("the README's three things work, and a command confirms each", { tag: '@gate' }, async ({ site, page }) => {
+  test.slow();
+  await site.open('./');
+  await page.getByRole('button', { name: /^Pull a node's plug/ }).click();
+  await expect(page.locator('.poster')).toBeHidden({ timeout: 120_000 });
+  expect(await playToEnd(player(page, "Pull a node's plug"))).toContain('requests failed');
+  expect(await site.outputOf('kubectl get nodes | grep -c NotReady; kubectl get pods | grep -c Running')).toEqual(['1', '3']);
+
+  await site.run('kubectl run db --image=redis');
+  expect(await site.outputOf('kubectl wait --for=condition=Ready pod/db', 60_000)).toEqual(['pod/db condition met']);
+  await page.getByRole('button', { name: /^Follow: kubectl run db/ }).click();
+  expect(await playToEnd(player(page, /^Follow kubectl run db/))).toMatch(/etcd.*scheduler.*kubelet/s);
+
+  await door(page, 'etcdctl').click();
+  await expect(site.component('etcd-2')).toBeVisible();
+  expect(await site.outputOf('etcdctl put color blue')).toEqual(['OK']);
+  await page.getByRole('button', { name: /^Kill the leader/ }).click();
+  expect(await playToEnd(player(page, 'Kill the leader'))).toMatch(/wins the election.*The old leader returns/s);
+  expect(await site.outputOf('etcdctl get color')).toEqual(['color', 'blue']);
+
+  await site.component('etcd-2').click();
+  await expect(button(page, 'Kill')).toBeInViewport({ ratio: 1 });
+  await button(page, 'Kill').click();
+  await expect.poll(() => site.saysOf('etcd-2')).toContain('stopped');
+});
