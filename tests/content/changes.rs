@@ -70,9 +70,11 @@ fn without_picture(lab: &str) -> String {
 }
 
 fn files(content: &Path, path: &str) -> Vec<String> {
-    let Ok(entries) = fs::read_dir(content.join(path)) else { return vec![path.to_owned()] };
+    if !content.join(path).is_dir() {
+        return vec![path.to_owned()];
+    }
 
-    let mut names: Vec<_> = entries.map(|entry| entry.expect(path).file_name()).collect();
-    names.sort();
-    names.iter().flat_map(|name| files(content, &format!("{path}/{}", name.display()))).collect()
+    let entries = sample::entries(content.join(path));
+    let names = entries.iter().filter_map(|entry| entry.file_name());
+    names.flat_map(|name| files(content, &format!("{path}/{}", name.display()))).collect()
 }

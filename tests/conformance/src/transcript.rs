@@ -34,6 +34,9 @@ pub fn files() -> io::Result<Vec<File>> {
     for (folder, kind) in [("etcd", Kind::Etcd), ("kubernetes", Kind::Kubernetes), ("machines", Kind::Machines)] {
         for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("transcripts").join(folder))? {
             let path = entry?.path();
+            if path.file_name().is_some_and(|name| name.to_string_lossy().starts_with('.')) {
+                continue;
+            }
             let name = format!("{folder}::{}", path.file_stem().unwrap_or_default().display());
             files.push(File { name, kind, path });
         }

@@ -19,8 +19,7 @@ fn files(folder: &str) -> Vec<Vec<u8>> {
     let mut waiting = vec![root().join(folder)];
     while let Some(path) = waiting.pop() {
         if path.is_dir() {
-            let entries = fs::read_dir(&path).expect("a folder of the project");
-            waiting.extend(entries.filter_map(|entry| Some(entry.ok()?.path())));
+            waiting.extend(sample::entries(&path));
         } else {
             found.push(path);
         }

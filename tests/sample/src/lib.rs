@@ -13,6 +13,7 @@
 
 use std::env;
 use std::ops::Range;
+use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 /// The seed of every run that does not ask for another one.
@@ -85,6 +86,24 @@ pub fn one_in(step: usize) -> impl Fn(usize) -> bool {
 /// Like [`one_in`], without printing anything.
 pub fn is_sampled(position: usize, step: usize, seed: u64) -> bool {
     is_all() || position % step == seed as usize % step
+}
+
+/// What a folder of cases contains, in order, without the hidden files that file managers and editors leave there.
+///
+/// # Panics
+/// If the folder cannot be read.
+pub fn entries(folder: impl AsRef<Path>) -> Vec<PathBuf> {
+    let folder = folder.as_ref();
+    let listing = folder.read_dir().unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+
+    let mut paths = Vec::new();
+    for entry in listing.map(|entry| entry.expect("the folder is readable")) {
+        if !entry.file_name().to_string_lossy().starts_with('.') {
+            paths.push(entry.path());
+        }
+    }
+    paths.sort();
+    paths
 }
 
 #[cfg(test)]

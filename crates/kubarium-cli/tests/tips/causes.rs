@@ -131,8 +131,8 @@ fn every_note_of_a_rule_exists() {
     let mut links = 0;
 
     while let Some(path) = paths.pop() {
-        if let Ok(entries) = std::fs::read_dir(&path) {
-            paths.extend(entries.map(|entry| entry.expect("an entry").path()));
+        if path.is_dir() {
+            paths.extend(sample::entries(&path));
             continue;
         }
         let source = std::fs::read_to_string(&path).expect("a source file");

@@ -60,8 +60,8 @@ fn questions_and_traps_only_lead_to_notes_that_exist() {
     let read = |path: &str| std::fs::read_to_string(format!("{SOURCE}/{path}")).expect("the file exists");
 
     let tasks = read("questions/tasks.txt");
-    let traps = std::fs::read_dir(format!("{SOURCE}/traps")).unwrap();
-    let traps: String = traps.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
+    let traps = sample::entries(format!("{SOURCE}/traps"));
+    let traps: String = traps.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();
 
     let of_tasks = tasks.lines().filter_map(|line| line.rsplit(" | ").next());
     let of_traps = traps.split(".see(\"").skip(1).filter_map(|rest| rest.split('"').next());

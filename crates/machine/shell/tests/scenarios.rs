@@ -99,10 +99,7 @@ fn check(path: &Path) -> Result<(), Failed> {
 }
 
 fn main() {
-    let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios"));
-    let files = files.expect("the scenarios are part of the project");
-    let mut paths: Vec<_> = files.map(|file| file.expect("the folder is readable").path()).collect();
-    paths.sort();
+    let paths = sample::entries(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios"));
     let trials = paths.into_iter().map(|path| {
         let name = path.file_stem().unwrap_or_default().display().to_string();
         Trial::test(name, move || check(&path))

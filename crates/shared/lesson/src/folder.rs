@@ -431,6 +431,9 @@ fn list(root: &Path, folder: &str, out: &mut Vec<String>, depth: u32) {
     let Ok(entries) = fs::read_dir(root.join(folder)) else { return };
     for entry in entries.flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
+        if name.starts_with('.') {
+            continue;
+        }
         let path = format!("{folder}/{name}");
         if entry.path().is_dir() && depth < 3 {
             list(root, &path, out, depth + 1);

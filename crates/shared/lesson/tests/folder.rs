@@ -102,14 +102,14 @@ fn the_sections_of_an_overview_belong_to_headings() {
 fn save_again(from: &Path, to: &Path, ending: &str) {
     fs::create_dir_all(to).unwrap();
 
-    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
-        let copy = to.join(entry.file_name());
-        if entry.path().is_dir() {
-            save_again(&entry.path(), &copy, ending);
+    for path in sample::entries(from) {
+        let copy = to.join(path.file_name().unwrap());
+        if path.is_dir() {
+            save_again(&path, &copy, ending);
             continue;
         }
 
-        let mut text = fs::read_to_string(entry.path()).unwrap();
+        let mut text = fs::read_to_string(path).unwrap();
         if text.starts_with("---\n") {
             text.insert(3, ' ');
         }

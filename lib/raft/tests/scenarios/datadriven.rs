@@ -43,9 +43,7 @@ impl Case {
 
 /// Runs every file in `folder` and returns a report of all differences, if there are any.
 pub fn run_folder<H: FnMut(&Case) -> String>(folder: &Path, handler: impl Fn() -> H) -> Result<(), String> {
-    let mut files: Vec<_> =
-        fs::read_dir(folder).expect("a folder of scenarios").map(|entry| entry.expect("a file").path()).collect();
-    files.sort();
+    let files = sample::entries(folder);
     assert!(!files.is_empty(), "no scenarios in {}", folder.display());
     let mut report = String::new();
     let mut failed = 0;
@@ -74,8 +72,7 @@ fn run_text(text: &str, mut handler: impl FnMut(&Case) -> String) -> Option<(usi
 /// Replaces the expected output in each file of `folder` with the actual output. Nothing is checked: review the changes
 /// yourself.
 pub fn rewrite_folder<H: FnMut(&Case) -> String>(folder: &Path, handler: impl Fn() -> H) {
-    for file in fs::read_dir(folder).expect("a folder of scenarios") {
-        let file = file.expect("a file").path();
+    for file in sample::entries(folder) {
         let text = fs::read_to_string(&file).expect("a readable scenario");
         let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
         let mut handler = handler();
