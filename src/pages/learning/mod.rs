@@ -4,7 +4,7 @@
 //! folded away.
 
 mod choices;
-mod course;
+pub mod course;
 mod links;
 mod next_up;
 mod quiz;

@@ -8,7 +8,7 @@ use crate::link::{
 };
 use crate::views::share::FILE;
 use leptos::{html, prelude::*, task::spawn_local};
-use page::shelf::Item;
+use page::shelf::{Files, Item, count_clusters};
 use page::words::count;
 
 /// A sentence about what an action has done, which may be empty, or the end of one about why it has failed.
@@ -43,7 +43,7 @@ impl Shelf {
 
     /// Whether the tab shows this cluster, which therefore cannot be deleted.
     pub fn is_open(self, item: &Item) -> bool {
-        item.ids.contains(&self.world.entry().id)
+        item.ids().any(|id| id == self.world.entry().id)
     }
 
     pub fn is_selected(self, id: &str) -> bool {
@@ -111,45 +111,44 @@ impl Shelf {
     }
 
     pub async fn delete(self, items: Vec<Item>) -> Outcome {
-        for id in items.iter().flat_map(|item| &item.ids) {
+        for id in items.iter().flat_map(Item::ids) {
             self.world.deleted(id);
             store::get().delete(id).await?;
         }
 
         // There may now be room for what was refused.
         self.world.saved().await;
-        Ok(format!("Deleted {}. Your progress stays.", count(items.len() as u32, "cluster")))
+        Ok(format!("Deleted {}. Your progress stays.", count_clusters(&items)))
     }
 
     pub async fn rename(self, item: Item, name: String) -> Outcome {
-        for id in &item.ids {
+        for id in item.ids() {
             store::get().rename(id, name.clone()).await?;
             self.world.renamed(id, name.clone());
         }
-        Ok("The cluster is renamed.".to_owned())
+        Ok(format!("Renamed {}.", count_clusters(&[item])))
     }
 }
 
-pub async fn download_session(id: String) -> Outcome {
-    if let Some(draft) = store::get().session(&id).await? {
+/// Offers a single cluster as a session, and several as an export.
+pub async fn download_sessions(item: Item) -> Outcome {
+    let ids: Vec<&str> = item.ids().collect();
+    if let [only] = ids[..] {
+        let draft = store::get().session(only).await?.ok_or("another tab has deleted it")?;
         paint::download(FILE, &draft.to_text());
+        return Ok("The file has 1 cluster.".to_owned());
     }
-    Ok(String::new())
+
+    let lines = js_sys::Array::new();
+    let exported = store::get().export_sessions(&ids, &mut |line| _ = lines.push(&line.into())).await?;
+    paint::download_parts("kubarium-clusters.txt", &lines);
+    Ok(format!("The file has {}. Import brings them back.", count(exported, "cluster")))
 }
 
-/// Offers the files on the stored disks of a session, which needs no running world.
-pub async fn download_files(id: String) -> Outcome {
-    let Some(disks) = store::get().disks(&id).await? else {
-        return Ok(
-            "No files are stored for this cluster yet. They are stored while it is open, up to 48 MB.".to_owned()
-        );
-    };
-
-    let archive = disks.to_tar().ok_or("its stored files are damaged")?;
-    paint::download_parts("kubarium-files.tar", &js_sys::Array::of1(&js_sys::Uint8Array::from(archive.as_slice())));
-
-    let course = store::get().session(&id).await.ok().flatten().and_then(|draft| draft.course.ok());
-    let is_complete = course.is_some_and(|course| disks.header.is_complete(&course));
-    let gap = if is_complete { "" } else { " The work of the latest commands may be missing." };
-    Ok(format!("The archive has the files of each machine and volume.{gap}"))
+pub async fn download_files(item: Item) -> Outcome {
+    let Files { archive, report } = Files::of(&item, store::get()).await?;
+    if let Some(archive) = archive {
+        paint::download_parts("kubarium-files.tar", &js_sys::Array::of1(&js_sys::Uint8Array::from(archive.as_slice())));
+    }
+    Ok(report)
 }

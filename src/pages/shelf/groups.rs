@@ -5,13 +5,12 @@ use super::row::Row;
 use crate::views::hooks::Overridable;
 use leptos::prelude::*;
 use page::shelf::{self, Group, Item, Listing};
-use page::words::count;
 
 /// A group that can be folded. It shows nothing while it is empty.
 #[component]
 pub fn Section(shelf: Shelf, listing: Memo<Listing>, group: Group) -> impl IntoView {
     let items = Memo::new(move |_| listing.with(|listing| listing.of(group).cloned().collect::<Vec<_>>()));
-    let total = move || items.with(|items| shelf::total(items.iter()));
+    let total = move || items.with(|items| shelf::total(items));
     let is_open = move || !listing.with_untracked(|listing| listing.is_folded(group));
 
     let deletable = Memo::new(move |_| {
@@ -68,13 +67,13 @@ pub fn Selection(shelf: Shelf, listing: Memo<Listing>) -> impl IntoView {
         shelf.change(shelf.delete(items));
     };
 
-    let clusters = move || count(selected.read().len() as u32, "cluster");
+    let clusters = move || shelf::count_clusters(&selected.read());
     let sentence = move || match is_asking.get() {
         true if selected.read().iter().any(|item| item.awaits_score) => {
             format!("Delete {} with all files? You lose work that is not scored yet.", clusters())
         }
         true => format!("Delete {} with all files? Your progress stays.", clusters()),
-        false => format!("Selected: {}", shelf::total(selected.read().iter())),
+        false => format!("Selected: {}", shelf::total(&selected.read())),
     };
 
     view! {

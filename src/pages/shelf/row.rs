@@ -1,12 +1,13 @@
 //! A stored cluster in the list.
 
-use super::actions::{Shelf, download_files, download_session};
+use super::actions::{Shelf, download_files, download_sessions};
 use crate::base::dom;
 use crate::link::store::Origin;
+use crate::pages::learning::course::use_course;
 use crate::views::hooks::after;
 use js_sys::Date;
 use leptos::{html, prelude::*};
-use page::shelf::{Group, Item, size};
+use page::shelf::{Group, Item, StoredCluster, count_clusters, size};
 use wasm_bindgen::JsValue;
 use web_sys::SubmitEvent;
 
@@ -21,7 +22,8 @@ enum Mode {
 pub fn Row(shelf: Shelf, item: Item) -> impl IntoView {
     let facts = facts(&item);
     let is_open = shelf.is_open(&item);
-    let Item { entry, group, .. } = item.clone();
+    let Item { entry, group, clusters, .. } = item.clone();
+    let has_chapters = clusters.len() > 1;
     let item = StoredValue::new(item);
     let is_readable = entry.origin != Origin::Damaged;
     // In these groups, several clusters can have the same name.
@@ -98,9 +100,9 @@ pub fn Row(shelf: Shelf, item: Item) -> impl IntoView {
                 <div class="actions more" node_ref=actions>
                     <Show when=move || mode.get() == Mode::Showing>
                         <Action verb="Rename" name on:click=move |_| switch(Mode::Renaming) />
-                        <Action verb="Download" name on:click=move |_| shelf.run(download_session(id.get_value())) />
+                        <Action verb="Download" name on:click=move |_| shelf.run(download_sessions(item.get_value())) />
                         <Show when=move || is_readable>
-                            <Action verb="Save files" name on:click=move |_| shelf.run(download_files(id.get_value())) />
+                            <Action verb="Save files" name on:click=move |_| shelf.run(download_files(item.get_value())) />
                         </Show>
                         <Show when=move || !is_open>
                             <Action verb="Delete" name on:click=move |_| switch(Mode::Deleting) />
@@ -111,10 +113,53 @@ pub fn Row(shelf: Shelf, item: Item) -> impl IntoView {
                         <Action verb="Keep" name on:click=move |_| switch(Mode::Showing) />
                     </Show>
                     <Show when=move || mode.get() == Mode::Deleting>
+                        <p role="alert">{format!("Delete {} with all files?", count_clusters(&[item.get_value()]))}</p>
                         <Action verb="Keep" name on:click=move |_| switch(Mode::Showing) />
                         <Action verb="Yes, delete" name on:click=delete />
                     </Show>
                 </div>
+            </Show>
+            {has_chapters.then(|| view! { <Chapters shelf clusters /> })}
+        </li>
+    }
+}
+
+/// Unfolds to the clusters of a note in chapters.
+#[component]
+fn Chapters(shelf: Shelf, clusters: Vec<StoredCluster>) -> impl IntoView {
+    let summary = format!("{} clusters", clusters.len());
+    let course = use_course();
+    let rows = move || {
+        let course = course.get().flatten();
+        let syllabus = course.as_ref().map(|course| &course.syllabus);
+        let row =
+            |cluster: &StoredCluster| view! { <Chapter shelf title=cluster.title(syllabus) cluster=cluster.clone() /> };
+        clusters.iter().map(row).collect_view()
+    };
+
+    view! {
+        <details class="row-chapters">
+            <summary>{summary}</summary>
+            <ul><Transition>{rows}</Transition></ul>
+        </details>
+    }
+}
+
+#[component]
+fn Chapter(shelf: Shelf, title: String, cluster: StoredCluster) -> impl IntoView {
+    let name = StoredValue::new(title);
+    let is_open = cluster.entry.id == shelf.world.entry().id;
+    let id = StoredValue::new(cluster.entry.id);
+
+    view! {
+        <li>
+            <p>
+                {name.get_value()}
+                {is_open.then(|| view! { <em class="kind">"open"</em> })}
+                <span class="last-command">{moment(cluster.entry.changed_at)}" "<code>{cluster.entry.last_command}</code></span>
+            </p>
+            <Show when=move || !is_open>
+                <Action verb="Open" name on:click=move |_| shelf.run(shelf.open(id.get_value())) />
             </Show>
         </li>
     }

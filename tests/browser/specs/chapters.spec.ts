@@ -1,5 +1,7 @@
 // The open chapter and its cluster stay together, however you get to either.
-import { choose, expect, test } from '../support/site';
+import { execFileSync } from 'node:child_process';
+import { button, choose, expect, test } from '../support/site';
+import { storedText } from '../support/stored';
 import { taskBar } from '../support/task';
 import type { Page } from '@playwright/test';
 
@@ -39,4 +41,39 @@ test('an embedded note has a cluster for each chapter', async ({ site, page }) =
   await expect(heading(page)).toHaveText(['Where it connects']);
   await site.answers();
   expect(await site.outputOf('etcdctl get city/rome --print-value-only')).toEqual(['2750000']);
+});
+
+test('each action of a row covers all clusters of its note', { tag: '@gate' }, async ({ site, page }) => {
+  const dialog = page.getByRole('dialog', { name: 'Your clusters' });
+  const act = (verb: string) => dialog.getByRole('button', { name: new RegExp(`^${verb} `) }).click();
+  const download = async (verb: string) => (await Promise.all([page.waitForEvent('download'), act(verb)]))[0].path();
+
+  const places = ['chapter-one-container', 'chapter-the-kubelet-restarts-containers', 'one-page'];
+  for (const place of places) {
+    await site.open('robots.txt');
+    await site.ready(`notes/how-kubernetes-works#${place}`);
+    await site.outputOf(`echo work-$((6 * 7))-${place} > mine.txt`);
+    await expect.poll(() => storedText(page, 'files')).toContain(`work-42-${place}`);
+  }
+
+  await site.ready('etcd');
+  await choose(page, 'Clusters', 'Your clusters');
+  await dialog.getByText('3 clusters', { exact: true }).click();
+  await expect(dialog.locator('.row-chapters li')).toContainText(['One container', 'The kubelet restarts containers', 'One page']);
+  await button(page, 'More for How Kubernetes works').click();
+
+  const archive = await download('Save files');
+  await expect(dialog.getByRole('status')).toContainText('the files of 3 clusters');
+  const mine = execFileSync('tar', ['-tf', archive], { encoding: 'utf8' }).split('\n').filter((name) => name.endsWith('/mine.txt'));
+  expect(mine.map((name) => name.split('/')[0])).toEqual(places);
+  expect(execFileSync('tar', ['-xOf', archive, ...mine], { encoding: 'utf8' })).toBe(places.map((place) => `work-42-${place}\n`).join(''));
+
+  const sessions = await download('Download');
+  await act('Delete');
+  await expect(dialog.getByRole('alert')).toHaveText('Delete 3 clusters with all files?');
+  await act('Yes, delete');
+  await expect(dialog.getByRole('status')).toContainText('Deleted 3 clusters');
+
+  await dialog.locator('input[type=file]').setInputFiles(sessions);
+  await expect(dialog.getByRole('status')).toContainText('Imported 3 clusters');
 });

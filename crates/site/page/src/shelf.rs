@@ -1,8 +1,14 @@
 //! Your clusters: sorts the stored sessions into groups, and says what each one is.
 
+mod files;
+
+pub use files::Files;
+
+use crate::beginning::Beginning;
 use crate::store::kinds::{edits, exams::Series, learning::Record};
 use crate::store::{Browser, Draft, Entry, Kind, Listed, Origin, Records, Store};
 use crate::words::count;
+use lesson::{chapter::ONE_PAGE, syllabus::Syllabus};
 use protocol::{EtcdRelease, Setup};
 
 /// Up to this many clusters fit a small screen, so no group is folded.
@@ -47,8 +53,8 @@ impl Group {
 pub struct Item {
     /// That of the one in which you have worked last.
     pub entry: Entry,
-    /// The IDs of all of them.
-    pub ids: Vec<String>,
+    /// All of them, in the order of the note.
+    pub clusters: Vec<StoredCluster>,
     pub group: Group,
     /// With its disks.
     pub bytes: u64,
@@ -56,6 +62,50 @@ pub struct Item {
     pub progress: String,
     /// Whether it has the work for a task of an unfinished exam or trial, which no record has yet.
     pub awaits_score: bool,
+}
+
+impl Item {
+    pub fn ids(&self) -> impl Iterator<Item = &str> {
+        self.clusters.iter().map(|cluster| cluster.entry.id.as_str())
+    }
+}
+
+/// One of the clusters of an [`Item`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StoredCluster {
+    pub entry: Entry,
+    /// The slug of its note and the ID of its chapter; `None` for a whole note, and for any other cluster.
+    chapter: Option<(String, String)>,
+    /// The number of steps before that chapter.
+    earlier_steps: usize,
+}
+
+impl StoredCluster {
+    fn of(listed: &Listed) -> Self {
+        let note = listed.ticks.as_ref().map(|ticks| ticks.note.clone());
+        let (chapter, earlier_steps) = match listed.beginning.clone() {
+            Some(Beginning { chapter, steps, .. }) if chapter != ONE_PAGE => (Some(chapter), steps),
+            _ => (None, 0),
+        };
+        Self { entry: listed.entry.clone(), chapter: note.zip(chapter), earlier_steps }
+    }
+
+    /// The title of its chapter. One that the syllabus lacks goes by its folder.
+    pub fn title(&self, syllabus: Option<&Syllabus>) -> String {
+        let Some((note, id)) = &self.chapter else { return "One page".to_owned() };
+        match syllabus.and_then(|syllabus| syllabus.title(&format!("{note}#{id}"))) {
+            Some(title) => title.to_owned(),
+            None => self.folder(),
+        }
+    }
+
+    /// Its folder in an archive. An ID from an imported file must not lead out of that.
+    fn folder(&self) -> String {
+        match &self.chapter {
+            Some((_, id)) => id.replace(|letter: char| !letter.is_alphanumeric(), "-"),
+            None => ONE_PAGE.to_owned(),
+        }
+    }
 }
 
 /// The stored clusters in which something was done, the latest first.
@@ -75,9 +125,9 @@ impl Listing {
         };
 
         let mut items = Vec::new();
-        for (listed, entries) in join_chapters(all.into_iter().filter(has_work)) {
+        for (listed, mut clusters) in join_chapters(all.into_iter().filter(has_work)) {
             let mut bytes = 0;
-            for entry in &entries {
+            for StoredCluster { entry, .. } in &clusters {
                 // Without a database, no disks are stored.
                 bytes += match trouble {
                     None => store.size(entry).await.unwrap_or(entry.size),
@@ -85,11 +135,18 @@ impl Listing {
                 };
             }
 
-            let ids = entries.into_iter().map(|entry| entry.id).collect();
+            clusters.sort_by_key(|cluster| (cluster.chapter.is_none(), cluster.earlier_steps));
             let progress = progress(&listed, &learning);
             let id = &listed.entry.id;
             let awaits_score = Series::of_session(id).is_some_and(|series| series.has_unfinished_task(store, id));
-            items.push(Item { group: Group::of(&listed), entry: listed.entry, ids, bytes, progress, awaits_score });
+            items.push(Item {
+                group: Group::of(&listed),
+                entry: listed.entry,
+                clusters,
+                bytes,
+                progress,
+                awaits_score,
+            });
         }
 
         let warning = trouble.map(|trouble| format!("The list may be incomplete: {}.", String::from(trouble)));
@@ -106,20 +163,21 @@ impl Listing {
     }
 }
 
-/// Gives the first cluster of each note the ticks and the entries of all its chapters. Any other only has its own.
-fn join_chapters(all: impl Iterator<Item = Listed>) -> Vec<(Listed, Vec<Entry>)> {
+/// Gives the first cluster of each note the ticks and the clusters of all its chapters. Any other only has its own.
+fn join_chapters(all: impl Iterator<Item = Listed>) -> Vec<(Listed, Vec<StoredCluster>)> {
     let note_of = |listed: &Listed| listed.ticks.as_ref().filter(|_| !listed.is_put_aside).map(|it| it.note.clone());
-    let mut joined: Vec<(Listed, Vec<Entry>)> = Vec::new();
+    let mut joined: Vec<(Listed, Vec<StoredCluster>)> = Vec::new();
 
     for listed in all {
         let note = note_of(&listed);
-        let Some((first, entries)) = joined.iter_mut().find(|(first, _)| note.is_some() && note_of(first) == note)
+        let cluster = StoredCluster::of(&listed);
+        let Some((first, clusters)) = joined.iter_mut().find(|(first, _)| note.is_some() && note_of(first) == note)
         else {
-            joined.push((listed.clone(), vec![listed.entry]));
+            joined.push((listed, vec![cluster]));
             continue;
         };
 
-        entries.push(listed.entry);
+        clusters.push(cluster);
         if let Some((ticks, more)) = first.ticks.as_mut().zip(listed.ticks) {
             ticks.steps.retain(|step| !more.steps.contains(step));
             ticks.steps.extend(more.steps);
@@ -160,10 +218,14 @@ pub fn size(bytes: u64) -> String {
     if kilobytes < 1_000 { format!("{kilobytes} kB") } else { format!("{}.{} MB", tenths / 10, tenths % 10) }
 }
 
-/// Their number and size, such as "3 clusters · 1.5 MB".
-pub fn total<'a>(items: impl Iterator<Item = &'a Item>) -> String {
-    let (number, bytes) = items.fold((0, 0), |(number, bytes), item| (number + 1, bytes + item.bytes));
-    format!("{} · {}", count(number, "cluster"), size(bytes))
+/// How many clusters they stand for, such as "3 clusters".
+pub fn count_clusters(items: &[Item]) -> String {
+    count(items.iter().map(|item| item.clusters.len() as u32).sum(), "cluster")
+}
+
+/// That with their size, such as "3 clusters · 1.5 MB".
+pub fn total(items: &[Item]) -> String {
+    format!("{} · {}", count_clusters(items), size(items.iter().map(|item| item.bytes).sum()))
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 //! `notes FORMAT BUNDLE`. The site compresses the file with gzip.
 
 use super::attempts::{Ticks, current_id};
-use super::{Browser, Draft, Entry, Kind, Origin, Records, Snapshot, Store, Written, notes};
+use super::{Browser, Draft, Entry, Kind, Origin, Records, Snapshot, Store, Trouble, Written, notes};
 use crate::session::{self, FILE_BYTES};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use std::sync::Arc;
@@ -90,6 +90,23 @@ impl<B: Browser> Store<B> {
             put(&disks_line(&disks));
         }
         put(&session_line(draft));
+    }
+
+    /// Gives `put` the lines of a file with only these sessions, and returns how many of them still exist.
+    ///
+    /// # Errors
+    /// If one cannot be read.
+    pub async fn export_sessions(&self, ids: &[&str], put: &mut dyn FnMut(&str)) -> Result<u32, Trouble> {
+        let mut exported = 0;
+        put(&format!("{HEAD}\n"));
+
+        for id in ids {
+            if let Some(draft) = self.session(id).await? {
+                self.export_session(&draft, put).await;
+                exported += 1;
+            }
+        }
+        Ok(exported)
     }
 
     /// Gives the lines of the file to `put`. They include what the browser has refused to store.

@@ -3,6 +3,8 @@
 use super::attempts::{Ticks, current_id};
 use super::tables::{Tables, Trouble};
 use super::{Browser, Entry, Store};
+use crate::beginning::Beginning;
+use crate::provenance::Section;
 use protocol::Session;
 
 /// A stored session in a list.
@@ -11,6 +13,8 @@ pub struct Listed {
     pub entry: Entry,
     /// Only for a cluster of a note.
     pub ticks: Option<Ticks>,
+    /// Only for a cluster of a note in chapters.
+    pub beginning: Option<Beginning>,
     /// Whether it is an attempt at a note or a lab, but not the current one.
     pub is_put_aside: bool,
 }
@@ -27,8 +31,9 @@ impl<B: Browser> Store<B> {
                 None
             });
             let ticks = head.as_ref().and_then(|head| Ticks::of(&entry, head));
+            let beginning = head.as_ref().and_then(Beginning::read);
             let is_put_aside = head.and_then(|head| current_id(&entry, &head)).is_some_and(|id| id != entry.id);
-            all.push(Listed { entry, ticks, is_put_aside });
+            all.push(Listed { entry, ticks, beginning, is_put_aside });
         }
         (all, trouble)
     }

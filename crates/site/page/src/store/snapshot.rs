@@ -128,8 +128,8 @@ impl Snapshot {
         archive.files(system).ok()
     }
 
-    /// A tar archive with a folder for each machine and volume; `None` if the disks are invalid.
-    pub fn to_tar(&self) -> Option<Vec<u8>> {
+    /// The files for an archive, with a folder for each machine and volume; `None` if the disks are invalid.
+    pub fn tar_entries(&self) -> Option<Vec<tar::Entry>> {
         let archive = self.archive()?;
         let mut entries = Vec::new();
 
@@ -138,7 +138,7 @@ impl Snapshot {
                 entries.extend(archive.files(system).ok()?.into_iter().filter_map(|file| tar_entry(&folder, file)));
             }
         }
-        Some(tar::pack(&entries))
+        Some(entries)
     }
 }
 

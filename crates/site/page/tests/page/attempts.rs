@@ -235,8 +235,8 @@ fn a_cluster_that_is_put_aside_keeps_its_disks_and_the_list_counts_them() {
     assert_eq!([Group::Notes, Group::PutAside].map(facts), [[("1 of 5 steps", false)], [("2 of 5 steps", true)]]);
 
     let copy = &listing.of(Group::PutAside).next().unwrap().entry.id;
-    let files = run(window.tab.store.disks(copy)).unwrap().expect("it has disks").to_tar().unwrap();
-    assert!(String::from_utf8_lossy(&files).contains("19999\n20000"));
+    let files = run(window.tab.store.disks(copy)).unwrap().expect("it has disks").tar_entries().unwrap();
+    assert!(files.iter().any(|file| file.content.ends_with(b"19999\n20000\n")));
 
     // Earlier releases have not noted the sizes.
     browser.profile.rows.borrow_mut().retain(|(_, key), _| !key.starts_with("size "));

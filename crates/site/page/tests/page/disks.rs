@@ -175,7 +175,7 @@ fn disks_that_lack_a_command_do_not_replace_a_replay() {
 
     let copy = browser.stored().into_iter().find(|draft| draft.entry.name.ends_with("(before the update)")).unwrap();
     let disks = run(Store::new(&browser.profile).disks(&copy.entry.id)).unwrap().unwrap();
-    assert!(tar::unpack(&disks.to_tar().unwrap()).unwrap().iter().any(|file| file.content == b"essay\n"));
+    assert!(disks.tar_entries().unwrap().iter().any(|file| file.content == b"essay\n"));
 }
 
 #[test]
@@ -264,7 +264,7 @@ fn an_export_has_the_disks_and_deleting_a_session_leaves_no_blob() {
     run(import.feed(&file));
     assert_eq!(run(import.finish()).words("Imported", ""), "Imported 1 cluster.");
 
-    let files = tar::unpack(&stored_disks(other).unwrap().to_tar().unwrap()).unwrap();
+    let files = stored_disks(other).unwrap().tar_entries().unwrap();
     assert!(files.iter().any(|file| file.name.ends_with("/notes.txt") && file.content == b"essay\n"));
 
     run(store.delete(&other.stored()[0].entry.id)).unwrap();

@@ -85,7 +85,7 @@ fn experiments_stay_in_their_chapter_and_the_list_has_one_entry() {
     assert_eq!(reader.place_number(), Some(4));
 
     let [item] = &reader.listing().items[..] else { panic!("{:?}", reader.listing()) };
-    assert_eq!((item.group, item.ids.len(), item.progress.as_str()), (Group::Notes, 2, "2 of 6 steps"));
+    assert_eq!((item.group, item.clusters.len(), item.progress.as_str()), (Group::Notes, 2, "2 of 6 steps"));
 
     reader.tab.close();
     let mut reader = Reader::at_chapter(reader.browser, &sample(), 1);
@@ -202,8 +202,7 @@ fn an_earlier_step_that_fails_is_named() {
 #[test]
 fn every_chapter_of_the_site_can_be_done_from_its_beginning() {
     let mut kept_pods = 0;
-    for file in std::fs::read_dir("../../../content/notes").unwrap() {
-        let path = file.unwrap().path();
+    for path in sample::entries("../../../content/notes") {
         let text = std::fs::read_to_string(&path).unwrap();
         if !text.contains("\nlayout: chapters\n") {
             continue;
