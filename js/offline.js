@@ -129,6 +129,9 @@ const storeForLearner = async (script) => {
   const stays = Promise.race([next('kubarium-finished'), next('appinstalled')]);
   await next('kubarium-stands');
 
+  // Safari and Firefox never send `appinstalled`.
+  if (matchMedia('(display-mode: standalone)').matches) return storeInBackground(script);
+
   const isRegular = hasComeBack() || (await hasCopy(script));
   await (isRegular ? Promise.race([works, stays]) : stays);
   await storeInBackground(script);

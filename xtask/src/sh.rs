@@ -21,6 +21,21 @@ pub fn files() -> Shell {
     Shell::new().expect("the working directory exists")
 }
 
+/// Copies the content of a file, and creates its folders.
+///
+/// On macOS, `fs::copy` counts as a change of the original, so a build would start itself again (notify's issue 465).
+///
+/// # Errors
+/// Those of the file system.
+pub fn copy_content(from: &Path, to: &Path) -> Result<()> {
+    Ok(files().write_file(to, files().read_binary_file(from)?)?)
+}
+
+/// The file name of `npm`, `npx` or a program that they install. On Windows, these are batch files.
+pub fn node_tool(name: &str) -> String {
+    if cfg!(windows) { format!("{name}.cmd") } else { name.to_owned() }
+}
+
 /// A command that runs in the project's root.
 pub fn command(program: impl AsRef<Path>) -> Cmd<'static> {
     command_in(root(), program)

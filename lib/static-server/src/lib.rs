@@ -11,7 +11,7 @@ pub use page::{ELEMENTS, EMBED, ancestors, base, policy};
 pub use parcel::{LIST, list};
 
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::{Ipv4Addr, Ipv6Addr, TcpListener, TcpStream};
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -36,17 +36,28 @@ pub struct Files {
     hears: Option<Sender<String>>,
 }
 
+/// The address that only this machine reaches.
+pub const LOOPBACK: &str = "127.0.0.1";
+
 /// Listens on `127.0.0.1:port`; port 0 selects any free one.
 ///
 /// # Errors
 /// If the port is not available.
 pub fn listen(port: u16) -> Result<TcpListener, String> {
-    TcpListener::bind(("127.0.0.1", port)).map_err(|error| match error.kind() {
+    listen_on(LOOPBACK, port)
+}
+
+/// The same on another address or name of this machine.
+///
+/// # Errors
+/// If the address or the port is not available.
+pub fn listen_on(host: &str, port: u16) -> Result<TcpListener, String> {
+    TcpListener::bind((host, port)).map_err(|error| match error.kind() {
         ErrorKind::AddrInUse => {
             format!("port {port} is in use; choose another with `--port N`, or any free one with `--port 0`")
         }
         ErrorKind::PermissionDenied => format!("you may not use port {port}; choose one above 1023 with `--port N`"),
-        _ => format!("127.0.0.1:{port}: {error}; choose another port with `--port N`"),
+        _ => format!("cannot listen on {host}:{port}: {error}; use an address of this machine, or another `--port`"),
     })
 }
 
@@ -84,7 +95,11 @@ impl Server {
     /// # Errors
     /// If the system does not return the port.
     pub fn url(&self) -> Result<String, String> {
-        let address = self.listener.local_addr().map_err(|error| error.to_string())?;
+        let mut address = self.listener.local_addr().map_err(|error| error.to_string())?;
+        // Browsers refuse the address that stands for all of them.
+        if address.ip().is_unspecified() {
+            address.set_ip(if address.is_ipv4() { Ipv4Addr::LOCALHOST.into() } else { Ipv6Addr::LOCALHOST.into() });
+        }
         Ok(format!("http://{address}{}", self.files.base))
     }
 

@@ -20,16 +20,12 @@ pub fn write(out: &Path, base: &str) -> Result<Content> {
         anyhow::anyhow!("the content has mistakes:\n{}", lines.join("\n"))
     })?;
     // The site only needs the tasks as one file, without their other solutions.
-    for file in site::files(&source)?.into_iter().filter(|file| {
+    for file in site::sources(&source)?.into_iter().filter(|file| {
         !["exam", "incidents", "drills", "questions", "trials", "images", "sheets"]
             .iter()
             .any(|folder| file.starts_with(folder))
     }) {
-        let to = out.join(&file);
-        if let Some(folder) = to.parent() {
-            sh::files().create_dir(folder)?;
-        }
-        sh::files().copy_file(source.join(&file), to)?;
+        sh::copy_content(&source.join(&file), &out.join(&file))?;
     }
     pages::write(&content, base, &out.join("pages"))?;
     let index = serde_json::to_string(&content.index())?;

@@ -20,7 +20,7 @@ const BUNDLE: &str = "codemirror.js";
 pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String> {
     let sources = sh::root().join("js/files");
     let mut scripts = Vec::new();
-    for name in site::files(&sources)? {
+    for name in site::sources(&sources)? {
         scripts.push((read(&sources.join(&name))?, name));
     }
     match bundle() {
@@ -33,6 +33,11 @@ pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String> {
     sh::files().create_dir(out.join(&folder))?;
     scripts.iter().try_for_each(|(script, name)| write(&out.join(&folder).join(name), script))?;
     Ok(page.replace(PLACEHOLDER, &format!("content=\"{folder}/\"")))
+}
+
+/// Writes the only script that works without the modules, for the time in which they are being compiled.
+pub fn write_poster(out: &Path) -> Result<()> {
+    sh::copy_content(&sh::root().join("js/files/poster.js"), &out.join("files/poster.js"))
 }
 
 fn bundle() -> Result<String> {

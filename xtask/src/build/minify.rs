@@ -18,7 +18,8 @@ pub enum Minifier {
 }
 
 fn esbuild() -> Cmd<'static> {
-    sh::command(sh::root().join("js/editor/node_modules/.bin/esbuild")).args([TARGETS, "--charset=utf8"])
+    sh::command(sh::root().join("js/editor/node_modules/.bin").join(sh::node_tool("esbuild")))
+        .args([TARGETS, "--charset=utf8"])
 }
 
 impl Minifier {

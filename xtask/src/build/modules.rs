@@ -129,7 +129,7 @@ impl Module {
     /// Writes the module with all its parts in it, because cutting it takes seconds and gains nothing on this machine.
     fn bind_uncut(&self, files: &Path) -> Result<()> {
         if self.has_parts {
-            sh::files().copy_file(sh::root().join(UNCUT_SCRIPT), files.join(parts_script(self.name)))?;
+            sh::copy_content(&sh::root().join(UNCUT_SCRIPT), &files.join(parts_script(self.name)))?;
         }
         bindgen(self.name, &self.linked(QUICK), files, For::Browser)
     }

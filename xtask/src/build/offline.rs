@@ -7,7 +7,7 @@ use std::path::Path;
 
 use crate::build::minify::Minifier;
 use crate::build::postbuild::{plain_files, write};
-use crate::build::{file_scripts, worker};
+use crate::build::{file_scripts, site, worker};
 use crate::sh;
 
 /// The script, in the root of the site: a service worker only controls the paths below it.
@@ -34,7 +34,7 @@ fn describe(out: &Path) -> Result<serde_json::Value> {
     let mut files = BTreeMap::new();
     for file in plain_files(out)?.into_iter().filter(|file| is_kept(file)) {
         // The front page is cached under the address that visitors open.
-        let path = if file == Path::new("index.html") { "./".to_owned() } else { file.display().to_string() };
+        let path = if file == Path::new("index.html") { "./".to_owned() } else { site::address(&file) };
         files.insert(path, digest(&sh::files().read_binary_file(out.join(file))?));
     }
 

@@ -5,6 +5,7 @@ use anyhow::{Context, Result, anyhow};
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::Path;
+use std::time::Duration;
 
 /// Lists the top level of a folder that a build has written, one name on each line. It is empty during the build.
 const INVENTORY: &str = ".kubarium-build";
@@ -60,10 +61,21 @@ pub fn swap(folder: &Path, fill: impl FnOnce(&Path) -> Result<()>) -> Result<()>
     fill(&next)?;
 
     if folder.exists() {
-        fs::rename(folder, &last).with_context(|| folder.display().to_string())?;
+        rename(folder, &last).with_context(|| folder.display().to_string())?;
     }
-    fs::rename(&next, folder).with_context(|| folder.display().to_string())?;
+    rename(&next, folder).with_context(|| folder.display().to_string())?;
     Ok(files.remove_path(&last)?)
+}
+
+/// Tries for ten seconds, because Windows refuses while a virus scanner or the server reads a file in the folder.
+fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    for _ in 0..100 {
+        match fs::rename(from, to) {
+            Err(_) if cfg!(windows) => std::thread::sleep(Duration::from_millis(100)),
+            result => return result,
+        }
+    }
+    fs::rename(from, to)
 }
 
 fn foreign_entry(folder: &Path) -> io::Result<Option<String>> {

@@ -31,7 +31,7 @@ pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<()> {
     for file in COPIED {
         let from = root.join(file);
         let name = from.file_name().unwrap_or_default();
-        sh::files().copy_file(&from, out.join(name))?;
+        sh::copy_content(&from, &out.join(name))?;
     }
     fonts::publish_licenses(out)?;
     let script = |name: &str| minifier.script(&root.join("js").join(name));
@@ -75,7 +75,7 @@ pub fn repository() -> Option<String> {
 /// Adds the README's screenshot as the preview of links to a site with this address.
 fn with_image(page: &str, out: &Path, address: &str) -> Result<String> {
     let from = sh::root().join("docs/screenshot.png");
-    sh::files().copy_file(&from, out.join("preview.png"))?;
+    sh::copy_content(&from, &out.join("preview.png"))?;
     let first = "<meta property=\"og:site_name\"";
     let image = format!("<meta property=\"og:image\" content=\"{address}preview.png\">");
     replace(page, first, &format!("{image}<meta name=\"twitter:card\" content=\"summary_large_image\">{first}"))

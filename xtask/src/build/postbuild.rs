@@ -33,6 +33,7 @@ pub fn finish(out: &Path, base: &str, dev: bool, has_modules: bool) -> Result<()
         page = file_scripts::write_all(out, &page, dev)?;
     } else {
         page = page::without_code(&page);
+        file_scripts::write_poster(out)?;
     }
     if dev {
         page = live_reload::install(out, &page)?;

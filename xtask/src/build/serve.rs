@@ -7,7 +7,20 @@ use anyhow::{Context, Error, Result, bail};
 use lexopt::{Parser, prelude::*};
 use static_server::Server;
 
+const USAGE: &str = "\
+usage: cargo xtask serve [OPTION...]
+       cargo run -- [OPTION...]
+
+Serves the site, and rebuilds it when you save a file.
+
+  --port N         listen on this port instead of 8080; 0 takes any free one
+  --host ADDRESS   listen on this address instead of 127.0.0.1; a container needs 0.0.0.0
+  --base /x/       serve the site under this path
+  --release        build it once as it is shipped, which takes much longer
+  --dir DIR        serve a folder that `cargo xtask dist` has built";
+
 pub fn main(words: Vec<String>) -> Result<()> {
+    let mut host = static_server::LOOPBACK.to_owned();
     let mut port = 8_080;
     let mut base = None;
     let mut built = None;
@@ -16,6 +29,11 @@ pub fn main(words: Vec<String>) -> Result<()> {
     let mut parser = Parser::from_args(words);
     while let Some(argument) = parser.next()? {
         match argument {
+            Long("help") | Short('h') => {
+                println!("{USAGE}");
+                return Ok(());
+            }
+            Long("host") => host = parser.value()?.string()?,
             Long("port") => port = parser.value()?.parse().context("--port takes a number up to 65535")?,
             Long("base") => base = Some(parser.value()?.string()?),
             Long("dir") => built = Some(parser.value()?),
@@ -28,7 +46,7 @@ pub fn main(words: Vec<String>) -> Result<()> {
 
     let base = Build::base(base)?;
     // An occupied port should be reported before a build that takes minutes.
-    let listener = static_server::listen(port).map_err(Error::msg)?;
+    let listener = static_server::listen_on(&host, port).map_err(Error::msg)?;
     let dir = match built {
         // A folder built by `dist` is served as it is.
         Some(dir) => sh::root().join(dir),

@@ -114,3 +114,30 @@ pub fn files(folder: &Path) -> Result<Vec<PathBuf>> {
     found.sort();
     Ok(found)
 }
+
+/// The [`files`] of a folder of the project, without the hidden ones that file managers and editors leave there.
+pub fn sources(folder: &Path) -> Result<Vec<PathBuf>> {
+    let mut found = files(folder)?;
+    found.retain(|file| !file.iter().any(|name| name.to_string_lossy().starts_with('.')));
+    Ok(found)
+}
+
+/// A relative path with slashes, on any system.
+pub fn address(file: &Path) -> String {
+    file.iter().map(|name| name.to_string_lossy()).collect::<Vec<_>>().join("/")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hidden_files_are_not_sources() {
+        let scratch = tempfile::tempdir().unwrap();
+        for file in [".DS_Store", "notes/._pods.md", ".cache/pods.md", "notes/pods.md"] {
+            postbuild::write(&scratch.path().join(file), "").unwrap();
+        }
+
+        assert_eq!(sources(scratch.path()).unwrap(), [Path::new("notes/pods.md")]);
+    }
+}

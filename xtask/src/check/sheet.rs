@@ -10,7 +10,7 @@ const FOLDER: &str = "test-results/sheet";
 
 pub fn main(words: Vec<String>) -> Result<()> {
     let mut names = Vec::new();
-    let mut playwright = sh::command_in(test::BROWSER_TESTS, "npx")
+    let mut playwright = sh::command_in(test::BROWSER_TESTS, sh::node_tool("npx"))
         .args(["--no-install", "playwright", "test", "--project=gate", "--reporter=list", "sheet.spec.ts", "--output"])
         .arg(sh::root().join(FOLDER));
 

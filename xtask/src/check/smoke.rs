@@ -23,6 +23,6 @@ pub fn main(words: Vec<String>) -> Result<()> {
     let url = test::served(&dir, &Build::base(base)?)?;
 
     let words = ["--no-install", "playwright", "test", "--project=site", "published.spec.ts"];
-    let playwright = sh::command_in(test::BROWSER_TESTS, "npx").args(words);
+    let playwright = sh::command_in(test::BROWSER_TESTS, sh::node_tool("npx")).args(words);
     Ok(playwright.env("KUBARIUM_URL", url).env("CHROMIUM", test::chromium()?).run()?)
 }

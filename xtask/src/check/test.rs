@@ -322,7 +322,7 @@ fn playwright(folder: &Path, project: &str, more: impl FnOnce(Cmd) -> Cmd) -> Re
     }
 
     let words = ["--no-install", "playwright", "test", "--reporter=list,json"];
-    let playwright = more(sh::command_in(BROWSER_TESTS, "npx").args(words))
+    let playwright = more(sh::command_in(BROWSER_TESTS, sh::node_tool("npx")).args(words))
         .arg(format!("--project={project}"))
         .arg(format!("--output=../../test-results/{project}"))
         .env("KUBARIUM_URL", served(folder, "/")?)

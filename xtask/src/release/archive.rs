@@ -92,8 +92,7 @@ pub fn read(path: &Path) -> Result<Vec<u8>> {
 fn files_of(site: &Path) -> Result<Vec<(String, Vec<u8>)>> {
     let mut files = Vec::new();
     for file in site::files(site)?.into_iter().filter(|file| file != Path::new(static_server::LIST)) {
-        let parts: Vec<_> = file.iter().map(|part| part.to_string_lossy()).collect();
-        files.push((parts.join("/"), read(&site.join(&file))?));
+        files.push((site::address(&file), read(&site.join(&file))?));
     }
     Ok(files)
 }

@@ -56,7 +56,7 @@ pub fn pack(folder: &Path, out: &Path) -> Result<PathBuf> {
     write(&folder.join(third_party::FILE), &third_party::licenses()?)?;
     let manifest = manifest(&read(&sh::root().join("npm/package.json"))?)?;
     write(&folder.join("package.json"), &manifest)?;
-    let npm = sh::command_in(folder, "npm").args(["pack", "--json", "--pack-destination"]).arg(out);
+    let npm = sh::command_in(folder, sh::node_tool("npm")).args(["pack", "--json", "--pack-destination"]).arg(out);
     let said = npm.read()?;
     let said: Value = serde_json::from_str(&said).with_context(|| format!("`npm pack` said {said:?}"))?;
     let name = said[0]["filename"].as_str().context("`npm pack` names no file")?;
@@ -82,7 +82,7 @@ impl Project {
         }
         project.file = pack(&package, &project.parent)?;
         write_manifest(&project.folder)?;
-        let npm = sh::command_in(&project.folder, "npm")
+        let npm = sh::command_in(&project.folder, sh::node_tool("npm"))
             .args(["install", "--offline", "--no-audit", "--no-fund"])
             .arg(&project.file);
         npm.run()?;

@@ -32,7 +32,7 @@ fn packages(folder: &str) -> Result<Outcome> {
     }
     installing(&format!("the packages of {folder}/package-lock.json"), "up to half a minute");
     // Chromium comes from the system; see `chromium.rs`.
-    let npm = sh::command_in(&path, "npm")
+    let npm = sh::command_in(&path, sh::node_tool("npm"))
         .arg("ci")
         .env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")
         .env("PUPPETEER_SKIP_DOWNLOAD", "1");

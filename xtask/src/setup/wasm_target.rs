@@ -16,7 +16,8 @@ const TARGET: &str = "wasm32-unknown-unknown";
 const FALLBACK: &str = "kubarium-wasm";
 
 pub fn ensure() -> Result<Outcome> {
-    if has_std(&sysroot(None)?) {
+    let compiler = sysroot(None)?;
+    if has_std(&compiler) {
         return Ok(Outcome::Found(TARGET.to_string()));
     }
     if uses_fallback() {
@@ -25,7 +26,12 @@ pub fn ensure() -> Result<Outcome> {
     installing(TARGET, "a few seconds");
     let rustup = sh::command("rustup").args(["target", "add", TARGET]).run();
     match rustup {
-        Ok(()) => Ok(Outcome::Installed(TARGET.to_string())),
+        Ok(()) if has_std(&compiler) => Ok(Outcome::Installed(TARGET.to_string())),
+        Ok(()) => Err(anyhow!(
+            "rustup has installed {TARGET}, but your `rustc` is the one in {}, which lacks it. Put rustup's folder, \
+             usually ~/.cargo/bin, first in PATH",
+            compiler.display()
+        )),
         Err(error) => {
             println!("setup: {error}; trying the standard library of Debian's packages instead");
             from_debian().map_err(|second| {

@@ -8,7 +8,6 @@ use serde::Serialize;
 
 use crate::build::postbuild::{read, write};
 use crate::build::progress::Progress;
-use crate::release::package;
 use crate::sh;
 
 const SCRIPT: &str = "live-reload.js";
@@ -26,8 +25,8 @@ struct Status<'a> {
 
 /// Writes the script and its status to the folder of a build, and returns the page with that script.
 pub fn install(out: &Path, page: &str) -> Result<String> {
-    package::copy(&sh::root().join("js").join(SCRIPT), &out.join(SCRIPT))?;
-    package::copy(&sh::root().join("style").join(STYLES), &out.join(STYLES))?;
+    sh::copy_content(&sh::root().join("js").join(SCRIPT), &out.join(SCRIPT))?;
+    sh::copy_content(&sh::root().join("style").join(STYLES), &out.join(STYLES))?;
 
     let build = SystemTime::now().duration_since(UNIX_EPOCH)?.as_micros().to_string();
     write(&out.join(BUILD), &build)?;

@@ -7,7 +7,7 @@ pub mod live_reload;
 pub mod trunk;
 mod watch;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
@@ -64,6 +64,12 @@ impl LocalSite {
         Build { out: folder(), base: base.to_owned(), dev: true }.swap_in(&[])?;
 
         let xtask = std::env::current_exe().context("the path of this program")?;
+        if cfg!(windows)
+            && let Err(error) = make_replaceable(&xtask)
+        {
+            eprintln!("After a change to a crate that xtask uses, start it again: {error}");
+        }
+
         let site = Arc::new(Self { base: base.to_owned(), xtask, state: Mutex::default() });
         site.report(Progress::Starting);
 
@@ -152,6 +158,13 @@ impl State {
             eprintln!("error: {error:#}");
         }
     }
+}
+
+/// Windows lets nobody replace a running program, but it can be renamed.
+fn make_replaceable(program: &Path) -> std::io::Result<()> {
+    let running = program.with_added_extension("running");
+    std::fs::rename(program, &running)?;
+    std::fs::copy(&running, program).map(drop)
 }
 
 fn first_line(text: &str) -> &str {
