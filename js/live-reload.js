@@ -20,18 +20,25 @@ const heading = Object.assign(document.createElement('span'), {
   role: 'status',
   textContent: hasCode
     ? 'Compiling your change…'
-    : 'The cluster and its console are still compiling. You can read already, and this page starts them when they are ready.',
+    : 'The cluster and its console are still compiling. They start here when they are ready.',
 });
 progressBox.append(heading, bar, detail);
 
+/** The console's place, or the top of a text that has none. */
+const idlePlace = () => [...document.querySelectorAll('.pane-console')].find((pane) => pane.checkVisibility()) ?? textPane();
+
 /**
- * Puts a box outside the body, which the site hides and rebuilds.
+ * Until the site has its code, the page has room for a box. Then it goes outside the body, which the site rebuilds.
  * @param {HTMLElement} box
  * @param {boolean} isShown
  */
 const toggle = (box, isShown) => {
-  if (!isShown) box.remove();
-  else if (!box.isConnected) document.documentElement.append(box);
+  if (!isShown) return box.remove();
+  if (box.isConnected) return;
+
+  const place = hasCode ? null : idlePlace();
+  if (place) place.prepend(box);
+  else document.documentElement.append(box);
 };
 
 /** @param {Progress} progress */
@@ -83,7 +90,29 @@ const poll = async () => {
   setTimeout(poll, POLL_INTERVAL_MS);
 };
 
-// Without this mark, the styles report that the site's script has not arrived.
-if (!hasCode) document.querySelector('#shell')?.setAttribute('data-started', '');
+/** Lets the poster answer clicks, and disables what needs the site's code. */
+const standIn = () => {
+  // Without this mark, the styles report that the site's script has not arrived.
+  document.querySelector('#shell')?.setAttribute('data-started', '');
+  document.body.classList.add('is-compiling');
+
+  for (const control of document.querySelectorAll('#shell :is(button, input, select):not([popovertarget], [data-intro])')) {
+    control.setAttribute('disabled', '');
+  }
+  for (const hint of document.querySelectorAll('.until-pressed')) {
+    hint.textContent = document.querySelector('.poster') ? 'Or click any part of this cluster to see what it does.' : '';
+  }
+
+  addEventListener('click', async ({ target }) => {
+    const part = target instanceof Element && target.closest(':is(.poster, .stills) [data-intro]');
+    if (!part) return;
+
+    const folder = document.querySelector('meta[name="kubarium-files"]')?.getAttribute('content');
+    const { introduce } = await import(`./${folder}poster.js`);
+    await introduce(part, part.getBoundingClientRect());
+  });
+};
+
+if (!hasCode) standIn();
 restoreScroll();
 void poll();

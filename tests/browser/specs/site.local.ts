@@ -27,3 +27,19 @@ test('a page shows the progress and the mistakes of a build, and reloads after i
   status = finished;
   await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
 });
+
+test('before the code is compiled, the poster answers, and the progress has the place of the console', { tag: '@gate' }, async ({ site, page, request, baseURL }) => {
+  const finished = await (await request.get('live-reload.json')).json();
+  const text = (await (await request.get('./')).text()).replace(/<script[^>]*src="start-.*?<\/script>/, '');
+  await page.route('**/live-reload.json', (route) => route.fulfill({ json: { ...finished, progress: { step: 'binding' } } }));
+  await page.route(baseURL ?? '', (route) => route.fulfill({ contentType: 'text/html', body: text }), { times: 1 });
+
+  await site.open('./');
+  await expect(page.locator('.pane-console').getByRole('progressbar')).toBeInViewport();
+  await expect(page.getByRole('button', { name: /^Kill a pod/ })).toBeDisabled();
+  await page.locator('.poster [data-intro]:visible', { hasText: /^kube-scheduler/ }).click();
+  await expect(page.locator('.poster-card').getByRole('heading', { name: /scheduler/i })).toBeInViewport();
+
+  await page.route('**/live-reload.json', (route) => route.fulfill({ json: { ...finished, build: 'with code' } }), { times: 1 });
+  await site.answers();
+});
