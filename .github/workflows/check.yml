@@ -1,4 +1,5 @@
 # The gate, for each push. Nightly and Release run the whole check.
+# A private repository pays for its minutes, so there the other jobs only run if you start the workflow yourself.
 name: Check
 
 on:
@@ -32,24 +33,43 @@ jobs:
         with:
           path: test-results
 
-  macos:
-    if: github.event_name == 'pull_request'
-    runs-on: macos-15
-    timeout-minutes: 45
-    defaults:
-      run:
-        # Sets pipefail.
-        shell: bash
+  browser:
+    name: all browser tests
+    if: ${{ github.event_name == 'workflow_dispatch' || github.event.repository.visibility == 'public' }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v6.0.2
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
         with:
-          cache: macos
-      - run: cargo build --locked --package xtask --package kubarium-cli
-      - name: Run a script in each kind of cluster, and start a server
-        run: |
-          echo 'etcdctl put greeting hello; etcdctl get greeting' | target/debug/kubarium run - | grep hello
-          echo 'kubectl get nodes' | target/debug/kubarium run --kubernetes - | grep controlplane
-          target/debug/kubarium up -- true
+          cache: browser
+      - run: cargo xtask test --strict chromium set-up build browser package stutter
+      - name: Keep the screenshots and sessions of failed tests
+        if: failure()
+        uses: actions/upload-artifact@v7.0.1
+        with:
+          name: browser
+          path: test-results
+
+  readme:
+    name: the README's commands on ${{ matrix.system }}
+    if: ${{ github.event_name == 'workflow_dispatch' || github.event.repository.visibility == 'public' }}
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-15, windows-2025]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 90
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v6.0.2
+        with:
+          persist-credentials: false
+      - run: rustup toolchain install
+      - run: bash .ci/try-serve
+      - if: ${{ !cancelled() }}
+        run: cargo test --locked --no-fail-fast

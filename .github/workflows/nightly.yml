@@ -1,9 +1,10 @@
 # The whole check without samples, and searches for faults. Only this workflow tries new seeds.
+# It runs one night a week. A private repository pays for its minutes, so there you have to start it yourself.
 name: Nightly
 
 on:
   schedule:
-    - cron: "17 2 * * *"
+    - cron: "17 2 * * 1"
   workflow_dispatch:
 
 permissions:
@@ -12,6 +13,7 @@ permissions:
 jobs:
   nightly:
     name: ${{ matrix.name }}
+    if: ${{ github.event_name == 'workflow_dispatch' || github.event.repository.visibility == 'public' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     env:
@@ -49,6 +51,7 @@ jobs:
 
   links:
     name: links to other sites
+    if: ${{ github.event_name == 'workflow_dispatch' || github.event.repository.visibility == 'public' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -67,6 +70,7 @@ jobs:
 
   transcripts:
     name: transcripts against kind and etcd
+    if: ${{ github.event_name == 'workflow_dispatch' || github.event.repository.visibility == 'public' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     defaults:
@@ -94,6 +98,7 @@ jobs:
 
   comparisons:
     name: ${{ matrix.name }} beside the simulation
+    if: ${{ github.event_name == 'workflow_dispatch' || github.event.repository.visibility == 'public' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     env:

@@ -35,7 +35,7 @@ jobs:
       - name: Identify the code
         id: code
         run: |
-          code=(Cargo.* rust-toolchain.toml .cargo crates lib src js xtask tests/sample content/{images,components.md,glossary.md,moved.txt})
+          code=(Cargo.* rust-toolchain.toml .cargo crates lib src js xtask tests/sample style/tokens.css content/{images,components.md,glossary.md,moved.txt})
           echo "hash=$(git ls-files --stage "${code[@]}" | git hash-object --stdin)" >> "$GITHUB_OUTPUT"
           find "${code[@]}" -exec touch --date 2020-01-01 {} +
       - uses: actions/cache@v5.0.1
