@@ -6,8 +6,10 @@ use crate::base::{dom, router::Router};
 use crate::link::world_link::{ConsoleFacet, NoteFacet};
 use crate::views::console::PROMPT;
 use crate::views::hooks::{after, closest};
+use crate::views::sequence::Sequence;
 use crate::views::task_bar::{BORROWERS, Placement, Rank};
 use leptos::{ev, html::Div, prelude::*};
+use leptos_use_event_listener::{UseEventListenerOptions, use_event_listener_with_options};
 use page::lending::{Activity, Lending, Spot};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
@@ -52,6 +54,7 @@ pub struct Lender {
     /// Asks for another look, once the text rests.
     moved: Trigger,
     layout: Layout,
+    sequence: Sequence,
 }
 
 impl Lender {
@@ -67,7 +70,13 @@ impl Lender {
             is_borrower_busy: StoredValue::new(false),
             moved: Trigger::new(),
             layout: expect_context(),
+            sequence: expect_context(),
         };
+
+        // Work in the note's cluster, such as that in a link, stays in view.
+        if router.fragment.read_untracked().is_empty() && !untrack(|| world.has_typed()) {
+            lender.lending.set(Lending::at_beginning());
+        }
 
         dom::listen(scroller.clone(), ev::scroll, move |_| lender.moved.notify());
         Effect::new(move || {
@@ -85,7 +94,14 @@ impl Lender {
                 lender.change(|lending| lending.choose(spot));
             }
         };
-        dom::listen(text.root().element(), ev::click, move |event| follow_press(&event));
+        // Before the button's own handler, which may go on to the next task.
+        let options = UseEventListenerOptions::default().capture(true);
+        _ = use_event_listener_with_options(
+            text.root().element(),
+            ev::click,
+            move |event| follow_press(&event),
+            options,
+        );
         dom::listen(text.root().element(), ev::input, move |event| follow_press(&event));
 
         // Typing at the note's prompt is a use of its current step.
@@ -124,7 +140,19 @@ impl Lender {
                 self.layout.below.set(false);
             }
         });
-        Borrower { lender: self, place, is_at, may_borrow }
+
+        let sequence = self.sequence;
+        let position =
+            Memo::new(move |_| if sequence.has_several() { sequence.position(place) } else { String::new() });
+        Borrower { lender: self, place, is_at, position, may_borrow }
+    }
+
+    /// You go on from the task in this place, to the one that follows it in the text.
+    pub fn pass(self, task: Place) {
+        let Some(spot) = self.spot_of(&task.element()) else { return };
+        // The one after it can be in another chapter.
+        let has_next = self.spots.read_value().get(spot + 1).is_some_and(|next| next.element().client_height() > 0);
+        self.change(|lending| lending.pass(spot, has_next));
     }
 
     fn spot_of(self, element: &Element) -> Option<usize> {
@@ -192,6 +220,8 @@ pub struct Borrower {
     lender: Lender,
     pub place: Place,
     pub is_at: Memo<bool>,
+    /// Such as "Step 2 of 4"; empty for the only task of a text.
+    pub position: Memo<String>,
     may_borrow: Memo<bool>,
 }
 
@@ -225,24 +255,17 @@ impl Borrower {
         });
     }
 
-    /// Gives the panes back, and scrolls to the text that follows.
+    /// Gives the panes to the next task, and scrolls to the text before that.
     pub fn read_on(self) {
-        // The click on its button has yet to reach the text, where it counts as a use of this place.
-        dom::in_next_task(move || {
-            if self.lender.lending.is_disposed() {
-                return;
-            }
-
-            self.lender.change(Lending::leave);
-            if let Some(start) = self.place.element().next_element_sibling() {
-                start.scroll_into_view();
-                dom::set(&start, "tabindex", "-1");
-                dom::focus_in_place(&start);
-            }
-            if untrack(|| self.uses(Pane::Console)) {
-                request_animation_frame(focus_panes);
-            }
-        });
+        self.lender.pass(self.place);
+        if let Some(start) = self.place.element().next_element_sibling() {
+            start.scroll_into_view();
+            dom::set(&start, "tabindex", "-1");
+            dom::focus_in_place(&start);
+        }
+        if untrack(|| self.uses(Pane::Console)) {
+            request_animation_frame(focus_panes);
+        }
     }
 
     /// Using its panes counts like a press in its place, unless that has just given them back.

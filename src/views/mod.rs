@@ -23,6 +23,7 @@ pub mod prompt;
 pub mod prose;
 pub mod report;
 pub mod rows;
+pub mod sequence;
 pub mod share;
 pub mod small_console;
 pub mod story;

@@ -8,7 +8,7 @@ use crate::base::{
 };
 use crate::link::{note::Run, world_link::NoteFacet};
 use crate::pages::{drills::Drills, learning::Learning, questions::QuestionsInText, scenes::Scenes};
-use crate::views::{insides::lazy_inside_figures, lending::Lender, objects::lazy_figures};
+use crate::views::{insides::lazy_inside_figures, lending::Lender, objects::lazy_figures, sequence::Sequence};
 use leptos::prelude::*;
 use lesson::data::Island;
 use page::reading::Tools;
@@ -42,7 +42,9 @@ pub fn Islands(text: Text) -> impl IntoView {
     // A cluster that is switched off has nothing to look into or ask about yet, so its first step gets the line.
     let is_switched_off = text.data().setup.as_ref().is_some_and(LabSetup::is_switched_off);
     let downloads = use_downloads();
+    provide_context(Sequence::of(text));
     let lender = Lender::of(text);
+    provide_context(lender);
 
     view! {
         {run_buttons.collect_view()}

@@ -115,7 +115,10 @@ fn QuestionBar(
     children: Children,
 ) -> impl IntoView {
     let (title, kind) = link.question.with_value(|question| (question.title.clone(), words::kind(question.kind)));
-    let bar = link.select(move |asking| asking.bar(&title, kind, words::status(asking), link.terms.setting));
+    let bar = link.select(move |asking| {
+        let position = borrower.map_or_else(|| kind.to_owned(), |borrower| borrower.position.get());
+        asking.bar(&title, &position, words::status(asking), link.terms.setting)
+    });
     let has_hint = link.select(|asking| asking.has_used_hint && asking.takes_answer());
 
     let on_press = Callback::new(move |action| match action {

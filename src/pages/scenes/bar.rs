@@ -13,12 +13,12 @@ use web_sys::HtmlInputElement;
 const STEPS: u64 = 100;
 
 #[component]
-pub fn SceneBar(link: SceneLink, borrower: Borrower, position: String) -> impl IntoView {
+pub fn SceneBar(link: SceneLink, borrower: Borrower) -> impl IntoView {
     let figure = borrower.place;
     let goal = sentence_from(figure.find(".scene-task > b").and_then(|label| label.element().next_sibling()));
     let has_more_text = figure.element().next_element_sibling().is_some();
     let bar = link.select(move |stage| {
-        let mut bar = stage.bar(&goal, &position);
+        let mut bar = stage.bar(&goal, &borrower.position.read());
         bar.next.take_if(|_| !has_more_text);
         bar
     });

@@ -24,7 +24,6 @@ pub fn SceneFigure(
     borrower: Borrower,
     /// Whether it is the scene that you were at last.
     is_latest: Memo<bool>,
-    position: String,
 ) -> impl IntoView {
     let link = SceneLink::new(Arc::new(scene));
     let figure = borrower.place;
@@ -63,7 +62,7 @@ pub fn SceneFigure(
 
     view! {
         <div class="scene-live">
-            <SceneBar link borrower position />
+            <SceneBar link borrower />
             <ToPanes borrower label="Go to its cluster" />
             <Lent borrower=Some(borrower) pane=Pane::Cluster title="The cluster of this figure">
                 // In the text, Pause stays within sight of the card, which answers it.

@@ -43,9 +43,7 @@ pub(crate) fn lazy_scenes(text: Text, lender: Lender) -> LazyView {
         let figure = |(index, (at, scene)): (usize, _)| {
             let borrower = borrowers[index];
             let is_latest = Memo::new(move |_| latest.get() == Some(index));
-            let position = format!("Figure {} of {}", index + 1, borrowers.len());
-            let position = if borrowers.len() > 1 { position } else { String::new() };
-            view! { <Mount at><SceneFigure scene borrower is_latest position /></Mount> }
+            view! { <Mount at><SceneFigure scene borrower is_latest /></Mount> }
         };
         scenes.into_iter().enumerate().map(figure).collect::<Vec<_>>()
     }))

@@ -142,6 +142,10 @@ fn draw(
     let other_name = rank.is_none().then_some("Task in the text");
     // A scene or a question has its own prompt.
     let answer = matches!(placement, Placement::Text).then(|| view! { <AnswerButton bar /> });
+    // Like any press in a card, this one makes it your task.
+    let way_back = move || {
+        (!is_current.get()).then(|| view! { <button type="button" class="button task-return">"Do this step"</button> })
+    };
 
     view! {
         <div class="task-home">
@@ -179,6 +183,7 @@ fn draw(
                         <For each=move || help.get() key=|button| button.label.clone() children=help_button />
                         {move || next.get().map(next_button)}
                         {answer}
+                        {way_back}
                     </div>
                 </div>
             </section>

@@ -83,13 +83,11 @@ test('only a readiness probe stops a broken rollout, and the console continues w
 });
 
 test('of many scenes, one has a worker, and the others keep what you did', async ({ site, page }) => {
-  await site.ready('notes/probes');
+  await site.open('notes/probes');
   const scenes = page.locator('.scene-box');
   const [first, last] = [scenes.first(), scenes.last()];
   expect(await scenes.count()).toBeGreaterThanOrEqual(8);
 
-  // After typing, the step below keeps the panes while it is in view, unless you press the scene.
-  await first.locator('figcaption').click();
   await show(first);
   await first.locator('.scene-live .scene-controls button').first().click();
   await expect(commands(page)).toContainText('scaled', SLOW);
@@ -102,6 +100,25 @@ test('of many scenes, one has a worker, and the others keep what you did', async
   await button(page, 'Keep running').click();
   await expect(first).toHaveAttribute('data-ticking', '', SLOW);
   expect(await commands(page).innerText()).toBe(before);
+});
+
+test('steps and scenes are one sequence, and the console belongs to the active card', async ({ site, page }) => {
+  await site.open('notes/probes');
+  const total = await page.locator('.note-step, .scene-box').count();
+  const step = page.locator('.note-step').first();
+  await expect(bar(page)).toContainText(`Step 1 of ${total}`, SLOW);
+  await expect(prompt(page)).toBeVisible();
+  await expect(step.locator('.task-buttons').getByRole('button')).toHaveText(['Do this step']);
+
+  await bar(page).getByRole('button', { name: 'Skip' }).click();
+  await expect(bar(page)).toContainText(`Step 2 of ${total}`);
+  await site.answers();
+
+  await show(page.locator('.scene-box').nth(1));
+  await expect(bar(page)).toContainText('Step 5 of');
+  await bar(page).getByRole('button', { name: 'Skip' }).click();
+  await expect(bar(page)).toContainText('Step 6 of');
+  await expect(prompt(page)).toBeVisible();
 });
 
 test('you can go back to the failure of a scene, which is legible at three sizes', async ({ site, page }) => {

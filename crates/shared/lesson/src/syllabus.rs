@@ -43,6 +43,8 @@ pub struct StepEntry {
     pub id: String,
     /// See [`crate::step::Task::is_asked`].
     pub is_asked: bool,
+    /// The scenes and questions before it in its chapter or note, which share the numbering of the steps.
+    pub figures_before: usize,
 }
 
 /// What the course asks about a component, besides the pages about it.

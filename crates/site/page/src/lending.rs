@@ -21,6 +21,10 @@ pub struct Spot {
 }
 
 impl Spot {
+    fn is_shown(self) -> bool {
+        self.bottom > self.top
+    }
+
     fn reaches(self, range: &Range<f64>) -> bool {
         self.bottom > range.start && self.top < range.end
     }
@@ -46,23 +50,35 @@ pub struct Lending {
     at: Option<usize>,
     /// Whether you have used it, and not only scrolled to it.
     is_used: bool,
+    /// Whether you are still reading the text that leads to it.
+    is_ahead: bool,
     /// The spot that you have left by a button, while it is still in view.
     left: Option<usize>,
 }
 
 impl Lending {
+    /// A text opens with the cluster of its first task.
+    pub fn at_beginning() -> Self {
+        Self { at: Some(0), is_ahead: true, ..Self::default() }
+    }
+
     pub fn at(self) -> Option<usize> {
         self.at
     }
 
     /// You have pressed something in a spot, or followed a link to it. That is never ignored.
     pub fn choose(&mut self, spot: usize) {
-        *self = Self { at: Some(spot), is_used: true, left: None };
+        *self = Self { at: Some(spot), is_used: true, ..Self::default() };
+    }
+
+    /// You go on from a spot, to the next one if there is any.
+    pub fn pass(&mut self, spot: usize, has_next: bool) {
+        *self = Self { at: has_next.then_some(spot + 1), is_used: false, is_ahead: true, left: Some(spot) };
     }
 
     /// You have asked for the note's cluster.
     pub fn leave(&mut self) {
-        *self = Self { at: None, is_used: false, left: self.at.or(self.left) };
+        *self = Self { left: self.at.or(self.left), ..Self::default() };
     }
 
     /// The text has come to rest with its spots in these places.
@@ -79,7 +95,11 @@ impl Lending {
 
         let candidates = (0..spots.len()).filter(|index| spots[*index].reaches(&ARRIVING) && Some(*index) != self.left);
         let nearest = candidates.min_by(|one, other| spots[*one].distance().total_cmp(&spots[*other].distance()));
-        self.at = nearest.or(self.at.filter(|_| is_in_view));
+
+        // The text between two spots is about one of them, so its picture stays until you reach another.
+        let stays = current.is_some_and(|spot| spot.is_shown() && (self.is_ahead || spot.top < STAYING.end));
+        self.at = nearest.or(self.at.filter(|_| stays));
+        self.is_ahead &= nearest.is_none();
         self.is_used = false;
     }
 }
@@ -128,6 +148,19 @@ mod tests {
         let mut lending = Lending::default();
         lending.choose(STEP);
         assert_eq!([0.3, 0.1].map(|top| scroll(&mut lending, top, IDLE)), [Some(STEP), Some(SCENE)]);
+    }
+
+    #[test]
+    fn a_scene_has_the_panes_from_the_task_before_it_until_the_next_card() {
+        let mut lending = Lending::default();
+        lending.pass(STEP, true);
+
+        let places = [1.2, 0.3, -0.5, -1.2].map(|top| {
+            let spot = |top, has_own_cluster| Spot { top, bottom: top + 0.3, has_own_cluster };
+            lending.look(&[spot(top - 1.2, false), spot(top, true), spot(top + 1.5, false)], IDLE);
+            lending.at()
+        });
+        assert_eq!(places, [SCENE, SCENE, SCENE, NEXT_STEP].map(Some));
     }
 
     #[test]

@@ -110,7 +110,8 @@ impl<'a> History<'a> {
         let note = page.strip_prefix("notes/").and_then(|slug| self.course.syllabus.note(slug));
         let chapter = note.and_then(|note| note.chapters.iter().find(|it| it.steps.contains(&(number - 1))));
 
-        // Each chapter counts its own steps.
+        // Each chapter counts its own tasks.
+        let number = number + note.map_or(0, |note| note.steps[number - 1].figures_before);
         let (title, number) = chapter.map_or((title, number), |it| (it.title.as_str(), number - it.steps.start));
         match chapter.filter(|_| number == 1) {
             Some(chapter) => Lead::new(&format!("{page}#{}", chapter.id), reason, title),

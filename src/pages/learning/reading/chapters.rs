@@ -8,6 +8,7 @@ use crate::link::{reading::FlowHandle, store};
 use crate::pages::learning::course::{use_course, use_progress_changes};
 use crate::pages::learning::links::Signpost;
 use crate::views::hooks::in_next_frame;
+use crate::views::sequence::Sequence;
 use crate::views::{console::PROMPT, task_bar::TaskBar};
 use leptos::prelude::*;
 use lesson::chapter::{Chapter, ONE_PAGE};
@@ -72,6 +73,10 @@ impl Chapters {
             }
         });
         let open = Memo::new(move |_| state.get().1);
+
+        let sequence: Sequence = expect_context();
+        let is_one_page = Memo::new(move |_| open.get().is_none());
+        Effect::new(move || sequence.chapters.set(if is_one_page.get() { Vec::new() } else { places.get_value() }));
 
         Self { book, places, open }
     }

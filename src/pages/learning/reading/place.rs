@@ -5,6 +5,7 @@ use crate::base::island::{Mount, Place};
 use crate::base::{dom, router::Router};
 use crate::link::reading::FlowHandle;
 use crate::views::hooks::in_next_frame;
+use crate::views::sequence::Sequence;
 use leptos::prelude::*;
 use page::reading::{Request, Steps};
 use page::today::AGAIN;
@@ -13,6 +14,7 @@ use page::today::AGAIN;
 #[component]
 pub fn ReadersPlace(root: Place, steps: Vec<Place>, chapters: Chapters, reading: FlowHandle<Steps>) -> impl IntoView {
     let router: Router = expect_context();
+    let sequence: Sequence = expect_context();
     let status = reading.status();
     let last = steps.len().checked_sub(1)?;
     let steps = StoredValue::new(steps);
@@ -57,7 +59,7 @@ pub fn ReadersPlace(root: Place, steps: Vec<Place>, chapters: Chapters, reading:
 
         Some(view! {
             <p class="step-continue">
-                <a class="button primary" href=href on:click=focus>{format!("Continue at step {}", index + 1)}</a>
+                <a class="button primary" href=href on:click=focus>{format!("Continue at step {}", sequence.number(step))}</a>
             </p>
         })
     };

@@ -6,6 +6,7 @@ use crate::base::island::{Moved, Place, decorate};
 use crate::base::layout::{Layout, Pane, Purpose};
 use crate::link::{reading::FlowHandle, world_link::NoteFacet};
 use crate::views::hooks::{Overridable, closest};
+use crate::views::lending::Lender;
 use crate::views::task_bar::{TaskBar, TaskPlace};
 use leptos::prelude::*;
 use page::reading::{HelpStage, Offer, Steps};
@@ -46,6 +47,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
     let task: TaskPlace = expect_context();
+    let lender: Option<Lender> = expect_context();
     let StepHandle { situation, parts, .. } = step;
     let is_done = Memo::new(move |_| situation.read().bar(String::new(), false).state == TaskState::Done);
     let has_typed_on = Overridable::<bool>::until(move || is_done.get());
@@ -75,6 +77,9 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
                 // A class follows the task bar, and the text would take the room of the picture.
                 if !untrack(|| layout.is_for(Purpose::Teach)) {
                     layout.reveal(Pane::Notes);
+                }
+                if let Some(lender) = lender {
+                    lender.pass(step.place);
                 }
                 task.read_on_from(last_read.unwrap_or(step.place).element(), layout);
             }

@@ -12,6 +12,7 @@ use crate::link::progress::tell_finished;
 use crate::link::reading::{FlowHandle, NoteDiscretion, OpenSteps, use_steps};
 use crate::link::world_link::NoteFacet;
 use crate::views::hooks::{Overridable, keep_focus};
+use crate::views::sequence::Sequence;
 use crate::views::{prose::sentence_from, task_bar::TaskPlace};
 use leptos::{html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
 use lesson::chapter::Chapter;
@@ -48,8 +49,7 @@ pub fn NoteSteps(text: island::Text, note: NoteCluster, steps: Vec<(Place, StepD
     let places: Vec<Place> = steps.iter().map(|(place, _)| *place).collect();
     let readers_place = view! { <ReadersPlace root steps=places chapters reading /> };
 
-    let handle =
-        |(index, (place, step)): (usize, &(Place, StepData))| StepHandle::new(index, *place, step, chapters, reading);
+    let handle = |(index, (place, step)): (usize, &(Place, StepData))| StepHandle::new(index, *place, step, reading);
     let handles: Vec<StepHandle> = steps.iter().enumerate().map(handle).collect();
     keep_tips_back(steps.iter().map(|(_, step)| step.clone()).collect(), handles.clone(), status);
 
@@ -202,12 +202,14 @@ pub struct StepHandle {
 }
 
 impl StepHandle {
-    fn new(index: usize, place: Place, step: &StepData, chapters: Chapters, reading: FlowHandle<Steps>) -> Self {
+    fn new(index: usize, place: Place, step: &StepData, reading: FlowHandle<Steps>) -> Self {
         let is_asked = step.task.is_asked;
         let has_values = step.task.draws.len() > 1;
         let has_prediction = step.prediction.is_some();
         let order = step.prediction.as_ref().map(|question| shuffled(question, dom::random_seed));
 
+        let sequence: Sequence = expect_context();
+        let position = Memo::new(move |_| sequence.position(place));
         let parts = Parts::of(place);
         let only_waits = step.task.solution.is_empty();
         let stages = StoredValue::new(parts.stages(is_asked));
@@ -222,7 +224,7 @@ impl StepHandle {
             Situation {
                 state: status.states[index].clone(),
                 index,
-                shown: chapters.steps_around(index).unwrap_or(0..status.states.len()),
+                position: position.get(),
                 is_asked,
                 has_values,
                 only_waits,

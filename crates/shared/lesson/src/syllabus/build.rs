@@ -6,7 +6,7 @@ use crate::drill::{Drill, Drills};
 use crate::site::ESSAY;
 use crate::spotlight::{CONTAINERS, Target, named};
 use crate::step::Step;
-use crate::{Lab, Move, Note, folder::Content};
+use crate::{Block, Lab, Move, Note, folder::Content};
 use protocol::decisions::{COMPONENTS, Component};
 use protocol::{Part, Program};
 use std::cmp::Reverse;
@@ -70,8 +70,21 @@ fn script(step: &Step) -> String {
 }
 
 fn note_entry(note: &Note) -> NoteEntry {
-    let entry = |step: &Step| StepEntry { id: step.task.id.clone(), is_asked: step.task.is_asked };
-    let steps = note.steps().into_iter().map(entry).collect();
+    let mut steps = Vec::new();
+    let mut figures_before = 0;
+
+    for (index, block) in note.body.iter().enumerate() {
+        if note.chapters.iter().any(|chapter| chapter.blocks.start == index) {
+            figures_before = 0;
+        }
+        match block {
+            Block::Step(step) => {
+                steps.push(StepEntry { id: step.task.id.clone(), is_asked: step.task.is_asked, figures_before });
+            }
+            Block::Scene(_) | Block::Question { .. } => figures_before += 1,
+            _ => {}
+        }
+    }
     NoteEntry { slug: note.slug.clone(), title: note.title.clone(), steps, chapters: note.chapters.clone() }
 }
 

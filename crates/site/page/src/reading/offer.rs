@@ -3,7 +3,6 @@
 use super::{Progress, Request, StepState};
 use crate::store::kinds::learning::Level;
 use crate::task_bar::{Bar, Button, TaskState};
-use std::ops::Range;
 
 /// All that decides on the sentences and the buttons of a step.
 #[derive(Clone, Debug, PartialEq)]
@@ -11,8 +10,8 @@ pub struct Situation {
     pub state: StepState,
     /// Its position among the steps of the note.
     pub index: usize,
-    /// The steps that are on the page with it: those of its chapter, or all.
-    pub shown: Range<usize>,
+    /// Its place among all tasks on the page, such as "Step 2 of 4".
+    pub position: String,
     pub is_asked: bool,
     pub has_values: bool,
     /// Whether it has nothing to enter or to press.
@@ -139,7 +138,7 @@ impl Situation {
             return Bar { state, reply: reply.to_owned(), ..Bar::open(title, "") };
         }
 
-        let mut bar = Bar::open(title, format!("Step {} of {}", self.index + 1 - self.shown.start, self.shown.len()));
+        let mut bar = Bar::open(title, &self.position);
         (bar.state, bar.reply) = self.reply();
         bar.awaits_choice = self.is_predicting();
 
@@ -270,7 +269,7 @@ mod tests {
         Situation {
             state,
             index: 1,
-            shown: 0..3,
+            position: "Step 2 of 3".to_owned(),
             is_asked: true,
             has_values: false,
             only_waits: false,

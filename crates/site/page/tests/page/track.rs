@@ -17,7 +17,7 @@ pub static COURSE: LazyLock<Course> = LazyLock::new(|| Course {
 
 /// A note whose steps all ask.
 pub fn note_entry(slug: &str, steps: &[&str]) -> NoteEntry {
-    let step = |id: &&str| StepEntry { id: (*id).into(), is_asked: true };
+    let step = |id: &&str| StepEntry { id: (*id).into(), is_asked: true, figures_before: 0 };
     NoteEntry {
         slug: slug.into(),
         title: slug.to_uppercase(),
