@@ -2,6 +2,7 @@
 // The build writes the folder of the two files into the page.
 import { transfer } from './transfer.js';
 import { retryStyles, superviseDownloads, withDeadline } from './page-downloads.js';
+import { keepFocus } from './focus.js';
 import { followKeyboard } from './keyboard.js';
 import { offerOfflineCopy } from './offline.js';
 import { showPanic } from './panic.js';
@@ -11,6 +12,7 @@ const shell = document.querySelector('#shell');
 superviseDownloads(site.content);
 offerOfflineCopy();
 followKeyboard();
+keepFocus();
 // Without this mark, the styles report that this script has not arrived.
 shell.dataset.started = '';
 
@@ -29,7 +31,7 @@ const shown = new Promise((done) => {
 // The text scrolls inside the page, so the keys for scrolling would have no effect without a focused element.
 addEventListener('keydown', ({ key }) => {
   const text = document.querySelector('.workbench.front, .note-scroll');
-  if (text && document.activeElement === document.body && /^(Page|Arrow|Home|End| )/.test(key)) {
+  if (text && document.activeElement.matches('body, main[data-holds-focus]') && /^(Page|Arrow|Home|End| )/.test(key)) {
     text.tabIndex = -1;
     text.focus();
   }

@@ -85,10 +85,10 @@ pub fn focus_first(selector: &str) {
     }
 }
 
-/// Whether no element has the focus, or only a skip link.
+/// Whether no element has the focus, or only a skip link or the stand-in of `js/focus.js`.
 pub fn nobody_has_focus() -> bool {
     let focused = document().active_element();
-    focused.is_none_or(|element| element.tag_name() == "BODY" || element.class_list().contains("skip-link"))
+    focused.is_none_or(|element| element.matches("body, .skip-link, [data-holds-focus]") == Ok(true))
 }
 
 /// Moves the focus to an HTML or SVG element.

@@ -159,7 +159,10 @@ fn patch_kids<A: PartialEq>(parent: &Element, svg: bool, old: &[Node<A>], new: &
         if element.is_some() && element == at {
             at = at.and_then(|at| at.next_element_sibling());
         } else if let (Some(element), Some(at)) = (element, &at) {
+            // An element loses the focus when it moves.
+            let focused = document().active_element().filter(|focused| element.contains(Some(focused)));
             let _ = parent.insert_before(&element, Some(at));
+            focused.iter().for_each(dom::focus_element);
         }
     }
     for (_, element) in left {
