@@ -155,7 +155,12 @@ fn Help(link: CaseLink) -> impl IntoView {
             />
         </section>
         <div class="actions incident-help">
-            <button type="button" class="button" on:click=move |_| layout.reveal(Pane::Cluster)>
+            <button
+                type="button"
+                class="button"
+                hidden=move || layout.shows(Pane::Cluster)
+                on:click=move |_| layout.reveal(Pane::Cluster)
+            >
                 "Show the diagram"
             </button>
             <button type="button" class="button" on:click=move |_| link.send(Event::GiveUp)>"Show the solution"</button>
