@@ -3,6 +3,7 @@
 pub mod clipboard;
 pub mod dialog;
 pub mod dom;
+pub mod escape;
 pub mod fetch;
 pub mod flow;
 pub mod inside;

@@ -2,6 +2,7 @@
 
 use crate::base::{
     dialog::Dialogs,
+    escape,
     layout::{Layout, MarkedBody, Piece, Stage, mark_page, prerendered::Prerendered},
     lazy::{Downloads, Lazy},
     route::Route,
@@ -40,6 +41,7 @@ pub fn App() -> impl IntoView {
     let stage = Stage::default();
     stage.build(prerendered);
 
+    escape::listen();
     provide_meta_context();
     provide_context(router);
     provide_context(prerendered);

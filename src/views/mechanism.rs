@@ -1,5 +1,6 @@
 //! The drawing of a mechanism, which has the place of the diagram while it is the view of the subject.
 
+use crate::base::escape::close_on_escape;
 use crate::base::layout::{Layout, Pane};
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::use_painter;
@@ -62,11 +63,16 @@ fn Drawing() -> impl IntoView {
     });
     let caption = Memo::new(move |_| film.with(Figure::caption));
 
-    let close = move |_| {
+    let close = move || {
         world.spotlight.set(Narrator::Drawing, None);
         // The drawing of a step stays its subject, to which the diagram offers the way back.
         world.spotlight.shows_all.set(world.spotlight.chosen.with_untracked(query).is_some());
     };
+    Effect::new(move || {
+        if world.spotlight.cast.read().is_none() {
+            close_on_escape(close);
+        }
+    });
 
     view! {
         <section class="mechanism-view" aria-label="Drawing">
@@ -75,7 +81,7 @@ fn Drawing() -> impl IntoView {
                 when=move || world.spotlight.cast.with(Option::is_none)
                 fallback=move || caption.get().map(|words| view! { <p class="mechanism-caption">{words}</p> })
             >
-                <button type="button" class="button small" on:click=close>"Back to the diagram"</button>
+                <button type="button" class="button small" on:click=move |_| close()>"Back to the diagram"</button>
             </Show>
         </section>
     }

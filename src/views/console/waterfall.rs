@@ -1,5 +1,6 @@
 //! Follow the request: the effects of one command, as a tree with times.
 
+use crate::base::escape::close_on_escape;
 use crate::base::{
     component::{Family, title},
     dom,
@@ -12,7 +13,6 @@ use leptos::{either::Either, html, prelude::*};
 use page::time::duration;
 use picture::waterfall::{Row, rows};
 use protocol::{Waterfall, WaterfallSpan};
-use web_sys::KeyboardEvent;
 
 /// The number of rows drawn before the reader requests more.
 const FIRST: usize = 120;
@@ -24,12 +24,6 @@ pub fn WaterfallPane() -> impl IntoView {
         world.followed.set(Followed::Nothing);
         world.highlighted.set(Vec::new());
         dom::focus("console-input");
-    };
-    let key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            event.prevent_default();
-            close();
-        }
     };
     let command = move || match &*world.followed.read() {
         Followed::Asked(text) => text.clone(),
@@ -43,6 +37,7 @@ pub fn WaterfallPane() -> impl IntoView {
         if !is_open() {
             return;
         }
+        close_on_escape(close);
         after(0, move || {
             // The view covers the button that was pressed.
             back.get_untracked().iter().for_each(|back| dom::focus_element(back));
@@ -62,7 +57,7 @@ pub fn WaterfallPane() -> impl IntoView {
 
     view! {
         <Show when=is_open>
-            <section class="waterfall" aria-label=move || format!("Trace of {}", command()) on:keydown=key>
+            <section class="waterfall" aria-label=move || format!("Trace of {}", command())>
                 <div class="waterfall-head">
                     <h3>"Messages caused by " <code>{command}</code></h3>
                     <button type="button" class="button small" node_ref=back on:click=move |_| close()>

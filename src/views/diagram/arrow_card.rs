@@ -3,6 +3,7 @@
 use super::callout::Callout;
 use super::{Surface, tools};
 use crate::base::dom;
+use crate::base::escape::close_on_escape;
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::{route::Route, router::Router};
 use crate::link::world_link::DiagramFacet;
@@ -10,7 +11,6 @@ use leptos::{either::Either, html, prelude::*};
 use leptos_use_interval_fn::use_interval_fn;
 use picture::explanation::{self, Explanation, Message, Traffic};
 use picture::press::Arrow;
-use web_sys::KeyboardEvent;
 
 /// The attribute of the arrow that is explained.
 const MARK: &str = "data-explained";
@@ -76,11 +76,7 @@ fn Card(index: RwSignal<Option<usize>>, explanation: Memo<Option<Explanation>>) 
         index.set(None);
         dom::focus(tools::ARROWS);
     };
-    let close_by_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            close();
-        }
-    };
+    close_on_escape(close);
 
     view! {
         <section
@@ -88,7 +84,6 @@ fn Card(index: RwSignal<Option<usize>>, explanation: Memo<Option<Explanation>>) 
             aria-label="Arrow"
             tabindex="-1"
             node_ref=root
-            on:keydown=close_by_key
         >
             <div aria-live="polite">
                 <strong>{move || explanation.get().map(|it| it.title)}</strong>

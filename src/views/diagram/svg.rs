@@ -148,9 +148,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
         let key = event.key();
         // In a presentation, the arrow keys change the step.
         let is_free = !world.playback.is_presented.get_untracked() && !event.alt_key() && !event.meta_key();
-        if key == "Escape" {
-            world.selected.set(None);
-        } else if key == "Enter" || key == " " {
+        if key == "Enter" || key == " " {
             event.prevent_default();
             press(&event);
         } else if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]"))

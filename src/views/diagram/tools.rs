@@ -1,6 +1,7 @@
 //! The buttons in the corner of the diagram: its arrows, its legend, saving it as an image, and starting etcd.
 
 use super::kinds;
+use crate::base::escape::close_on_escape;
 use crate::base::layout::Layout;
 use crate::link::world_link::{DiagramFacet, Phase};
 use crate::views::player::SaveMenu;
@@ -33,11 +34,11 @@ pub fn Tools(picture: NodeRef<leptos::svg::Svg>, arrow: RwSignal<Option<usize>>)
 #[component]
 pub fn LegendButton() -> impl IntoView {
     let is_open = RwSignal::new(false);
-    let close_by_key = move |event: web_sys::KeyboardEvent| {
-        if event.key() == "Escape" {
-            is_open.set(false);
+    Effect::new(move || {
+        if is_open.get() {
+            close_on_escape(move || is_open.set(false));
         }
-    };
+    });
 
     view! {
         <button
@@ -46,7 +47,6 @@ pub fn LegendButton() -> impl IntoView {
             title="Legend"
             aria-expanded=move || is_open.get().to_string()
             on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
-            on:keydown=close_by_key
         >
             {icon("M2 10a8 8 0 1 0 16 0a8 8 0 1 0-16 0M10 9v5M10 6v.2")}
         </button>
@@ -113,7 +113,7 @@ fn Legend() -> impl IntoView {
         kinds::LEGEND.into_iter().filter(appears).map(kinds::mark).chain(visits).map(line).collect_view()
     };
     view! {
-        <div class="diagram-legend">
+        <div class="diagram-legend" role="dialog" aria-label="Legend">
             <p>"Each arrow starts at the caller."</p>
             <ul aria-label="Legend: messages on the wire; a hollow shape is the answer">{lines}</ul>
         </div>

@@ -1,6 +1,7 @@
 //! The store beside the diagram.
 
 use super::keys::LiveStore;
+use crate::base::escape::close_on_escape;
 use crate::base::{
     dom,
     layout::{Layout, mark_page},
@@ -9,7 +10,6 @@ use crate::base::{
 use crate::link::world_link::EtcdFacet;
 use crate::views::hooks::in_next_frame;
 use leptos::{html::Div, prelude::*};
-use web_sys::KeyboardEvent;
 
 #[wasm_split(stories, fallible)]
 pub(crate) fn lazy_side_store() -> LazyView {
@@ -46,14 +46,10 @@ fn SideStore() -> impl IntoView {
         layout.is_store_open.set(false);
         request_animation_frame(|| dom::focus_first(".diagram [tabindex='0']"));
     };
-    let close_by_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            close();
-        }
-    };
+    close_on_escape(close);
 
     view! {
-        <div class="side-store-card" node_ref=card on:keydown=close_by_key>
+        <div class="side-store-card" node_ref=card>
             <LiveStore shown is_brief=true>
                 <button type="button" class="icon-button" aria-label="Back to the whole diagram" on:click=move |_| close()>
                     <span class="side-store-back">"Diagram"</span>

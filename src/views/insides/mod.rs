@@ -8,6 +8,7 @@ mod motion;
 mod slide;
 mod state;
 
+use crate::base::escape::close_on_escape;
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::{
     dom,
@@ -24,7 +25,6 @@ use picture::insides::{profile::profile, slide::part_of, suggestions::Situation}
 use protocol::decisions::{Component, Target};
 use slide::{Setting, Slide};
 use state::Inside;
-use web_sys::KeyboardEvent;
 
 /// The id of the store in the inside of etcd.
 const STORE: &str = "inside-store";
@@ -115,12 +115,12 @@ fn Insides() -> impl IntoView {
             dom::focus_first("[data-current] .look-inside");
         });
     };
-    let close_by_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && !world.playback.is_presented.get_untracked() {
-            event.prevent_default();
-            close();
+    Effect::new(move || {
+        // The inside of a followed command closes with its player.
+        if is_latest.get() && !world.playback.is_presented.get() {
+            close_on_escape(close);
         }
-    };
+    });
     let back = move || {
         view! {
             <button
@@ -143,7 +143,6 @@ fn Insides() -> impl IntoView {
             aria-label="Inside the component"
             tabindex="-1"
             node_ref=host
-            on:keydown=close_by_key
         >
             <Show when=move || inside.target.read().as_ref().is_some_and(has_store)><RestoreFigure /></Show>
             <div class=move || format!("in-page {}", profile(component.get()).family.class())>

@@ -88,7 +88,6 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     let key = move |event: KeyboardEvent| {
         let is_handled = match event.key().as_str() {
             _ if event.alt_key() || event.ctrl_key() || event.meta_key() => false,
-            "Escape" => controls.close(),
             key => host.get_untracked().is_some_and(|host| focus::step(&host, key)),
         };
         if is_handled {
@@ -142,13 +141,6 @@ impl Controls {
     fn ask_why(self, subject: &Subject) {
         self.world.inside.asks_why.set(true);
         self.world.selected.set(Some(Part::of(subject)));
-    }
-
-    /// Closes the panel, and returns whether it was open.
-    fn close(self) -> bool {
-        let is_open = self.world.selected.with_untracked(Option::is_some);
-        self.world.selected.set(None);
-        is_open
     }
 
     /// Starts or stops the traffic to a Service.

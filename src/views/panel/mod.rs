@@ -9,6 +9,7 @@ mod pods;
 mod sight;
 mod watches;
 
+use crate::base::escape::close_on_escape;
 use crate::base::{
     component::{Family, title},
     dom,
@@ -27,7 +28,6 @@ use picture::panel::{away, commands::Section, is_group};
 use pods::Pods;
 use protocol::Part;
 use watches::Watches;
-use web_sys::KeyboardEvent;
 
 /// The id of the scrolling part of the panel.
 const BODY: &str = "panel-body";
@@ -99,19 +99,13 @@ fn Open(name: Part) -> impl IntoView {
         sight::opener(&part.get_value()).iter().for_each(dom::focus_element);
         world.selected.set(None);
     };
-    let close_by_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
-            event.prevent_default();
-            close();
-        }
-    };
+    close_on_escape(close);
 
     view! {
         <section
             class=format!("panel {}", Family::of(&name).class())
             role="region"
             aria-label=format!("{} details", title(&name))
-            on:keydown=close_by_key
         >
             <div class="panel-head">
                 <h3>{title(&name)}</h3>

@@ -1,6 +1,7 @@
 //! What you see of a player: its title, its progress, the caption and the buttons.
 
 use super::{PlayerLink, Players, set_presented};
+use crate::base::escape::close_on_escape;
 use crate::base::{component::Family, flow::FlowLink};
 use crate::link::world_link::PlayerFacet;
 use crate::views::hooks::keep_focus;
@@ -31,8 +32,16 @@ pub fn PlayerBar(
     let has_steps = Memo::new(move |_| player.script.with(|script| script.steps.len() + script.steps_to_come > 1));
 
     if !is_figure {
-        Players::from_context().add(player, on_close);
+        Players::from_context().add(player);
     }
+    // In a presentation, the key ends that first.
+    let is_presented = PlayerFacet::from_context().playback.is_presented;
+    Effect::new(move || {
+        if let Some(on_close) = on_close.filter(|_| !is_presented.get()) {
+            close_on_escape(move || on_close.run(()));
+        }
+    });
+
     let host = NodeRef::<html::Section>::new();
     keep_focus(host, move || player.script.with(|_| player.flow().track()));
 

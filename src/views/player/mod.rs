@@ -93,13 +93,11 @@ impl FlowLink for PlayerLink {
     }
 }
 
-/// A player whose bar is on the page, and what closes it.
-type Shown = (PlayerLink, Option<Callback<()>>);
-
 /// The players of the page; a handle that can be copied. One can open over another, such as an inside over a story.
 #[derive(Clone, Copy, Default)]
 pub struct Players {
-    shown: RwSignal<Vec<Shown>>,
+    /// Those whose bar is on the page.
+    shown: RwSignal<Vec<PlayerLink>>,
     /// How many there have been.
     count: StoredValue<usize>,
     /// Set whenever a remote has found no step to go to.
@@ -117,26 +115,22 @@ impl Players {
 
     /// The latest one, which the remote controls. Reactive.
     pub fn top(self) -> Option<PlayerLink> {
-        self.top_shown().map(|(player, _)| player)
-    }
-
-    fn top_shown(self) -> Option<Shown> {
-        self.shown.read().iter().copied().max_by_key(|(player, _)| player.number)
+        self.shown.read().iter().copied().max_by_key(|player| player.number)
     }
 
     /// The earliest one. Reactive.
     fn bottom(self) -> Option<PlayerLink> {
-        self.shown.read().iter().map(|(player, _)| *player).min_by_key(|player| player.number)
+        self.shown.read().iter().copied().min_by_key(|player| player.number)
     }
 
     /// Lists a player until the current owner is cleaned up.
-    fn add(self, player: PlayerLink, on_close: Option<Callback<()>>) {
-        self.shown.write().push((player, on_close));
+    fn add(self, player: PlayerLink) {
+        self.shown.write().push(player);
 
         // A bar that moves to another place may be listed twice for a moment.
         on_cleanup(move || {
             self.shown.update(|shown| {
-                if let Some(index) = shown.iter().position(|(other, _)| other.number == player.number) {
+                if let Some(index) = shown.iter().position(|other| other.number == player.number) {
                     shown.remove(index);
                 }
             });

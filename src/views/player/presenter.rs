@@ -100,14 +100,13 @@ impl Remote {
     fn obey(self, command: Command) -> bool {
         let playback = self.world.playback;
 
-        match (command, self.players.top_shown()) {
-            (Command::Play(event), Some((player, _))) => player.send(event),
+        match (command, self.players.top()) {
+            (Command::Play(event), Some(player)) => player.send(event),
             (Command::Play(Event::Move(direction)), None) => {
                 self.leave(direction);
                 return !self.router.embedded;
             }
-            (Command::Close, Some((_, Some(on_close)))) => on_close.run(()),
-            (Command::Play(_) | Command::Close, _) => return false,
+            (Command::Play(_), None) => return false,
             (Command::TogglePresentation, _) => set_presented(playback, !playback.is_presented.get()),
             (Command::ToggleClock, _) => {
                 let runs = self.world.clock.get().playing && playback.held_at.get().is_none();

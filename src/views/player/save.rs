@@ -1,14 +1,16 @@
 //! The button that saves a picture, and its choice of formats.
 
 use super::Players;
+use crate::base::escape::close_on_escape;
 use crate::base::{
     dom,
     paint::image::{self, Format},
 };
+use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*, task::spawn_local};
 use page::player::file_name;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, FocusEvent, KeyboardEvent};
+use web_sys::{Element, FocusEvent};
 
 /// The file is named after the subject and the step of the player.
 #[component]
@@ -31,12 +33,13 @@ pub fn SaveMenu(
         is_open.set(false);
         opener.get_untracked().iter().for_each(|opener| dom::focus_element(opener));
     };
-    let close_by_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && is_open.get_untracked() {
-            event.stop_propagation();
-            close();
+    let formats = NodeRef::<html::Div>::new();
+    Effect::new(move || {
+        if let Some(formats) = formats.get().filter(|_| is_open.get()) {
+            close_on_escape(close);
+            in_next_frame(move || dom::keep_in_sight(&formats));
         }
-    };
+    });
     let close_when_left = move |event: FocusEvent| {
         let next = event.related_target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
         if host.try_get_untracked().flatten().is_some_and(|host| !host.contains(next.as_ref())) {
@@ -57,7 +60,7 @@ pub fn SaveMenu(
     };
 
     view! {
-        <div class="save-menu" node_ref=host on:keydown=close_by_key on:focusout=close_when_left>
+        <div class="save-menu" node_ref=host on:focusout=close_when_left>
             <button
                 type="button"
                 class="icon-button"
@@ -70,7 +73,7 @@ pub fn SaveMenu(
                 <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M10 3v10M6 9l4 4 4-4M3.5 14v3h13v-3" /></svg>
             </button>
             // Safari does not focus a button on a click, so the menu would close before it.
-            <div class="save-formats" hidden=move || !is_open.get() on:mousedown=|event| event.prevent_default()>
+            <div class="save-formats" node_ref=formats hidden=move || !is_open.get() on:mousedown=|event| event.prevent_default()>
                 <button type="button" on:click=move |_| save(Format::Png)>"Save as PNG"</button>
                 <button type="button" on:click=move |_| save(Format::Svg)>"Save as SVG"</button>
             </div>

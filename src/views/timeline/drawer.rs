@@ -1,6 +1,7 @@
 //! What the clock's button opens: the speed, and the past as lists of events and of messages.
 
 use super::CLOCK;
+use crate::base::escape::close_on_escape;
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::{
     component::{Family, title},
@@ -66,11 +67,9 @@ fn close_when_left(is_open: RwSignal<bool>) {
     };
     dom::listen(window(), ev::pointerdown, move |event| close_if_outside(&event));
     dom::listen(window(), ev::focusin, move |event| close_if_outside(&event));
-    dom::listen(window(), ev::keydown, move |event| {
-        if event.key() == "Escape" {
-            dom::focus(CLOCK);
-            is_open.set(false);
-        }
+    close_on_escape(move || {
+        dom::focus(CLOCK);
+        is_open.set(false);
     });
 
     Effect::new(move || {

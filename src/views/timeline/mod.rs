@@ -3,6 +3,7 @@
 mod drawer;
 mod track;
 
+use crate::base::escape::close_on_escape;
 use crate::base::lazy::{Lazy, LazyView, wasm_split};
 use crate::link::world_link::{History, Phase, TimelineFacet};
 use crate::views::hooks::after;
@@ -11,7 +12,6 @@ use page::time::{clock_text, seconds_text};
 use picture::timeline::{speed, words};
 use protocol::ClockControl;
 use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};
-use web_sys::KeyboardEvent;
 
 /// The id of the button that opens the drawer.
 const CLOCK: &str = "timeline-clock";
@@ -71,14 +71,14 @@ fn Bar() -> impl IntoView {
         Skipped::Running => "fast".to_owned(),
         _ => speed::short(world.clock.get().speed),
     });
-    let key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && looked_at.get_untracked().is_some() {
-            event.prevent_default();
-            track::back_to_now(world);
+    let is_looking_back = Memo::new(move |_| looks_back(world));
+    Effect::new(move || {
+        if is_looking_back.get() {
+            close_on_escape(move || track::back_to_now(world));
         }
-    };
+    });
     view! {
-        <div class="timeline-bar" role="group" aria-label="Clock of the cluster" on:keydown=key>
+        <div class="timeline-bar" role="group" aria-label="Clock of the cluster">
             <button
                 type="button"
                 class="icon-button timeline-play"
@@ -118,7 +118,9 @@ fn Bar() -> impl IntoView {
             <span class="visually-hidden" role="timer" aria-label="Time in the cluster">{move || time.get()}</span>
         </div>
         <Show when=move || is_open.get()>
-            <div class="timeline-drawer"><Lazy view=move || drawer::lazy_drawer(is_open) /></div>
+            <div class="timeline-drawer" role="dialog" aria-label="Events and messages">
+                <Lazy view=move || drawer::lazy_drawer(is_open) />
+            </div>
         </Show>
     }
 }
@@ -130,6 +132,8 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
     let (asked_at, found, is_in_vain) = (RwSignal::new(None), RwSignal::new(String::new()), RwSignal::new(false));
     let skips = Memo::new(move |_| report.with(|report| report.skips));
     Effect::new(move |_| {
+        // This run has cancelled the timer of the one before.
+        is_in_vain.set(false);
         let (1.., Some(from)) = (skips.get(), asked_at.get_untracked()) else { return };
         asked_at.set(None);
         report.with_untracked(|report| {

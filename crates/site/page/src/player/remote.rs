@@ -29,7 +29,6 @@ pub enum Command {
     Play(Event),
     TogglePresentation,
     ToggleClock,
-    Close,
 }
 
 /// The command of a key, by its name in a `KeyboardEvent`.
@@ -51,7 +50,6 @@ pub fn command(key: &str, focus: Focus, setting: Setting) -> Option<Command> {
         "Home" => Command::Play(Event::Go(0)),
         "End" => Command::Play(Event::GoToLatest),
         "f" => Command::TogglePresentation,
-        "Escape" => Command::Close,
 
         " " if focus == Focus::Button => return None,
         " " if setting == Setting::Classroom => Command::ToggleClock,
@@ -92,6 +90,6 @@ mod tests {
     #[test]
     fn escape_leaves_the_presentation_before_the_player() {
         assert_eq!(command("Escape", Focus::Button, Setting::Presentation), Some(Command::TogglePresentation));
-        assert_eq!(command("Escape", Focus::Button, Setting::InPlayer), Some(Command::Close));
+        assert_eq!(command("Escape", Focus::Button, Setting::InPlayer), None);
     }
 }
