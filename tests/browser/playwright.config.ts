@@ -21,6 +21,7 @@ export default defineConfig({
     { name: 'gate', testMatch: /\.(spec|local)\.ts$/, grep: /@gate/ },
     { name: 'load', testMatch: UNDER_LOAD },
     { name: 'bench', testMatch: /\.bench\.ts$/ },
+    { name: 'explore', testMatch: /\.explore\.ts$/ },
     { name: 'local', testMatch: /\.local\.ts$/ },
     { name: 'deployment', testMatch: /\.deployment\.ts$/ },
   ],

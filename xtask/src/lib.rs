@@ -17,7 +17,7 @@ pub mod sh;
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
 
-  serve [--port N] [--release] [--base /x/]
+  serve [--port N] [--host ADDRESS] [--release] [--base /x/]
                                          serve the site on http://127.0.0.1:8080, and rebuild it when you save a file;
                                          with --release, build it once as it is shipped, which takes much longer
   serve --dir DIR [--base /x/]           serve a folder that `dist` has built
@@ -29,6 +29,9 @@ usage: cargo xtask COMMAND
   sheet [--on laptop,phone,projector] [--dark] NAME...
                                          play notes/pods, tracks/etcd, labs or the like, and lay out a screenshot of each
                                          finished step; fails if a picture has cut or overlapping text
+  explore [--seed N] [--actions N] [--dir DIR] [PATTERN | --replay FILE]
+                                         press every kind of control, then act at random, and check the page after
+                                         each action; a pattern such as sweep, phone or etcd selects some of the runs
   archive [--out FILE] [--target TRIPLE] build an archive with the program and the site: unpack, start bin/kubarium
   package [--dev] [--out DIR]            build the npm package; with --dev quickly, for trying it
   release [--dev] [--only-program]       build and try what a tag publishes, in target/publish;
@@ -86,6 +89,7 @@ pub fn main() -> ExitCode {
         "dist" => build::dist::main(rest),
         "smoke" => check::smoke::main(rest),
         "sheet" => check::sheet::main(rest),
+        "explore" => check::explore::main(rest),
         "archive" => release::archive::main(rest),
         "package" => release::package::main(rest),
         "release" => release::main(rest),

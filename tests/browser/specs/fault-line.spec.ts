@@ -1,6 +1,6 @@
 import { expect, test, violations } from '../support/site';
 
-test('a fault stays on the picture until you repair it or take a new cluster', async ({ site, page }) => {
+test('a fault stays on the picture until you repair it or take a new cluster', { tag: '@gate' }, async ({ site, page }) => {
   const line = page.getByRole('group', { name: 'Fault', exact: true });
   await site.ready('playground');
   await site.outputOf('touch mine; ssh worker1 systemctl stop kubelet');

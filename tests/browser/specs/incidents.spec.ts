@@ -2,7 +2,7 @@
 import { reply, taskBar } from '../support/task';
 import { button, expect, practice, test, violations } from '../support/site';
 
-test('an incident shows its symptom, accepts a repair, and explains its cause', async ({ site, page }) => {
+test('an incident shows its symptom, accepts a repair, and explains its cause', { tag: '@gate' }, async ({ site, page }) => {
   await page.goto('incidents');
   await expect(page.getByRole('link', { name: 'Incident of the day' })).toHaveAttribute('href', /incidents#(\w+-)?medium-20\d{6}$/);
   await page.goto('incidents#easy-35');

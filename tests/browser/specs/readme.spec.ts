@@ -6,7 +6,7 @@ test("the README's three things work, and a command confirms each", { tag: '@gat
   test.slow();
   await site.open('./');
   await page.getByRole('button', { name: /^Pull a node's plug/ }).click();
-  await expect(page.locator('.poster')).toBeHidden({ timeout: 120_000 });
+  await expect(page.locator('.poster')).toHaveCount(0, { timeout: 120_000 });
   expect(await playToEnd(player(page, "Pull a node's plug"))).toContain('requests failed');
   expect(await site.outputOf('kubectl get nodes | grep -c NotReady; kubectl get pods | grep -c Running')).toEqual(['1', '3']);
 

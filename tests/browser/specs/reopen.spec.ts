@@ -30,7 +30,7 @@ const hasCheckpoint = (page: Page) =>
     return count > 0;
   });
 
-test('a long session reopens and goes back without its replay, and with it if the checkpoint is gone', async ({ site, page }) => {
+test('a long session reopens and goes back without its replay, and with it if the checkpoint is gone', { tag: '@gate' }, async ({ site, page }) => {
   const reports = await countReports(page);
   await site.open(sessionLink(WORLDS.atWork, LINES, HOUR / 4));
   await site.answers();

@@ -6,7 +6,7 @@ const LAPTOP = { width: 1366, height: 650 };
 test.describe('on a laptop', () => {
   test.use({ viewport: LAPTOP });
 
-  test('obeying a step closes an inside and moves no pane, and the whole cluster is one press away', async ({ site, page }) => {
+  test('obeying a step closes an inside and moves no pane, and the whole cluster is one press away', { tag: '@gate' }, async ({ site, page }) => {
     await site.open('notes/taking-it-apart');
     await expect(site.input).toBeEditable({ timeout: 120_000 });
     const atRest = await page.locator('#pane-console').boundingBox();

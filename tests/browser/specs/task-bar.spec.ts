@@ -144,7 +144,8 @@ async function expectInView(page: Page, state: TaskState, picture: string) {
 
 for (const { name, viewport, pictureHeight } of SCREENS) {
   for (const { kind, path, start, states = [] } of KINDS) {
-    test(`the bar of each kind is in view: ${kind} on a ${name}`, async ({ site, page }) => {
+    const tag = name === SCREENS[0].name && kind === KINDS[0].kind ? ['@gate'] : [];
+    test(`the bar of each kind is in view: ${kind} on a ${name}`, { tag }, async ({ site, page }) => {
       await page.setViewportSize(viewport);
       await site.open(path);
       if (start) await button(page, start).click();

@@ -290,7 +290,7 @@ export const test = seededTest.extend<Fixtures>({
       // Tests open `robots.txt` to prepare the storage. It names no icon, so the browser guesses one.
       const isGuessedIcon = message.location().url.endsWith('/favicon.ico');
       // The local site has no recordings, so its stories wait for the cluster.
-      const isRecording = project.name === 'gate' && /\/story-\w+\.json$/.test(message.location().url);
+      const isRecording = ['gate', 'explore'].includes(project.name) && /\/story-\w+\.json$/.test(message.location().url);
       if (message.type() === 'error' && !isPage && !isGuessedIcon && !isRecording) complaints.push(`console: ${message.text()}`);
     });
     page.on('request', (request) => {

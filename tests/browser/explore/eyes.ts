@@ -1,0 +1,258 @@
+// What a person sees of the page. `installEyes` runs in the browser, so it can use nothing outside itself.
+
+/** Something that you can press. Controls of one kind only differ in what they are about. */
+export interface Control {
+  kind: string;
+  name: string;
+}
+
+export interface Sight {
+  isLoading: boolean;
+  controls: Control[];
+  /** The rules that this screen breaks. */
+  flaws: string[];
+}
+
+declare global {
+  var eyes: ReturnType<typeof makeEyes>;
+}
+
+export const installEyes = `globalThis.eyes = (${makeEyes})();`;
+
+function makeEyes() {
+  const ROLES = ['button', 'link', 'tab', 'switch', 'checkbox', 'radio', 'menuitem', 'slider'];
+  const CONTROLS = `a[href], button, summary, select, input, textarea, ${ROLES.map((role) => `[role=${role}]`)}`;
+  const FIELDS = 'textarea, select, [contenteditable], input:not([type=checkbox], [type=radio], [type=file])';
+  const CHOSEN = '[aria-selected=true], [aria-pressed=true], [aria-current]:not([aria-current=false]), [type=radio]:checked';
+  const POPUPS = '.save-formats, dialog[open], :popover-open, [role=dialog], [role=menu]';
+  const REGIONS = `${POPUPS}, section[aria-label], section[aria-labelledby], [role=region]`;
+  /** These stay, although they contain a button that closes something. */
+  const PANES = '.cluster, .console, .notes, .lent, .scene-box *';
+  const LOADING = '.poster, .late, .bone';
+  /** A list with more names than this is data, such as the terms in a text. */
+  const NAMES_MAX = 9;
+  /** A control that keeps this share has only lost its padding. */
+  const SHOWN_MIN = 0.6;
+  /** In pixels. */
+  const TOLERANCE = 4;
+
+  /** Asks the browser only once about each element, until this script yields. */
+  function remembered<T>(ask: (element: Element) => T) {
+    const answers = new Map<Element, T>();
+    return (element: Element): T => {
+      if (answers.size === 0) queueMicrotask(() => answers.clear());
+      if (!answers.has(element)) answers.set(element, ask(element));
+      return answers.get(element) as T;
+    };
+  }
+
+  const styleOf = remembered((element) => {
+    const { position, clipPath, overflow, display } = getComputedStyle(element);
+    return { position, clipPath, overflow: display === 'contents' ? 'visible' : overflow };
+  });
+  const boxOf = remembered((element) => element.getBoundingClientRect());
+  const isRendered = (element: Element) => element.checkVisibility({ visibilityProperty: true }) && !element.closest('.visually-hidden, .skip-link');
+  const all = (selector: string, root: ParentNode = document) => [...root.querySelectorAll(selector)].filter(isRendered);
+  const tidy = (text: string | null) => (text ?? '').replace(/\s+/g, ' ').trim().slice(0, 50);
+  const nameOf = (element: Element) => tidy(element.ariaLabel ?? (element.closest('label') ?? element).textContent);
+  const classOf = (element: Element | null) => element?.closest('[class]:not([class=""])')?.classList[0];
+  const familyOf = remembered((element) => `${classOf(element.parentElement)} > ${element.role ?? element.localName}.${element.classList[0] ?? ''}`);
+  const describe = (element: Element) => `${familyOf(element)} "${nameOf(element)}"`;
+  const isEmpty = (box: DOMRect) => box.width < TOLERANCE || box.height < TOLERANCE;
+
+  function overlap(one: DOMRect, other: DOMRect): DOMRect {
+    const [left, top] = [Math.max(one.left, other.left), Math.max(one.top, other.top)];
+    return new DOMRect(left, top, Math.max(0, Math.min(one.right, other.right) - left), Math.max(0, Math.min(one.bottom, other.bottom) - top));
+  }
+
+  /** The part of an element that is on the screen, and what cuts it without letting you scroll. */
+  function shownPart(element: Element): { box: DOMRect; cutter?: Element } {
+    let box = element.getClientRects()[0] ?? new DOMRect();
+    let cutter: Element | undefined;
+
+    for (let inner = element; !isEmpty(box); ) {
+      const { position, clipPath } = styleOf(inner);
+      if (clipPath === 'inset(50%)') return { box: new DOMRect() };
+
+      const outer = position === 'absolute' && inner instanceof HTMLElement ? inner.offsetParent : inner.parentElement;
+      if (!outer || outer === document.body || position === 'fixed') break;
+
+      const { overflow } = styleOf(outer);
+      if (overflow !== 'visible') {
+        const rest = overlap(box, boxOf(outer));
+        if (rest.width * rest.height < SHOWN_MIN * box.width * box.height && !/auto|scroll/.test(overflow)) cutter ??= outer;
+        box = rest;
+      }
+      inner = outer;
+    }
+    return { box: overlap(box, new DOMRect(0, 0, innerWidth, innerHeight)), cutter };
+  }
+
+  const isInView = (element: Element) => !isEmpty(shownPart(element).box);
+
+  /** Where a pointer reaches a control. The middle of a shape may be hollow, or hold other shapes. */
+  function pointOn(control: Element, box: DOMRect) {
+    const shares = control instanceof SVGElement ? [0.5, 0.25, 0.75, 0.05, 0.95] : [0.5];
+    const points = shares.flatMap((down) => shares.map((across) => ({ x: box.x + across * box.width, y: box.y + down * box.height })));
+    return points.find(({ x, y }) => (control.closest('label') ?? control).contains(document.elementFromPoint(x, y)));
+  }
+
+  const ancestry = (element: Element | null): Element[] => (element ? [element, ...ancestry(element.parentElement)] : []);
+
+  /** Menus and dialogs may cover a control, and so may a bar from under which you can scroll it. */
+  function mayCover(cover: Element | null, control: Element): boolean {
+    const canScrollOn = (it: Element) => /auto|scroll/.test(styleOf(it).overflow) && it.scrollTop + it.clientHeight < it.scrollHeight - 1;
+    const isMenuOrBar = (it: Element) => it.matches(`${POPUPS}, [aria-expanded=true] + *, details[open], .skip-link`) || styleOf(it).position === 'sticky';
+    return ancestry(cover).some(isMenuOrBar) || ancestry(control).some((it) => canScrollOn(it) && !it.contains(cover));
+  }
+
+  function obstruction(control: Element): string[] {
+    const { box, cutter } = shownPart(control);
+    if (cutter) return [`cut: ${describe(control)} by ${classOf(cutter)}`];
+    if (isEmpty(box) || pointOn(control, box)) return [];
+
+    const cover = document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
+    return mayCover(cover, control) ? [] : [`covered: ${describe(control)} by ${classOf(cover?.closest(REGIONS) ?? null)} > ${classOf(cover)}`];
+  }
+
+  function controls(): (Control & { element: Element })[] {
+    const isUsable = (element: Element) => !element.closest(':disabled, [aria-disabled=true], [inert]') && getComputedStyle(element).pointerEvents !== 'none';
+    const isForeign = (element: Element) => element instanceof HTMLAnchorElement && element.origin !== origin;
+    const elements = all(CONTROLS, document.querySelector('dialog:modal') ?? document).filter((it) => isUsable(it) && !isForeign(it));
+
+    const verbOf = (element: Element) => (tidy(element.textContent) || nameOf(element)).replace(/\S*[\d/]\S*/g, '#').split(' ', 3).join(' ');
+    const verbs = new Map<string, Set<string>>();
+    for (const element of elements) verbs.set(familyOf(element), (verbs.get(familyOf(element)) ?? new Set<string>()).add(verbOf(element)));
+
+    return elements.map((element) => {
+      const family = familyOf(element);
+      const isData = element.matches('a, input, svg, svg *') || (verbs.get(family)?.size ?? 0) > NAMES_MAX;
+      const shape = element instanceof SVGElement ? element.parentElement?.classList[1] : undefined;
+      return { element, name: nameOf(element), kind: `${family} ${isData ? (shape ?? '') : verbOf(element)}` };
+    });
+  }
+
+  /** The words and states in view, and how far they are scrolled. Numbers and decorations change by themselves. */
+  function screen(): string {
+    const facts = [location.href, getComputedStyle(document.body).color];
+    const visit = (element: Element) => {
+      const { top, bottom, height } = element.getBoundingClientRect();
+      if (element.ariaHidden === 'true' || (height > 0 && (bottom < 0 || top > innerHeight))) return;
+
+      const words = [...element.childNodes].map((node) => (node instanceof Text ? node.data : '')).join('').trim();
+      if (element.scrollTop > 0) facts.push(`scrolled to ${element.scrollTop}`);
+      if (words && isRendered(element) && isInView(element)) facts.push(words.replace(/[\d.,:]+/g, '#'));
+      if (element.matches(CONTROLS) && isRendered(element) && isInView(element)) {
+        const isOn = element.matches(`${CHOSEN}, :checked, :disabled, [aria-checked=true], [aria-expanded=true], [open] > summary, :is(${FIELDS}):focus`);
+        facts.push(`${isOn} ${element.getAttribute('title')} ${Reflect.get(element, 'value')}`);
+      }
+      for (const child of element.children) visit(child);
+    };
+    visit(document.documentElement);
+    return facts.join('\n');
+  }
+
+  /** What can be closed, in the order in which it was opened. */
+  let layers: Element[] = [];
+  function updateLayers() {
+    const closers = all('button').filter((button) => /^(Close|Back to (the|now))\b/.test(nameOf(button)));
+    const regions = closers.flatMap((closer) => closer.closest(`${REGIONS}, [role=group]`) ?? []).filter((region) => !region.matches(PANES));
+    const open = [...regions, ...all(POPUPS)];
+    layers = [...new Set([...layers.filter((layer) => open.includes(layer)), ...open])];
+  }
+
+  const things = () => all(`${CONTROLS}, ${REGIONS}, details[open] > *, :is([role=status], [role=alert]):not(:empty)`);
+
+  /** What the latest action still owes you. */
+  let debts: () => string[] = () => [];
+  let aimedAt: Element = document.documentElement;
+  let watcher: MutationObserver | undefined;
+  let hasHadFocus = false;
+  let isAnswered = false;
+  addEventListener('focusin', () => (hasHadFocus = true));
+  addEventListener('beforeprint', () => (isAnswered = true));
+
+  const nextFrame = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+
+  return {
+    /** Scrolls to a control, or to another one of its kind, and returns where to press it. */
+    async aim({ kind, name }: Control) {
+      const alike = controls().filter((control) => control.kind === kind);
+      const target = (alike.find((control) => control.name === name) ?? alike[0])?.element;
+      if (!target) return undefined;
+
+      aimedAt = target;
+      const reach = () => (isInView(target) ? pointOn(target, shownPart(target).box) : undefined);
+      target.scrollIntoView({ block: 'nearest', inline: 'nearest', behavior: 'instant' });
+      await nextFrame();
+      if (reach()) return reach();
+
+      target.scrollIntoView({ block: 'center', behavior: 'instant' });
+      await nextFrame();
+      return reach();
+    },
+
+    /** Call it with the pointer on the control, because hovering is no answer. */
+    async expectAnswer() {
+      await nextFrame();
+      const [target, description, before, path] = [aimedAt, describe(aimedAt), screen(), location.pathname];
+      const earlier = new Set(things());
+      const families = new Set([...earlier].map(familyOf));
+      const isIdle = target.matches(`${FIELDS}, ${CHOSEN}, [role=slider]`) || Reflect.get(target, 'href') === location.href;
+
+      // The control can move away at the last moment, and an answer can be brief.
+      let isHit = false;
+      isAnswered = isIdle;
+      target.addEventListener('click', () => (isHit = true), { once: true });
+      watcher = new MutationObserver(() => (isAnswered ||= isHit && screen() !== before));
+      watcher.observe(document.body, { subtree: true, childList: true, characterData: true });
+
+      debts = () => {
+        if (!isHit || location.pathname !== path) return [];
+        if (!(isAnswered ||= screen() !== before)) return [`no answer: ${description}`];
+
+        // More of the same, such as a line in a log, can arrive anywhere.
+        const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
+        const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log]'));
+        const unseen = opened.find((thing) => (layers.includes(thing) ? !isInView(thing) : target.isConnected && !added.some(isInView)));
+        return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
+      };
+    },
+
+    /** A text field has its own use for Escape, unless it is in a dialog. */
+    expectEscape() {
+      updateLayers();
+      const last = layers.at(-1);
+      const isTaken = document.fullscreenElement !== null || document.activeElement?.matches(`:is(${FIELDS}):not(dialog input)`);
+      debts = () => (last && !isTaken && layers.includes(last) ? [`ignores Escape: ${describe(last)}`] : []);
+    },
+
+    expectNothing() {
+      watcher?.disconnect();
+      debts = () => [];
+    },
+
+    countLayers: () => layers.length,
+
+    async look(): Promise<Sight> {
+      await nextFrame();
+      updateLayers();
+      const found = controls();
+      const flaws = [...debts(), ...found.flatMap(({ element }) => obstruction(element))];
+
+      for (const alert of all('.banner.failed')) flaws.push(`error: ${tidy(alert.textContent)}`);
+      for (const scroller of all('html, main, .note-scroll')) {
+        if (scroller.scrollWidth > scroller.clientWidth + 1) flaws.push(`scrolls sideways: ${familyOf(scroller)}`);
+      }
+      if (hasHadFocus && document.activeElement === document.body) flaws.push('focus lost');
+
+      const isLoading = document.querySelector('#shell') !== null || all('.starting p').length > 0 || all(LOADING).some(isInView);
+      return { isLoading, flaws, controls: found.map(({ kind, name }) => ({ kind, name })) };
+    },
+
+    /** Tab may leave the page, and a loss only counts once. */
+    excuseFocus() {
+      hasHadFocus = document.activeElement !== document.body;
+    },
+  };
+}
