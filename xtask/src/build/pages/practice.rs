@@ -6,6 +6,9 @@ use picture::emblem::Emblem;
 
 use super::{card, footer, index_head, pictured_card};
 
+/// The tracks that put the exercises in order for an exam.
+const EXAM_TRACKS: [&str; 2] = ["cka", "ckad"];
+
 pub fn page(base: &str, content: &Content) -> String {
     let drills: usize = content.drills.decks.iter().map(|deck| deck.drills.len()).sum();
     let exercises = [
@@ -51,9 +54,15 @@ pub fn page(base: &str, content: &Content) -> String {
     let reviews =
         [TODAY, QUESTIONS].map(|page| card("", &format!("{base}{}", page.path), page.title, page.summary, ""));
 
+    let mut tracks = String::new();
+    for (_, track) in content.tracks.iter().filter(|(_, track)| EXAM_TRACKS.contains(&track.slug.as_str())) {
+        let title = format!("The {} track", track.title);
+        tracks += &card("", &format!("{base}tracks/{}", track.slug), &title, &track.summary, "");
+    }
+
     format!(
         "{}<ul class=\"tiles pictured exercises\">{}</ul><h2 class=\"index-title\">Check what you remember</h2><ul \
-         class=\"tiles\">{}</ul>{}",
+         class=\"tiles\">{}</ul><h2 class=\"index-title\">Prepare for an exam</h2><ul class=\"tiles\">{tracks}</ul>{}",
         index_head(&PRACTICE),
         exercises.concat(),
         reviews.concat(),
