@@ -116,8 +116,8 @@ fn use_next(gaps: Vec<Gap>, leads_back: bool) -> Memo<Option<Option<Next>>> {
             let history = History::read(store::get(), &course);
             let aside = |lead| Next { lead, position: None, is_in_today: false };
 
-            let next = round.as_ref().map(|round| in_today(round, &history));
-            next.or_else(|| history.close_gap(&gaps).map(aside))
+            let next = history.close_gap(&gaps).map(aside);
+            next.or_else(|| round.as_ref().map(|round| in_today(round, &history)))
                 .or_else(|| in_track(&address, &history))
                 .or_else(|| leads_back.then(|| aside(history.way_back())))
         });

@@ -27,13 +27,13 @@ pub fn ResumeCard(place: Place) -> impl IntoView {
         let round = Round::resume(progress.round.get_untracked(), &history, dom::today());
         let leads = suggestions(&history, dom::today());
 
-        let continuation = history.continuation();
+        let advice = history.advice();
         let (lead, afterward) = match round.remaining() {
-            0 => (continuation, None),
+            0 => (advice, None),
             things => {
                 let reason = format!("Today, about {}", count(round.minutes(), "minute"));
                 let title = format!("Repeat {}, then continue", super::count(things, "thing"));
-                (Lead::new(TODAY.path, &reason, &title), Some(continuation))
+                (Lead::new(TODAY.path, &reason, &title), Some(advice))
             }
         };
 

@@ -36,7 +36,7 @@ pub fn Today() -> impl IntoView {
 fn RoundOfToday(course: Arc<Course>) -> impl IntoView {
     let progress: Progress = expect_context();
     let history = History::read(store::get(), &course);
-    let continuation = history.continuation().title;
+    let continuation = history.advice().title;
 
     let round = RwSignal::new(Round::resume(progress.round.get_untracked(), &history, dom::today()));
     Effect::new(move || progress.round.set(Some(round.get())));
@@ -108,11 +108,13 @@ fn CurrentTurn(turn: Turn, on_next: Callback<()>) -> impl IntoView {
         Exercise::Question(name) => EitherOf4::C(view! {
             <PictureQuestion name seed=dom::random_seed() on_answer=Callback::new(move |_| on_answer.run(())) />
         }),
-        Exercise::Drills(_) | Exercise::ClosingTask(_) | Exercise::Lab(_) => EitherOf4::D(lead.map(|mut lead| {
-            "It opens on its own page, and then leads on".clone_into(&mut lead.reason);
-            "Try it without help".clone_into(&mut lead.title);
-            view! { <Signpost lead /> }
-        })),
+        Exercise::Drills(_) | Exercise::ClosingTask(_) | Exercise::ExamTask(_) | Exercise::Lab(_) => {
+            EitherOf4::D(lead.map(|mut lead| {
+                "It opens on its own page, and then leads on".clone_into(&mut lead.reason);
+                "Try it without help".clone_into(&mut lead.title);
+                view! { <Signpost lead /> }
+            }))
+        }
     };
 
     view! {
@@ -146,7 +148,7 @@ fn End(course: Arc<Course>, has_practiced: bool, on_more: Callback<Round>) -> im
     view! {
         <h2 id="turn-title">{if has_practiced { "That was your round" } else { "Nothing is due" }}</h2>
         <p class="today-due">{outlook}</p>
-        <Signpost lead=history.continuation() />
+        <Signpost lead=history.advice() />
         <Suggestions leads=suggestions(&history, today) />
         {another}
         <p class="today-due">"For more practice, choose some " <Link path="drills" text="drills" /> "."</p>

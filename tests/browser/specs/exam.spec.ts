@@ -64,7 +64,7 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   await second.page.close();
   await page.evaluate(() => Reflect.deleteProperty(document, 'hidden'));
   await expect(page.getByText('.spec.revisionHistoryLimit is 10, not')).toBeVisible();
-  await expect(page.getByRole('link', { name: 'Read this first, because task' })).toHaveAttribute('href', /notes\//);
+  await expect(page.getByRole('link', { name: `Read this first, because task ${own} needs it` })).toHaveAttribute('href', /notes\//);
   expect(await violations(page, '.exam-page')).toEqual([]);
   await button(page, 'Open my cluster as I left it').click();
   await expect(site.log).toContainText('resumed', { timeout: 60_000 });
@@ -90,6 +90,14 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   expect(await violations(page, '.exam-page')).toEqual([]);
   await button(page, 'Leave the task').click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('Mock CKAD exam: 25 %');
+
+  // The missed task decides the advice, and has an address at which Today brings it back.
+  await page.goto('today');
+  const lab = await page.getByRole('link', { name: 'You lost points on' }).getAttribute('href');
+  await page.goto('labs');
+  await expect(page.getByRole('link', { name: 'Next for you' })).toHaveAttribute('href', lab ?? '');
+  await page.goto('exam#retry-paused-rollout');
+  await expect(text).toContainText('Complete the update', { timeout: 30_000 });
 });
 
 test.describe('on a phone', () => {

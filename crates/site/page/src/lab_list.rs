@@ -86,26 +86,33 @@ pub fn exam_choices(subjects: &[Subject]) -> [(&'static str, Vec<(String, String
     })
 }
 
+/// The first unsolved lab that matches: of the [advised ones](crate::track::History::advised_labs), or else of the list.
+pub fn next_lab(subjects: &[Subject], filters: &Filters, progress: &[Entry], advised: &[&str]) -> Option<ListedLab> {
+    let is_open = |lab: &&ListedLab| {
+        let standing = Standing::of(lab, progress);
+        standing != Standing::Solved && filters.matches(lab, standing)
+    };
+
+    let advised = advised.iter().filter_map(|slug| all(subjects).find(|lab| lab.slug == *slug));
+    advised.chain(all(subjects)).find(is_open).cloned()
+}
+
 /// What the top of the list says.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overview {
     pub total: usize,
     pub solved: usize,
     pub matching: usize,
-    /// Among the labs that match, the first that is started, or else the first that is new.
-    pub next: Option<ListedLab>,
 }
 
 impl Overview {
     pub fn new(subjects: &[Subject], filters: &Filters, progress: &[Entry]) -> Self {
         let labs = all(subjects).map(|lab| (lab, Standing::of(lab, progress)));
         let matching = labs.clone().filter(|(lab, standing)| filters.matches(lab, *standing));
-        let first = |wanted| matching.clone().find(|(_, standing)| *standing == wanted).map(|(lab, _)| lab.clone());
 
         Self {
             total: labs.clone().count(),
             solved: labs.filter(|(_, standing)| *standing == Standing::Solved).count(),
-            next: first(Standing::Started).or_else(|| first(Standing::New)),
             matching: matching.count(),
         }
     }
@@ -157,13 +164,14 @@ mod tests {
     }
 
     #[test]
-    fn the_next_lab_is_a_started_one_if_one_matches() {
+    fn the_next_lab_is_an_advised_one_if_one_matches() {
         let subjects = subjects();
-        let overview = |stored| Overview::new(&subjects, &Filters::from_text(stored, &subjects), &progress());
+        let filters = |stored| Filters::from_text(stored, &subjects);
+        let next = |stored| next_lab(&subjects, &filters(stored), &progress(), &["a", "c"]).map(|lab| lab.slug);
 
-        let next = Some(subjects[0].labs[2].clone());
-        assert_eq!(overview("\neasy"), Overview { total: 3, solved: 1, matching: 2, next });
-        assert_eq!(overview("\nhard").next.unwrap().slug, "b");
-        assert_eq!(overview("cka").next, None);
+        assert_eq!(["", "\nhard", "cka"].map(next), [Some("c".into()), Some("b".into()), None]);
+
+        let overview = Overview::new(&subjects, &filters("\neasy"), &progress());
+        assert_eq!(overview, Overview { total: 3, solved: 1, matching: 2 });
     }
 }

@@ -10,12 +10,8 @@ use crate::store::kinds::exams;
 use crate::store::{Kind, Records};
 use crate::track::{History, Lead, Standing};
 use lesson::drill::TOOLS;
-use lesson::syllabus::Remedy;
 use lesson::track::ROUND;
 use std::collections::BTreeSet;
-
-/// How many of the latest incidents can lead to a lab.
-const RECENT_INCIDENTS: usize = 3;
 
 /// The note and the lab that teach the restore of a control plane.
 const RESTORE_LESSONS: [&str; 2] = ["notes/restore-a-control-plane", "labs/restore-cluster"];
@@ -41,7 +37,7 @@ pub fn days_until_next(history: &History<'_>, today: u32) -> Option<u32> {
     days.into_iter().find(|day| *day > today && round::count_due(history, *day) > due_now).map(|day| day - today)
 }
 
-/// What the learner's exams, incidents and drills suggest beside the round, the most pressing first.
+/// What deserves a look beside the round and [`History::advice`], the most pressing first.
 pub fn suggestions(history: &History<'_>, today: u32) -> Vec<Lead> {
     let restore = is_restore_due(history, today).then(|| {
         let address = format!("exam#{TIMED_RESTORE_FRAGMENT}");
@@ -55,30 +51,10 @@ pub fn suggestions(history: &History<'_>, today: u32) -> Vec<Lead> {
         is_begun.then(|| Lead::new(&format!("{ROUND}{tool}"), &progress.summary(), &title))
     });
 
-    remedy(history).into_iter().chain(restore).chain(new_drills).collect()
-}
+    // What you have missed must not hide the way back to your track.
+    let continuation = Some(history.continuation()).filter(|lead| lead.address != history.advice().address);
 
-/// The lab for the task that has cost the most points in the latest exam, or else for a fault of a recent incident.
-fn remedy(history: &History<'_>) -> Option<Lead> {
-    let syllabus = &history.course.syllabus;
-    let unpracticed = |remedies: &[Remedy], slug: &str| {
-        remedies.iter().find(|remedy| remedy.slug == slug && !history.of_page(&remedy.path).is_done()).cloned()
-    };
-
-    let latest = history.exams.iter().filter(|exam| !exam.is_unfinished()).max_by_key(|exam| exam.began_at);
-    let missed = latest.into_iter().flat_map(|exam| &exam.sheets).filter(|sheet| !sheet.is_solved());
-    let tasks = missed.filter_map(|sheet| Some((sheet, unpracticed(&syllabus.tasks, &sheet.task)?)));
-    let lost_points = |sheet: &exams::Sheet| sheet.weight * (100 - exams::score([sheet].into_iter()));
-    if let Some((_, lab)) = tasks.max_by_key(|(sheet, _)| lost_points(sheet)) {
-        let reason = format!("You lost points on “{}” in your last exam", lab.subject);
-        return Some(Lead::new(&lab.path, &reason, &lab.title));
-    }
-
-    let recent = history.incidents.iter().rev().take(RECENT_INCIDENTS);
-    let mut faults =
-        recent.filter(|result| result.named != Some(result.faults.len())).flat_map(|result| &result.faults);
-    let lab = faults.find_map(|fault| unpracticed(&syllabus.faults, fault))?;
-    Some(Lead::new(&lab.path, &format!("An incident that you did not resolve involved “{}”", lab.subject), &lab.title))
+    continuation.into_iter().chain(restore).chain(new_drills).collect()
 }
 
 fn is_restore_due(history: &History<'_>, today: u32) -> bool {

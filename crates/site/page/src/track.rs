@@ -1,9 +1,10 @@
 //! The way through the course: the one thing that comes after each page, and what following a link records.
 
-mod gaps;
+mod advice;
 mod history;
 
-pub use gaps::Gap;
+pub use advice::Gap;
+pub(crate) use advice::missed_tasks;
 pub use history::{Course, History, Standing, TrackProgress};
 
 use crate::store::kinds::learning::{Level, Record};
@@ -86,13 +87,6 @@ impl<'a> History<'a> {
         self.course.track(&self.learning.track)
     }
 
-    /// The track that the learner has chosen, or else the first with the note that they have opened last.
-    pub fn followed(&self) -> Option<&'a Outline> {
-        // The overview is a door of the site, so reading it chooses nothing.
-        let last = self.learning.last.as_ref().filter(|(page, _)| page != lesson::site::ARCHITECTURE);
-        self.chosen().or_else(|| self.home_of(&last?.0))
-    }
-
     /// The first track with a note or a trial. Labs have an order of their own, so they lead into no track.
     fn home_of(&self, id: &str) -> Option<&'a Outline> {
         let leads_in = id.starts_with("notes/") || id.starts_with("trials/");
@@ -164,7 +158,7 @@ impl<'a> History<'a> {
         Lead::new(&format!("{}#{CHOOSE}", LEARN.path), &reason, "Choose what to learn next")
     }
 
-    /// Where the learner was, for a visit that begins anywhere.
+    /// Where the learner was. [`Self::advice`] puts what they have missed before it.
     pub fn continuation(&self) -> Lead {
         let followed = self.followed();
         let is_in_track = |id: &str| followed.is_some_and(|track| has_page(track, id));

@@ -4,7 +4,7 @@ use crate::route::Route;
 use crate::store::Records;
 use crate::store::kinds::exams::{Exam, Sheet};
 use crate::store::kinds::learning::{Level, Record};
-use crate::track::Gap;
+use crate::track::{Gap, missed_tasks};
 use lesson::trial::{Trial, question_of};
 
 /// What you can do, and what to repeat.
@@ -81,11 +81,12 @@ impl Outcome {
         };
         let skills: Vec<Skill> = attempt.sheets.iter().map(skill).collect();
 
-        let first_task = |note: &String, is_passed: bool| {
-            skills.iter().position(|skill| skill.is_passed() == is_passed && skill.notes.contains(note))
+        let missed = missed_tasks(attempt);
+        let gap = |note: &String| {
+            let (at, sheet) = missed.iter().find(|(at, _)| skills[*at].notes.contains(note))?;
+            Some(Gap { note: note.clone(), task: at + 1, is_tried: sheet.is_tried() })
         };
-        let is_known = |note: &&String| first_task(note, true).is_some() && first_task(note, false).is_none();
-        let gap = |note: &String| Some(Gap { note: note.clone(), task: first_task(note, false)? + 1 });
+        let is_known = |note: &&String| skills.iter().any(|skill| skill.notes.contains(note)) && gap(note).is_none();
 
         Self {
             path: attempt.name.clone(),

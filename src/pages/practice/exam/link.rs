@@ -38,7 +38,14 @@ pub struct DeskLink {
 }
 
 fn context(cluster: &Snapshot) -> Context<'_> {
-    Context { cluster, store: store::get(), now: now(), monotonic: dom::now() as u64, is_hidden: document().hidden() }
+    Context {
+        cluster,
+        store: store::get(),
+        now: now(),
+        today: dom::today(),
+        monotonic: dom::now() as u64,
+        is_hidden: document().hidden(),
+    }
 }
 
 fn parsed<T>(text: Result<String, String>, parse: fn(&str) -> Option<T>) -> Result<Arc<T>, String> {

@@ -12,6 +12,7 @@ use super::{
 use crate::base::layout::{Layout, Purpose};
 use crate::base::router::Router;
 use crate::base::{
+    dom,
     flow::FlowLink,
     lazy::{LazyView, wasm_split},
 };
@@ -41,9 +42,21 @@ fn Page() -> impl IntoView {
     // The layout follows first, because opening a task's cluster can take a while.
     Effect::watch(move || stage.get(), move |_, _, _| after(0, move || link.send(Event::Shown)), true);
 
+    // Today links to a task that you have missed.
+    let router: Router = expect_context();
+    let has_pool = link.select(|desk| desk.pool().is_some());
+    Effect::new(move || {
+        let fragment = router.fragment.get();
+        if has_pool.get()
+            && let Some(assignment) = link.peek(|desk| desk.retry_at(&fragment))
+        {
+            router.drop_fragment();
+            link.send(Event::Retry { assignment, random: dom::random_seed() });
+        }
+    });
+
     // All but the rules need the pool.
     let drawable = link.select(|desk| Some(desk.stage()).filter(|it| *it == Stage::Rules || desk.pool().is_some()));
-    let router: Router = expect_context();
     let content = move || match drawable.get() {
         Some(Stage::Rules | Stage::Results) if router.fragment.read().as_str() == TIMED_RESTORE_FRAGMENT => {
             EitherOf7::G(view! { <TimedRestore /> })

@@ -108,7 +108,7 @@ fn Outcome(exam: Arc<Exam>) -> impl IntoView {
     }
 }
 
-/// The notes about the tasks that cost the most points.
+/// The notes about the tasks that were not solved.
 #[component]
 fn NextSubjects(exam: Arc<Exam>) -> impl IntoView {
     let pool = DeskLink::from_context().pool_of_exam(exam.began_at);

@@ -4,6 +4,8 @@ use super::link::DeskLink;
 use super::sheet::{Goals, RetryButton, Solution};
 use super::task::{DeskBar, Gone, Help, Title, Wording};
 use crate::base::flow::FlowLink;
+use crate::link::progress::Progress;
+use crate::pages::learning::NextUp;
 use leptos::{either::Either, prelude::*};
 use page::exam::{Assignment, Practice};
 
@@ -25,9 +27,14 @@ pub fn Retry(assignment: Assignment) -> impl IntoView {
         Practice::Unchecked | Practice::Checking => None,
     };
 
+    let progress: Progress = expect_context();
+    let path = link.series().route().path();
+    let is_in_today = progress.round.get_untracked().is_some_and(|round| round.is_at(&path));
+
     Either::Right(view! {
         <header class="exam-task-head"><Title text=task.filled_title(seed) /></header>
         <DeskBar><Wording task=asked seed />{goals}</DeskBar>
+        {is_in_today.then(|| view! { <div class="exam-next"><NextUp /></div> })}
         <Solution task seed />
         <div class="actions"><RetryButton assignment /></div>
         {has_host.then(Help)}

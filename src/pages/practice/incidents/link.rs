@@ -109,7 +109,7 @@ impl FlowLink for CaseLink {
                 self.layout.reveal_result();
                 world.run(command);
             }
-            Effect::Record(outcome) => Record::add(store::get(), &outcome),
+            Effect::Record(outcome) => Record::add(store::get(), outcome, js_sys::Date::now() as u64),
             Effect::FocusReport => {
                 self.layout.reveal(Pane::Notes);
                 request_animation_frame(move || {

@@ -13,10 +13,12 @@ use crate::base::{
 };
 use crate::link::progress::Progress;
 use crate::link::store::{self, Kind};
+use crate::pages::learning::use_course;
 use filters::FilterChoices;
 use leptos::prelude::*;
 use lesson::lab_list::{ListedLab, Subject, UNFOLDED};
-use page::lab_list::{Filters, Overview, Standing, exam_choices};
+use page::lab_list::{Filters, Overview, Standing, exam_choices, next_lab};
+use page::{today::is_returning, track::History};
 use transfer::Transfer;
 
 /// Replaces the suggestion and the list in `place`, and shows what comes below it.
@@ -46,10 +48,20 @@ fn List(place: Place, subjects: Vec<Subject>) -> impl IntoView {
 
     let exams = exam_choices(&subjects);
     let sections = subjects.iter().cloned().map(|subject| view! { <Section subject filters /> }).collect_view();
-    let overview = Memo::new(move |_| Overview::new(&subjects, &filters.read(), &progress.labs.read()));
+    let subjects = StoredValue::new(subjects);
+    let overview = Memo::new(move |_| Overview::new(&subjects.read_value(), &filters.read(), &progress.labs.read()));
+
+    // A first visit begins with the first lab, and need not fetch the course for that.
+    let course = is_returning(store::get()).then(use_course);
+    let advised_lab = Memo::new(move |_| {
+        let course = course.and_then(|course| course.get()).flatten();
+        let history = course.as_deref().map(|course| History::read(store::get(), course));
+        let advised = history.as_ref().map(History::advised_labs).unwrap_or_default();
+        next_lab(&subjects.read_value(), &filters.read(), &progress.labs.read(), &advised)
+    });
 
     let next = move || {
-        let ListedLab { slug, title, .. } = overview.get().next?;
+        let ListedLab { slug, title, .. } = advised_lab.get()?;
         Some(view! {
             <a class="signpost" href=router.href(&Route::Lab(slug))>
                 <span class="direction">"Next for you"</span>
@@ -58,7 +70,7 @@ fn List(place: Place, subjects: Vec<Subject>) -> impl IntoView {
         })
     };
     let counts = move || {
-        let Overview { total, solved, matching, .. } = overview.get();
+        let Overview { total, solved, matching } = overview.get();
         let matches = if filters.read().is_set() { format!("Labs that match: {matching} · ") } else { String::new() };
         format!("{matches}{solved} of {total} solved")
     };

@@ -10,7 +10,7 @@ mod paper;
 mod review;
 mod scoring;
 
-pub use paper::{Assignment, Choice, TIMED_RESTORE, TIMED_RESTORE_FRAGMENT};
+pub use paper::{Assignment, Choice, RETRY_FRAGMENT, TIMED_RESTORE, TIMED_RESTORE_FRAGMENT};
 pub use review::{Advice, PASS, advice, gaps};
 pub use scoring::{HandedIn, Scorer};
 
@@ -34,6 +34,8 @@ pub struct Context<'a> {
     pub store: &'a dyn Records,
     /// Milliseconds since 1970.
     pub now: u64,
+    /// The local day since 1970.
+    pub today: u32,
     /// Milliseconds on a clock that nobody can set.
     pub monotonic: u64,
     /// Whether the browser shows something else.
@@ -240,6 +242,17 @@ impl Desk {
     /// The exam that has not ended.
     pub fn running(&self) -> Option<&Exam> {
         self.exams.last().filter(|exam| !exam.is_over)
+    }
+
+    /// What to [retry](Event::Retry) at an address with this fragment; `None` while an exam needs the cluster.
+    pub fn retry_at(&self, fragment: &str) -> Option<Assignment> {
+        let task = fragment.strip_prefix(RETRY_FRAGMENT)?;
+        if self.exams.last()?.is_unfinished() {
+            return None;
+        }
+
+        let in_exam = |exam: &Exam| Assignment::in_exam(exam, exam.sheets.iter().position(|sheet| sheet.task == task)?);
+        self.exams.iter().rev().find_map(in_exam)
     }
 
     /// The name of the open session, if it belongs to a task of any exam in the series, or to a retry.

@@ -9,6 +9,8 @@ use lesson::trial::{Trial, Variant};
 pub const TIMED_RESTORE: &str = "CKA (restore)";
 pub const TIMED_RESTORE_FRAGMENT: &str = "timed-restore";
 const RESTORE_TASK: &str = "etcd-restore";
+/// The fragment that opens a task of an earlier exam again, before the name of that task.
+pub const RETRY_FRAGMENT: &str = "retry-";
 
 /// What the candidate chooses.
 #[derive(Clone, Debug, PartialEq, Eq)]

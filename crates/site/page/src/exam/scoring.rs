@@ -1,11 +1,12 @@
 //! Scores an exam that has ended: opens the cluster of each task, lets it settle, and runs the task's check.
 //!
 //! One tab does so, with the sessions as they are stored. Each score is stored at once, so a page that was closed
-//! continues with the next task. A check for practice takes the same steps, but stores nothing.
+//! continues with the next task. A check for practice takes the same steps, but changes no score.
 
-use super::{Assignment, Context, Desk, Effect, Misses};
+use super::{Assignment, Context, Desk, Effect, Misses, TIMED_RESTORE};
 use crate::exercise::Status;
 use crate::store::kinds::exams::Exam;
+use crate::store::kinds::learning::{Miss, Record};
 use lesson::exam::SETTLE;
 use lesson::trial::question_of;
 use protocol::{ClockControl, Verdict};
@@ -120,12 +121,28 @@ impl Desk {
     }
 
     pub(super) fn record_score(&mut self, misses: Misses, context: &Context<'_>) {
-        if let Some((_, at)) = self.unscored() {
+        if let Some((exam, at)) = self.unscored() {
+            // The timed restore has a schedule of its own.
+            if exam.name != TIMED_RESTORE {
+                self.review(&exam.sheets[at].task, &misses, context);
+            }
             self.change(context, |exam| exam.sheets[at].misses = Some(misses));
         }
         if let Some(outcome) = self.trial_outcome() {
             outcome.record(context.store);
         }
+    }
+
+    /// Decides when Today brings back a task of a mock exam, if you have tried it.
+    fn review(&self, task: &str, misses: &[Option<String>], context: &Context<'_>) {
+        if self.series.is_trial() || misses.is_empty() {
+            return;
+        }
+
+        let is_solved = misses.iter().all(Option::is_none);
+        Record::change(context.store, |record| {
+            record.levels.review(Miss::ExamTask(task.to_owned()), is_solved, context.today);
+        });
     }
 
     fn score_next(&mut self, context: &Context<'_>) {
@@ -213,6 +230,10 @@ impl Desk {
     fn conclude(&mut self, misses: Misses, context: &Context<'_>) {
         let Some(Judgment { assignment, .. }) = self.judgment.take() else { return };
         if self.scorer != Scorer::ThisTab {
+            // As in a lab, a check on the way to the goal is no failure.
+            if assignment.session.starts_with(&self.series.retries()) && misses.iter().all(Option::is_none) {
+                self.review(&assignment.task, &misses, context);
+            }
             self.practiced = Some((assignment.session, misses));
             return;
         }

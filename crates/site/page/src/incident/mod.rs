@@ -304,6 +304,17 @@ impl Case {
         self.start_check(cluster, effects);
     }
 
+    fn unnamed_faults(&self) -> Vec<String> {
+        let mut unnamed = Vec::new();
+        for fault in &self.incident.faults {
+            let choice = (self.incident.fill(&fault.title), true);
+            if !self.attempt.selected.iter().any(|at| self.incident.choices.get(*at) == Some(&choice)) {
+                unnamed.push(fault.slug.clone());
+            }
+        }
+        unnamed
+    }
+
     fn outcome(&self, named: Option<usize>, cluster: &Snapshot, log: &[Logged]) -> Option<Effect> {
         let outcome = Outcome {
             ticket: self.incident.ticket.clone(),
@@ -312,6 +323,8 @@ impl Case {
             commands: typed_commands(log).len(),
             named,
             faults: self.incident.faults.iter().map(|fault| fault.slug.clone()).collect(),
+            unnamed: if named.is_some() { self.unnamed_faults() } else { Vec::new() },
+            ended_at: 0,
         };
         (!cluster.is_foreign).then_some(Effect::Record(outcome))
     }

@@ -30,8 +30,9 @@ impl Record {
         }
     }
 
-    /// Stores how an incident has ended. Its first repair stays its result.
-    pub fn add(store: &dyn Records, outcome: &Outcome) {
+    /// Stores how an incident has ended, with the time in milliseconds since 1970. Its first repair stays its result.
+    pub fn add(store: &dyn Records, outcome: Outcome, now: u64) {
+        let outcome = Outcome { ended_at: now, ..outcome };
         let record = Self::read(store);
         let append = |kind, line: String| store.set_record(kind, store.record(kind) + &line);
 

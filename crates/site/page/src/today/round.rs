@@ -1,5 +1,6 @@
 //! The round of a day: about ten minutes of what the learner has missed.
 
+use crate::exam::RETRY_FRAGMENT;
 use crate::store::kinds::learning::Miss;
 use crate::track::{History, Lead, page_of};
 use crate::words::count;
@@ -16,10 +17,11 @@ const PREDICTION_SECONDS: u32 = 45;
 const DRILL_SECONDS: u32 = 30;
 const QUESTION_SECONDS: u32 = lesson::question::MINUTES * 60;
 const TASK_SECONDS: u32 = 180;
+const EXAM_TASK_SECONDS: u32 = 420;
 /// A round of drills asks no more.
 const DRILLS_MAX: usize = 12;
 
-/// Something that comes back. Notes, labs and questions are named by their slugs.
+/// Something that comes back. Notes, labs, tasks and questions are named by their slugs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Exercise {
     Quiz {
@@ -35,6 +37,7 @@ pub enum Exercise {
     Drills(Vec<String>),
     /// The last step of this note.
     ClosingTask(String),
+    ExamTask(String),
     Lab(String),
 }
 
@@ -42,7 +45,7 @@ pub enum Exercise {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Turn {
     pub exercise: Exercise,
-    /// That of its note, lab or question, or the number of drills.
+    /// That of its note, lab, task or question, or the number of drills.
     pub title: String,
     seconds: u32,
 }
@@ -56,6 +59,7 @@ impl Turn {
             Exercise::Question(_) => "A question that you missed",
             Exercise::Drills(_) => "Commands to type from memory",
             Exercise::ClosingTask(_) => "A task that you did with help",
+            Exercise::ExamTask(_) => "An exam task that you missed",
             Exercise::Lab(_) => "A lab that you solved with help",
         }
     }
@@ -66,6 +70,7 @@ impl Turn {
             Exercise::Quiz { .. } | Exercise::Prediction { .. } | Exercise::Question(_) => return None,
             Exercise::Drills(ids) => format!("{ROUND}{}", ids.join(",")),
             Exercise::ClosingTask(note) => format!("notes/{note}#{AGAIN}"),
+            Exercise::ExamTask(task) => format!("exam#{RETRY_FRAGMENT}{task}"),
             Exercise::Lab(lab) => format!("labs/{lab}#{AGAIN}"),
         };
         Some(Lead::new(&address, self.reason(), &self.title))
@@ -157,9 +162,9 @@ impl Round {
         })
     }
 
-    /// What comes after the current turn, if that has a page of its own: the next such turn, or where the learner was.
+    /// What comes after the current turn, if that has a page of its own: the next such turn, or else the advice.
     pub fn onward(&self, history: &History<'_>) -> Lead {
-        self.turns.get(self.position + 1).and_then(Turn::lead).unwrap_or_else(|| history.continuation())
+        self.turns.get(self.position + 1).and_then(Turn::lead).unwrap_or_else(|| history.advice())
     }
 }
 
@@ -169,10 +174,10 @@ pub(super) fn count_due(history: &History<'_>, day: u32) -> usize {
 }
 
 /// All that is due, by kind in the order of a round, and with one turn for each drill.
-fn due(history: &History<'_>, today: u32) -> [Vec<Turn>; 6] {
+fn due(history: &History<'_>, today: u32) -> [Vec<Turn>; 7] {
     let syllabus = &history.course.syllabus;
-    let mut kinds: [Vec<Turn>; 6] = Default::default();
-    let [quizzes, predictions, questions, drills, tasks, labs] = &mut kinds;
+    let mut kinds: [Vec<Turn>; 7] = Default::default();
+    let [quizzes, predictions, questions, drills, tasks, exam_tasks, labs] = &mut kinds;
 
     let add = |turns: &mut Vec<Turn>, exercise: Exercise, title: &str, seconds: u32| {
         if turns.iter().all(|turn| turn.exercise != exercise) {
@@ -211,6 +216,13 @@ fn due(history: &History<'_>, today: u32) -> [Vec<Turn>; 6] {
                 let is_reached = history.learning.levels.of_step(note, &closing.id).is_some();
                 if is_reached && !has_drill {
                     add(tasks, Exercise::ClosingTask(note.clone()), &entry.title, TASK_SECONDS);
+                }
+            }
+            Miss::ExamTask(slug) => {
+                let Some(task) = syllabus.tasks.iter().find(|task| task.slug == *slug) else { continue };
+                // A retry starts from its exam, which a file with only your progress does not bring along.
+                if history.exams.iter().flat_map(|exam| &exam.sheets).any(|sheet| sheet.task == *slug) {
+                    add(exam_tasks, Exercise::ExamTask(slug.clone()), &task.subject, EXAM_TASK_SECONDS);
                 }
             }
             Miss::Lab(slug) => {

@@ -83,10 +83,12 @@ impl From<Option<Level>> for Standing {
 pub struct History<'a> {
     pub course: &'a Course,
     pub learning: learning::Record,
+    /// Both in the order in which they were started.
     pub(crate) solved_labs: Vec<String>,
+    pub(super) unfinished_labs: Vec<String>,
     pub(crate) drills: drills::Record,
     pub(crate) exams: Vec<exams::Exam>,
-    trials: Vec<exams::Exam>,
+    pub(super) trials: Vec<exams::Exam>,
     /// The oldest comes first.
     pub(crate) incidents: Vec<incidents::Outcome>,
 }
@@ -99,6 +101,7 @@ impl<'a> History<'a> {
         Self {
             course,
             learning: learning::Record::read(store),
+            unfinished_labs: labs.iter().filter(|(_, is_solved)| !is_solved).map(|(lab, _)| lab.clone()).collect(),
             solved_labs: labs.into_iter().filter_map(|(lab, is_solved)| is_solved.then_some(lab)).collect(),
             drills: drills::Record::with_notes(store, &course.syllabus.drills),
             exams: exams::from_text(&store.record(Kind::Exams)).unwrap_or_default(),

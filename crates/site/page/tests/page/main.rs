@@ -1,5 +1,6 @@
 //! Tests of the core.
 
+mod advice;
 mod attempts;
 mod breakage;
 mod console;

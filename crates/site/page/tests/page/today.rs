@@ -72,6 +72,10 @@ fn turns(records: &[(Kind, &str)]) -> Vec<String> {
     plan(records).turns.iter().map(|turn| turn.lead().map_or(turn.reason().into(), |lead| lead.address)).collect()
 }
 
+fn advice(records: &[(Kind, &str)]) -> String {
+    with_today(records, |history| history.advice().address)
+}
+
 fn next(records: &[(Kind, &str)]) -> String {
     let leads = with_today(records, |history| suggestions(&history, TODAY));
     Vec::from_iter(leads.into_iter().map(|lead| lead.address)).join("; ")
@@ -307,21 +311,21 @@ fn the_costliest_task_of_the_latest_exam_leads_to_its_lab_until_that_is_solved()
             ),
             exam(3, false, vec![sheet("solved", 9, 0)]),
         ]);
-        let after = |labs| next(&[(Kind::Exams, &exams), (Kind::Labs, labs)]);
+        let after = |labs| advice(&[(Kind::Exams, &exams), (Kind::Labs, labs)]);
 
         assert_eq!(after(""), "labs/large");
         assert_eq!(after("solved large"), "labs/small");
-        assert_eq!(after("solved large\nsolved small"), "");
+        assert_eq!(after("solved large\nsolved small"), "labs");
     }
 }
 
 #[test]
 fn a_recent_incident_that_was_not_resolved_leads_to_a_lab() {
-    let after = |results| next(&[(Kind::IncidentResults, results)]);
+    let after = |results| advice(&[(Kind::IncidentResults, results)]);
 
     assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 0 taint\n"), "labs/taints");
     assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 1 taint\n"), "notes/dns");
-    assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 1 a\neasy-3 5 1 1 a\neasy-4 5 1 1 a\n"), "");
+    assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 1 a\neasy-3 5 1 1 a\neasy-4 5 1 1 a\n"), "learn");
 }
 
 #[test]

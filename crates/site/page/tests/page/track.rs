@@ -74,7 +74,7 @@ fn going_on_leads_once_through_a_track_to_the_choice_and_earns_nothing_but_seen(
 
 #[test]
 fn a_result_leads_to_a_note_that_is_not_done_alone_and_says_why() {
-    let gaps = [("removed", 1), ("a", 4), ("z", 2)].map(|(note, task)| Gap { note: note.into(), task });
+    let gaps = [("removed", 1), ("a", 4), ("z", 2)].map(|(note, task)| Gap { note: note.into(), task, is_tried: true });
 
     with_history(&course(), &[], |mut history| {
         assert_eq!(history.close_gap(&[]), None);

@@ -131,6 +131,16 @@ impl Sheet {
         let (reached, all) = self.goals();
         all > 0 && reached == all
     }
+
+    /// Whether it had any work to score. A task without work may only show that the time ran out.
+    pub fn is_tried(&self) -> bool {
+        self.goals().1 > 0
+    }
+
+    /// Its weight, times the percentage of its goals that were missed.
+    pub fn lost_points(&self) -> u32 {
+        self.weight * (100 - score([self].into_iter()))
+    }
 }
 
 /// The score of these tasks in percent. Each counts by its weight, in proportion to its reached goals.

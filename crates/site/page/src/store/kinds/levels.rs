@@ -60,6 +60,7 @@ pub enum Miss {
     },
     Lab(String),
     Question(String),
+    ExamTask(String),
 }
 
 impl Miss {
@@ -75,6 +76,7 @@ impl Miss {
             Self::Step { note, step } => format!("step {note}#{step}"),
             Self::Lab(lab) => format!("lab {lab}"),
             Self::Question(question) => format!("question {question}"),
+            Self::ExamTask(task) => format!("task {task}"),
         }
     }
 
@@ -91,6 +93,7 @@ impl Miss {
             }
             ("lab", _) if is_slug(name) => Some(Self::Lab(name.into())),
             ("question", _) if is_slug(name) => Some(Self::Question(name.into())),
+            ("task", _) if is_slug(name) => Some(Self::ExamTask(name.into())),
             _ => None,
         }
     }
@@ -239,6 +242,11 @@ impl Levels {
     /// The local day since 1970 of the latest try that counted, if that was a failure.
     pub fn failed_on(&self, miss: &Miss) -> Option<u32> {
         self.repeats.iter().find(|repeat| repeat.miss == *miss && repeat.streak == 0).map(|repeat| repeat.tried_on)
+    }
+
+    /// Whether it was missed, and has gone well when it came back.
+    pub fn is_made_up(&self, miss: &Miss) -> bool {
+        self.repeats.iter().any(|repeat| repeat.miss == *miss && repeat.streak > 0)
     }
 
     /// All that still has to come back, with its due day, in the order in which it was first missed.

@@ -50,7 +50,14 @@ impl<'a> Tab<'a> {
         let cluster = own_cluster();
         let desk = Desk::new(
             series,
-            &Context { cluster: &cluster, store: &store, now: BEGAN_AT, monotonic: BEGAN_AT, is_hidden: false },
+            &Context {
+                cluster: &cluster,
+                store: &store,
+                now: BEGAN_AT,
+                today: 0,
+                monotonic: BEGAN_AT,
+                is_hidden: false,
+            },
         );
         Self { desk, store, cluster, now: BEGAN_AT, clock_error: 0, is_hidden: false }
     }
@@ -75,6 +82,7 @@ impl<'a> Tab<'a> {
             cluster: &self.cluster,
             store: &self.store,
             now: self.now + self.clock_error,
+            today: (self.now / 86_400_000) as u32,
             monotonic: self.now,
             is_hidden: self.is_hidden,
         };
@@ -302,9 +310,11 @@ fn advice_adds_up_the_points_lost_on_each_subject() {
     assert_eq!(advice(&pool(), &exam), expected);
 
     let to_repeat: Vec<_> = gaps(&pool(), &exam).into_iter().map(|gap| (gap.note, gap.task)).collect();
-    assert_eq!(to_repeat, [("note-1".to_owned(), 2), ("note-0".to_owned(), 1)]);
+    assert_eq!(to_repeat, [("note-1".to_owned(), 3), ("note-1".to_owned(), 2), ("note-0".to_owned(), 1)]);
 
     exam.sheets = exam.sheets[2..4].to_vec();
+    assert_eq!(gaps(&pool(), &exam).len(), 1);
+    exam.sheets[0].misses = Some(Vec::new());
     assert_eq!(gaps(&pool(), &exam), [], "69 % pass");
 }
 

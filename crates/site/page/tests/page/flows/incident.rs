@@ -72,10 +72,18 @@ impl Page {
         self.send(Event::NameCauses)
     }
 
-    fn record(&self, named: Option<usize>) -> Effect {
+    fn record(&self, named: Option<usize>, unnamed: Vec<String>) -> Effect {
         let incident = self.case.incident();
         let faults = incident.faults.iter().map(|fault| fault.slug.clone()).collect();
-        Effect::Record(Outcome { ticket: incident.ticket.clone(), seconds: 30, commands: 2, named, faults })
+        Effect::Record(Outcome {
+            ticket: incident.ticket.clone(),
+            seconds: 30,
+            commands: 2,
+            named,
+            faults,
+            unnamed,
+            ended_at: 0,
+        })
     }
 }
 
@@ -188,8 +196,8 @@ fn the_commands_and_giving_up_count_as_a_look_at_the_solution() {
     let mut page = Page::running(0);
     assert_eq!(page.ask(Event::Hint, missing("1")), []);
     assert_eq!(page.ask(Event::Hint, missing("1")), []);
-    assert_eq!(page.ask(Event::Hint, missing("1")), [page.record(None)]);
-    assert_eq!(page.send(Event::GiveUp), [page.record(None), Effect::AskForPostmortem, Effect::FocusReport]);
+    assert_eq!(page.ask(Event::Hint, missing("1")), [page.record(None, vec![])]);
+    assert_eq!(page.send(Event::GiveUp), [page.record(None, vec![]), Effect::AskForPostmortem, Effect::FocusReport]);
     assert_eq!(page.case.stage(), Stage::GivenUp);
 
     page.send(Event::Start);
@@ -210,7 +218,8 @@ fn you_name_as_many_causes_as_there_are_faults_and_only_once() {
     assert_eq!(page.case.bar().reply, "Select exactly 2.");
 
     page.send(Event::Select { choice: right[1], is_selected: false });
-    assert_eq!(page.name(&[]), [page.record(Some(1)), Effect::FocusReport]);
+    let unnamed = page.case.incident().choices[right[1]].0.clone();
+    assert_eq!(page.name(&[]), [page.record(Some(1), vec![unnamed]), Effect::FocusReport]);
     assert_eq!(page.name(&right), []);
     assert_eq!(
         page.case.stage(),
@@ -232,7 +241,7 @@ fn the_first_repair_stays_the_result() {
     let profile = Profile::default();
     let store = Store::new(&profile);
     let outcome = |line| Outcome::parse(line).unwrap();
-    let add = |lines: &[&'static str]| lines.iter().for_each(|line| Record::add(&store, &outcome(line)));
+    let add = |lines: &[&'static str]| lines.iter().for_each(|line| Record::add(&store, outcome(line), 0));
 
     add(&["easy-1 5 1 1 a", "medium-7 5 0 - a,b", "medium-7 6 0 - a,b"]);
     assert_eq!(Record::read(&store).repair(&Ticket::new(1, 7)), None);

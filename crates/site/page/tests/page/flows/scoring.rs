@@ -3,6 +3,7 @@ use super::{failed, own_cluster, preparing, ready};
 use lesson::exam::{Pool, SETTLE};
 use page::exam::{Assignment, Effect, Event, Misses, Practice, Scorer, Stage};
 use page::exercise::Snapshot;
+use page::store::kinds::learning::{Miss, Record};
 use page::store::{Kind, Records, memory::Profile};
 use protocol::{ClockControl, Verdict};
 
@@ -178,4 +179,34 @@ fn a_check_for_practice_stores_nothing() {
 
     tab.send(practice);
     assert_eq!(tab.switch_to(own_cluster()), [SLOWS]);
+}
+
+#[test]
+fn a_task_that_you_tried_and_missed_is_due_until_a_retry_solves_it() {
+    let profile = Profile::default();
+    let mut tab = settling(&profile);
+    let task = tab.stored().sheets[0].task.clone();
+    let fragment = format!("retry-{task}");
+    let due = |tab: &Tab<'_>, day| Vec::from_iter(Record::read(&tab.store).levels.due(day).cloned());
+    assert_eq!(tab.desk.retry_at(&fragment), None, "the scoring needs the cluster");
+
+    settle(&mut tab);
+    tab.send(verdict());
+    tab.switch_to(Snapshot { is_touched: false, ..ready("exam/9000/3") });
+    tab.send(Event::TakenOver);
+    assert_eq!([due(&tab, 0), due(&tab, 1)], [vec![], vec![Miss::ExamTask(task)]]);
+
+    tab.now += 86_400_000;
+    let effects = tab.send(Event::Retry { assignment: tab.desk.retry_at(&fragment).unwrap(), random: 1 });
+    let [Effect::Open { setup, .. }] = &effects[..] else { panic!("{effects:?}") };
+    tab.switch_to(ready(&setup.name));
+
+    for (says, left) in [("2 No pod.\nChecked.", 1), ("Checked.", 0)] {
+        tab.send(Event::Practice(Assignment::from_retry_session(&setup.name).unwrap()));
+        tab.cluster.now += SETTLE;
+        tab.send(Event::Changed);
+        tab.send(Event::Judged(Verdict { reached: true, says: says.into() }));
+        assert_eq!(due(&tab, 1).len(), left);
+    }
+    assert_eq!(due(&tab, 4).len(), 1);
 }
