@@ -15,6 +15,8 @@ pub const SCENE: &str = "scene-";
 pub const CHAPTER: &str = "chapter-";
 /// The ID that stands for a note as a whole.
 const WHOLE_NOTE: &str = "-";
+/// The ID that stands for the level of a note, if that goes elsewhere than its address.
+const LEVEL: &str = "@level";
 
 /// A note, or something in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,7 +116,12 @@ impl<'a> Moved<'a> {
         let (note, step) = address.split_once('#').unwrap_or((address, ""));
         let is_whole = step.is_empty() || step.starts_with(CHAPTER);
 
-        let Spot { note, id } = match self.find(note, if is_whole { "" } else { STEP }, step) {
+        let mut target = self.find(note, if is_whole { "" } else { STEP }, step);
+        if step.is_empty() {
+            target = self.find(note, "", LEVEL).or(target);
+        }
+
+        let Spot { note, id } = match target {
             Some(new) if new.id.starts_with(CHAPTER) => new,
             _ if step.is_empty() => return format!("notes/{}", self.note(note)),
             Some(Spot { note, id: "" }) => return format!("notes/{note}"),

@@ -4,6 +4,7 @@ use crate::drills::CONTENT;
 use crate::tab::{Browser, lines, note};
 use crate::today::with_history;
 use crate::window::{Window, command, sample};
+use page::cluster::Need;
 use page::moved::new_address;
 use page::reading::Request;
 use page::store::Kind;
@@ -11,11 +12,69 @@ use page::store::kinds::learning::Level;
 use page::store::memory::run;
 use page::today::{Exercise, Round};
 use page::track::{Course, Standing};
+use protocol::{Nodes, Preparation};
 
 const OVERVIEW: &str = "cluster-architecture";
 
 fn course() -> Course {
     crate::track::COURSE.clone()
+}
+
+/// The note that answers at the address of this one.
+fn served_at(slug: &str) -> &'static lesson::Note {
+    let route = new_address(&note(slug), "").map_or(note(slug), |(route, _)| route);
+    &CONTENT.notes.iter().find(|(_, text)| note(&text.slug) == route).unwrap().1
+}
+
+fn need_of(text: &lesson::Note) -> Need {
+    let context = lesson::html::Context::new("/", &CONTENT.glossary).for_page();
+    let body = lesson::html::body(&context, text);
+    page::note::need(&lesson::data::PageData::of(&context.finish(body, text.data())))
+}
+
+#[derive(Debug, PartialEq)]
+enum ClusterKind {
+    ThreeMembers,
+    Kubernetes,
+    Other,
+}
+
+fn kind_of_cluster(text: &lesson::Note) -> ClusterKind {
+    let Some(setup) = &text.setup else {
+        return match need_of(text) {
+            Need::Etcd => ClusterKind::ThreeMembers,
+            Need::Kubernetes | Need::Architecture => ClusterKind::Kubernetes,
+            _ => ClusterKind::Other,
+        };
+    };
+
+    if setup.kubernetes.is_none() && setup.members == 3 && !setup.tls {
+        ClusterKind::ThreeMembers
+    } else if setup.kubernetes == Some(Nodes::FEW) && !setup.steps.contains(&Preparation::SwitchedOff) {
+        ClusterKind::Kubernetes
+    } else {
+        ClusterKind::Other
+    }
+}
+
+#[test]
+fn an_embed_of_a_moved_note_gets_the_kind_of_cluster_that_it_had() {
+    // From the header of each note in the last release that had it.
+    let released = [
+        ("87095e1d", "cluster-in-brief", ClusterKind::Kubernetes),
+        ("87095e1d", "life-of-a-request", ClusterKind::Kubernetes),
+        ("87095e1d", "replication-controller", ClusterKind::Kubernetes),
+        ("87095e1d", "scheduling-step-by-step", ClusterKind::Kubernetes),
+        ("e58ecbd3", "etcd-quick-start", ClusterKind::ThreeMembers),
+        ("e58ecbd3", "etcd-tour", ClusterKind::ThreeMembers),
+    ];
+
+    for former in CONTENT.notes.iter().flat_map(|(_, text)| &text.former_slugs) {
+        assert!(released.iter().any(|(_, slug, _)| slug == former), "add the cluster of {former} to this test");
+    }
+    for (release, slug, kind) in released {
+        assert_eq!(kind_of_cluster(served_at(slug)), kind, "{slug} of {release}");
+    }
 }
 
 #[test]
@@ -133,10 +192,7 @@ fn today_asks_a_missed_question_from_its_new_note() {
 
 #[test]
 fn the_cluster_of_a_replaced_note_opens_beside_its_successor() {
-    let (_, overview) = CONTENT.notes.iter().find(|(_, note)| note.slug == OVERVIEW).unwrap();
-    let context = lesson::html::Context::new("/", &CONTENT.glossary).for_page();
-    let text = lesson::html::body(&context, overview);
-    let need = page::note::need(&lesson::data::PageData::of(&context.finish(text, overview.data())));
+    let need = need_of(served_at(OVERVIEW));
 
     for slug in ["cluster-in-brief", OVERVIEW] {
         let browser = Browser::start();
