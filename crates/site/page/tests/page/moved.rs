@@ -158,7 +158,7 @@ fn the_etcd_chapters_of_e58ecbd3_stay_finished_unless_they_have_new_tasks() {
             ("etcdctl#chapter-tell-etcd-s-two-api-versions-apart", "done"),
             ("what-kubernetes-keeps#chapter-how-a-value-looks", "done"),
             ("etcd-deployment#chapter-the-options-that-matter", "done"),
-            ("backup-and-restore#chapter-what-changes-in-the-cluster", "done"),
+            ("backup-and-restore#chapter-all-three-disks-are-lost", "done"),
             // Half of this one is new, and all of the next.
             ("how-etcd-works#chapter-programs-share-their-keys", "begun"),
             ("how-etcd-works#chapter-the-leader-fails", "not yet"),
