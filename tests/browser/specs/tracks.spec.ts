@@ -15,8 +15,10 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await expect(page.getByText(/^1 of \d+ done$/)).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);
   await page.getByRole('link', { name: /^Continue/ }).click();
-  await expect((await site.sidebar('Your track')).getByRole('link', { name: 'Delete a range of keys' })).toBeVisible();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Quorum and Raft');
+  await expect((await site.sidebar('Your track')).getByRole('link', { name: 'Replace an etcd member' })).toBeVisible();
   await button(page, 'Contents').click();
+  await site.ready('notes/key-value-store');
 
   const quiz = page.locator('.quiz').filter({ hasText: 'Which questions can etcd answer' });
   await quiz.getByRole('checkbox', { name: /^Who lives/ }).check();
@@ -25,15 +27,14 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   // The lab after this note is already solved.
   await page.getByRole('link', { name: /^Next note/ }).click();
 
-  await expect(page.getByRole('heading', { level: 1 })).toContainText('versions 2 and 3');
-  await page.locator('.chapters li a').last().click();
-  await expect(page.locator('.track-nav')).toContainText('Practice keys and ranges');
+  await expect(page.getByRole('heading', { level: 1 })).toContainText('Reading consistently');
+  await expect(page.locator('.track-nav')).toContainText('Watch and revisions');
 
   await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('');
   const resume = page.getByRole('region', { name: 'Where you were' });
-  await expect(resume).toContainText(/After that: .*versions 2 and 3/);
+  await expect(resume).toContainText(/After that: .*Quorum and Raft/);
   await expect(resume.getByRole('link', { name: /Repeat 1 thing/ })).toBeInViewport({ ratio: 0.5 });
   expect(await excess(page)).toBeLessThanOrEqual(0);
   await resume.getByRole('link', { name: /Repeat 1 thing/ }).click();
@@ -41,7 +42,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await button(page, 'Check the answer').click();
   await expect(quiz).toContainText('comes back in 3 days');
   await button(page, 'Next').click();
-  await expect(page.getByRole('link', { name: /^Continue/ })).toContainText('versions 2 and 3');
+  await expect(page.getByRole('link', { name: /^Continue/ })).toContainText('Quorum and Raft');
 });
 
 test('Learn begins with the essay, and its parts light up with what you have done', { tag: '@gate' }, async ({ site, page }) => {
@@ -108,8 +109,8 @@ test('a block asks for a prediction before it runs', async ({ site, page }) => {
 });
 
 test('the right answer to its quiz only marks a note as seen', async ({ site, page }) => {
-  await site.ready('notes/etcdctl#one-page');
-  await page.getByRole('radio', { name: /uses version 2/ }).check();
+  await site.ready('notes/what-kubernetes-keeps#one-page');
+  await page.getByRole('radio', { name: /minions\/worker1/ }).check();
   await button(page, 'Check the answer').click();
   await site.open('tracks/etcd');
   await expect(page.getByText(/^0 of \d+ done$/)).toBeVisible();

@@ -224,8 +224,8 @@ test.describe('with a service worker', () => {
   test('a half-done essay and a finished note outlast a deployment under an open tab', async ({ site, page, context, host }) => {
     const doneSteps = () => page.locator('.note-step[data-state=done]').evaluateAll((steps) => steps.map(({ id }) => id));
 
-    await site.ready('notes/etcdctl#one-page');
-    await page.getByRole('radio', { name: /uses version 2/ }).check();
+    await site.ready('notes/what-kubernetes-keeps#one-page');
+    await page.getByRole('radio', { name: /minions\/worker1/ }).check();
     await button(page, 'Check the answer').click();
 
     // A quiz alone finishes a note in release 0.5, and later only marks it as seen. The length of a track can change.

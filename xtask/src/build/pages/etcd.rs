@@ -29,7 +29,7 @@ pub fn door_pages(base: &str, current: &str) -> String {
 pub fn page(base: &str) -> String {
     let [sheet, _] = CHEAT_SHEETS;
     let doors = [
-        ("tracks/etcd", "Learn etcd step by step", "Notes and labs, from your first key to Raft, backups and TLS."),
+        ("tracks/etcd", "Learn etcd step by step", "Notes and labs, from Raft and backups to leases and TLS."),
         ("drills#etcdctl", "Do the etcdctl drills", "See each everyday command once, then type it from memory."),
         (sheet.path, sheet.title, "The commands with their output, to look up or to print."),
     ];

@@ -176,7 +176,8 @@ fn every_teaching_note_is_in_a_track() {
     };
     let outside: Vec<&String> = CONTENT.notes.iter().filter(|(_, it)| !is_inside(it)).map(|(_, it)| &it.slug).collect();
 
-    assert_eq!(outside, ["what-is-simulated", "etcd-playground"], "only these references belong to no track");
+    let references = ["what-is-simulated", "etcdctl", "etcd-playground"];
+    assert_eq!(outside, references, "only these references belong to no track");
 }
 
 #[test]
