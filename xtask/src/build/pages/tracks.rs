@@ -91,14 +91,15 @@ pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String 
     let essentials = find(ESSENTIALS).map(|track| checklist(context, content, track)).unwrap_or_default();
     let choices: String = CHOICES.into_iter().filter_map(find).map(card).collect();
     let side_roads: String = tracks().filter(is_side_road).map(card).collect();
+    let way_out = way_out(base);
 
     format!(
         "<div class=\"overview\"><div>{head}{resume}{cluster}</div><div>{essentials}<p class=\"shortcuts\"><span>Never \
          used a terminal? <a href=\"{base}tracks/from-zero\">Start with the shell</a></span> <span>Short of time? <a \
          href=\"{base}notes/cluster-architecture\">Read the overview</a></span> <span>Taking another course? <a \
          href=\"{base}your-notes\">Open your own notes</a></span></p></div></div><h2 class=\"index-title\" \
-         id=\"{CHOOSE}\">Then choose</h2><ul class=\"tiles pictured\">{choices}</ul><h2 class=\"index-title\">Beside \
-         the path</h2><ul class=\"tiles pictured\">{side_roads}</ul>"
+         id=\"{CHOOSE}\">Then choose</h2><ul class=\"tiles pictured\">{choices}</ul>{way_out}<h2 \
+         class=\"index-title\">Beside the path</h2><ul class=\"tiles pictured\">{side_roads}</ul>"
     )
 }
 
@@ -138,11 +139,20 @@ fn page(context: &Context<'_>, content: &Content, track: &Track) -> String {
         trial.unwrap_or_default(),
     );
     format!(
-        "<div class=\"track-page\"{}>{}{}<p class=\"shortcuts\">The times are estimates, for a reader to whom the \
+        "<div class=\"track-page\"{}>{}{}{}<p class=\"shortcuts\">The times are estimates, for a reader to whom the \
          subject is new. A page that you have done in another track also counts here.</p></div>",
         context.island(Island::Track(track.slug.clone())),
         opening(&words, &emblem(track)),
         stages(content, base, track),
+        way_out(base),
+    )
+}
+
+/// The link with which every track ends.
+fn way_out(base: &str) -> String {
+    format!(
+        "<p class=\"shortcuts\"><span>Ready for a real cluster? <a href=\"{base}notes/on-your-own-computer\">On your \
+         own computer</a></span></p>"
     )
 }
 
