@@ -118,9 +118,9 @@ test('each controller has a sentence, its note, and a command that makes it act'
     ['ServiceAccount', 'service-account-controllers', 'Create a namespace', /demo-\d+.*created 1 ServiceAccount/],
     ['Token', 'service-account-controllers', 'Ask for a token', /updated 1 Secret/],
     ['Replication', 'replica-sets', 'Ask for two pods', /wanted 2 pods for demo-/],
-    ['ReplicaSet', 'deployment-controllers', 'Delete a pod', /saw 2, so it created 1 pod/],
+    ['ReplicaSet', 'deployments', 'Delete a pod', /saw 2, so it created 1 pod/],
     ['EndpointSlice', 'endpoints-controllers', 'Scale to 4', /4 ready endpoints/],
-    ['Deployment', 'deployment-controllers', 'Start a rollout', /updated 1 ReplicaSet/],
+    ['Deployment', 'deployments', 'Start a rollout', /updated 1 ReplicaSet/],
     ['Node', 'node-controller', 'Stop a kubelet', /3 live nodes .* saw 2/],
   ] as const) {
     await page.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: new RegExp(`^${name}\\b`) }).click();

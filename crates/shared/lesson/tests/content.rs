@@ -57,7 +57,7 @@ fn the_course_covers_its_subjects() {
     let subjects = "cluster-architecture key-value-store how-etcd-works etcdctl what-kubernetes-keeps etcd-deployment \
         quorum-and-raft reading-consistently watch-and-revisions leases-and-locks transactions backup-and-restore \
         tls-in-etcd high-availability kube-apiserver kube-controller-manager node-controller \
-        deployment-controllers job-controller endpoints-controllers service-account-controllers kube-scheduler kubelet \
+        job-controller endpoints-controllers service-account-controllers kube-scheduler kubelet \
         kube-proxy container-runtime kubectl kubeadm-and-from-scratch pods replica-sets deployments services \
         namespaces taking-it-apart cluster-dns roles-and-rights pod-does-not-start \
         node-not-ready api-server-does-not-answer pod-network logs-and-measurements certificates upgrading-a-cluster \
@@ -228,7 +228,7 @@ fn search_finds_the_page_a_learner_means() {
         ("config map", "notes/settings-and-secrets"),
         ("PVC", "notes/storage labs/claim"),
         ("drain", "labs/drain notes/node-controller notes/upgrading-a-cluster"),
-        ("rollback", "notes/deployments notes/deployment-controllers labs/undo"),
+        ("rollback", "notes/deployments labs/undo"),
         ("leader election", "notes/quorum-and-raft notes/high-availability"),
         ("secrets", "notes/settings-and-secrets"),
         ("ingress", "notes/ways-in"),
@@ -244,7 +244,7 @@ fn search_finds_the_page_a_learner_means() {
         ("etcd backup", "notes/backup-and-restore"),
         ("restore snapshot", "notes/backup-and-restore"),
         ("kubeadm join", "notes/kubeadm-and-from-scratch"),
-        ("deploymnet", "notes/deployments notes/deployment-controllers"),
+        ("deploymnet", "notes/deployments"),
         ("certificate expired", "notes/certificates labs/certificate"),
         ("node selector", "notes/placing-pods"),
         ("port-forward", "notes/ways-in"),

@@ -67,6 +67,7 @@ fn an_embed_of_a_moved_note_gets_the_kind_of_cluster_that_it_had() {
         ("87095e1d", "scheduling-step-by-step", ClusterKind::Kubernetes),
         ("e58ecbd3", "etcd-quick-start", ClusterKind::ThreeMembers),
         ("e58ecbd3", "etcd-tour", ClusterKind::ThreeMembers),
+        ("2d9fe41e", "deployment-controllers", ClusterKind::Kubernetes),
     ];
 
     for former in CONTENT.notes.iter().flat_map(|(_, text)| &text.former_slugs) {
