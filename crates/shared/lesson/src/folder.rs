@@ -210,7 +210,7 @@ impl Content {
         labs.sort_by_key(|lab| lab.order);
         let mut all: Vec<Passage> = crate::site::PAGES.iter().map(search::of_page).collect();
         all.extend(self.tracks.iter().map(|(_, track)| search::of_track(track)));
-        all.extend(notes.into_iter().flat_map(search::of_note));
+        all.extend(notes.into_iter().flat_map(|note| search::of_note(note, &self.components)));
         all.extend(labs.into_iter().map(search::of_lab));
         all.extend(self.drills.decks.iter().map(search::of_deck));
         all.extend(search::of_terms(&self.glossary));

@@ -284,6 +284,38 @@ fn search_finds_the_page_a_learner_means() {
     assert!(missed.is_empty(), "{missed:#?}");
 }
 
+#[test]
+fn a_title_or_the_name_of_a_component_finds_the_top_of_its_note_first() {
+    let content = content();
+    let library = Library::read(&lesson::search::write(&content.passages()));
+
+    let mut names = vec![("API server", "kube-apiserver"), ("scheduler", "kube-scheduler"), ("etcdctl", "etcdctl")];
+    names.extend(content.notes.iter().map(|(_, note)| (note.title.as_str(), note.slug.as_str())));
+    names.extend(content.components.components.values().map(|it| (it.name.as_str(), it.note.as_str())));
+
+    let mut missed = Vec::new();
+    for (name, slug) in names {
+        let first = library.find(name, 12).remove(0).passage;
+        if first.page != Some(format!("notes/{slug}")) || !first.anchor.is_empty() {
+            missed.push(format!("{name}: {:?} {}", first.page, first.anchor));
+        }
+    }
+    assert!(missed.is_empty(), "{missed:#?}");
+}
+
+#[test]
+fn search_lists_notes_before_labs_unless_you_name_a_lab() {
+    let library = Library::read(&lesson::search::write(&content().passages()));
+    let pages = |query| Vec::from_iter(library.find(query, 12).into_iter().filter_map(|hit| hit.passage.page));
+
+    let found = pages("etcd backup");
+    let first_lab = found.iter().position(|page| page.starts_with("labs/")).unwrap();
+    assert_eq!(found[0], "notes/backup-and-restore");
+    assert!(found[first_lab..].iter().all(|page| page.starts_with("labs/")), "{found:?}");
+
+    assert_eq!(pages("Promote a learner")[0], "labs/promote-a-learner");
+}
+
 /// Checks that all labs satisfy `holds`, and lists those that do not.
 fn check_labs(claim: &str, holds: impl Fn(&Lab) -> bool) {
     let content = content();

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::query::{Term, Vocabulary, WordId};
 use super::rank::{Collection, Fields};
-use super::words::{is_stop_word, keywords, spelled};
+use super::words::{is_stop_word, keywords, spelled, stem};
 use super::{Passage, read};
 
 /// The most characters of a sentence that are shown.
@@ -29,6 +29,23 @@ pub struct Hit {
     pub passage: Passage,
     /// That sentence in parts, each with whether it is a word of the query.
     pub sentence: Vec<(String, bool)>,
+}
+
+/// How a query names a page. A page that it names comes before all others, whatever their scores.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Naming {
+    TitleOfNote,
+    SubjectOfNote,
+    OtherTitle,
+    Unnamed,
+}
+
+/// A page that matches a query.
+struct Ranked {
+    naming: Naming,
+    score: f32,
+    /// The passage to which it leads.
+    passage: usize,
 }
 
 impl Library {
@@ -69,13 +86,13 @@ impl Library {
         let best_passages = if terms.is_empty() {
             self.pages.iter().map(|page| page.start).filter(|first| self.passages[*first].0.page.is_some()).collect()
         } else {
-            self.rank(&terms, spelled(query).any(|word| is_stop_word(&word)))
+            self.rank(query, &terms, limit)
         };
         best_passages.into_iter().take(limit).map(|best| self.hit(best, &terms)).collect()
     }
 
     /// The best passage of each matching page. A page scores as a whole, plus what that passage scores.
-    fn rank(&self, terms: &[Term], is_sentence: bool) -> Vec<usize> {
+    fn rank(&self, query: &str, terms: &[Term], limit: usize) -> Vec<usize> {
         let mut passage_scores = vec![0.0; self.passages.len()];
         let mut page_scores = vec![0.0; self.pages.len()];
         for term in terms {
@@ -86,20 +103,45 @@ impl Library {
             self.page_collection.add_scores(&sum_by_page(&self.pages, &frequencies), term.weight, &mut page_scores);
         }
 
+        let is_sentence = spelled(query).any(|word| is_stop_word(&word));
+        let name = as_name(query);
+
         let mut ranked = Vec::new();
-        for (page, page_score) in self.pages.iter().zip(page_scores).filter(|(_, score)| *score > 0.0) {
+        for (page, page_score) in self.pages.iter().zip(page_scores) {
+            let top = &self.passages[page.start].0;
+            let naming = naming(top, &name);
+            if page_score <= 0.0 && naming == Naming::Unnamed {
+                continue;
+            }
+
             let better =
                 |best: usize, next: usize| if passage_scores[next] > passage_scores[best] { next } else { best };
             let best = page.clone().fold(page.start, better);
 
-            let is_note = self.passages[best].0.page.as_ref().is_some_and(|path| path.starts_with("notes/"));
+            let is_note = is_below(top, "notes/");
             let boost = if is_sentence && is_note { NOTE_BOOST } else { 1.0 };
-            ranked.push((boost * (page_score + passage_scores[best]), best));
+            let score = boost * (page_score + passage_scores[best]);
+
+            // A lesson on the very subject is read from its beginning.
+            let is_in_title = keywords(query).all(|word| keywords(&top.title).any(|own| own == word));
+            let is_subject = is_note && (naming != Naming::Unnamed || is_in_title);
+            ranked.push(Ranked { naming, score, passage: if is_subject { page.start } else { best } });
         }
 
         // The sort is stable: pages with the same score keep their reading order.
-        ranked.sort_by(|one, other| other.0.total_cmp(&one.0));
-        ranked.into_iter().map(|(_, best)| best).collect()
+        ranked.sort_by(|one, other| one.naming.cmp(&other.naming).then(other.score.total_cmp(&one.score)));
+
+        // A lab takes its subject for granted, so it follows the pages that explain it.
+        let (mut found, mut labs) = (Vec::new(), Vec::new());
+        for Ranked { naming, passage, .. } in ranked.into_iter().take(limit) {
+            if naming == Naming::Unnamed && is_below(&self.passages[passage].0, "labs/") {
+                labs.push(passage);
+            } else {
+                found.push(passage);
+            }
+        }
+        found.append(&mut labs);
+        found
     }
 
     fn hit(&self, at: usize, terms: &[Term]) -> Hit {
@@ -130,6 +172,31 @@ impl Library {
             }
         }
         Hit { passage: Passage { text: best.to_owned(), ..passage.clone() }, sentence }
+    }
+}
+
+fn is_below(passage: &Passage, folder: &str) -> bool {
+    passage.page.as_ref().is_some_and(|path| path.starts_with(folder))
+}
+
+/// A text as one word, so that `API server` is the same name as `apiserver`.
+fn as_name(text: &str) -> String {
+    stem(spelled(text).collect())
+}
+
+/// Takes the first passage of a page, and the query [as a name](as_name).
+fn naming(top: &Passage, name: &str) -> Naming {
+    let is_note = is_below(top, "notes/");
+    let is_title = top.page.is_some() && as_name(&top.title) == name;
+
+    if is_note && is_title {
+        Naming::TitleOfNote
+    } else if is_note && top.synonyms.iter().any(|subject| as_name(subject) == name) {
+        Naming::SubjectOfNote
+    } else if is_title {
+        Naming::OtherTitle
+    } else {
+        Naming::Unnamed
     }
 }
 

@@ -29,7 +29,7 @@ pub struct Passage {
     pub heading: String,
     /// Prose and code, one block per line.
     pub text: String,
-    /// The other names of a glossary term.
+    /// The other names of a glossary term, or in a note's first passage, those of its subject.
     pub synonyms: Vec<String>,
 }
 

@@ -3,6 +3,7 @@
 
 use super::Passage;
 use crate::block::{Block, Run};
+use crate::component::Components;
 use crate::glossary::Glossary;
 use crate::lab::Lab;
 use crate::note::Note;
@@ -13,9 +14,11 @@ fn passage(page: &str, title: &str, anchor: &str, heading: &str, text: String) -
     Passage { page: Some(page.to_owned()), title, anchor, heading, text, synonyms: Vec::new() }
 }
 
-pub(crate) fn of_note(note: &Note) -> Vec<Passage> {
+pub(crate) fn of_note(note: &Note, components: &Components) -> Vec<Passage> {
     let page = format!("notes/{}", note.slug);
     let mut out = vec![passage(&page, &note.title, "", "", format!("{}\n", note.summary))];
+    out[0].synonyms = subjects(note, components);
+
     for block in &note.body {
         if let Block::Heading { id, text, .. } = block {
             out.push(passage(&page, &note.title, id, &inline_text(text), String::new()));
@@ -34,6 +37,17 @@ pub(crate) fn of_note(note: &Note) -> Vec<Passage> {
         }
     }
     out
+}
+
+/// The address of a note, and the names of the components that it explains.
+fn subjects(note: &Note, components: &Components) -> Vec<String> {
+    let mut names = vec![note.slug.clone()];
+    for component in components.components.values().filter(|component| component.note == note.slug) {
+        names.push(component.name.clone());
+        // People say "scheduler" for kube-scheduler.
+        names.extend(component.name.strip_prefix("kube-").map(str::to_owned));
+    }
+    names
 }
 
 pub(crate) fn of_lab(lab: &Lab) -> Passage {
