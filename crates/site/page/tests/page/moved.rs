@@ -68,6 +68,12 @@ fn an_embed_of_a_moved_note_gets_the_kind_of_cluster_that_it_had() {
         ("e58ecbd3", "etcd-quick-start", ClusterKind::ThreeMembers),
         ("e58ecbd3", "etcd-tour", ClusterKind::ThreeMembers),
         ("2d9fe41e", "deployment-controllers", ClusterKind::Kubernetes),
+        // These have been rebuilt at their addresses.
+        ("2d9fe41e", "backup-and-restore", ClusterKind::ThreeMembers),
+        ("2d9fe41e", "etcd-maintenance", ClusterKind::ThreeMembers),
+        ("2d9fe41e", "etcdctl", ClusterKind::ThreeMembers),
+        ("2d9fe41e", "key-value-store", ClusterKind::ThreeMembers),
+        ("2d9fe41e", "quorum-and-raft", ClusterKind::ThreeMembers),
     ];
 
     for former in CONTENT.notes.iter().flat_map(|(_, text)| &text.former_slugs) {
@@ -167,6 +173,26 @@ fn the_etcd_chapters_of_e58ecbd3_stay_finished_unless_they_have_new_tasks() {
             assert_eq!(history.of_page(&format!("notes/{chapter}")).words(), expected, "{chapter}");
         }
     });
+}
+
+#[test]
+fn the_notes_of_2d9fe41e_stay_finished_although_their_steps_have_changed() {
+    for (slug, steps) in [
+        ("quorum-and-raft", "leader write kill-leader return term index kill-two no-quorum recover"),
+        ("backup-and-restore", "bump serve-beside"),
+        ("etcd-maintenance", "size compact defragment defragment-all hashes disk move-leader"),
+        ("key-value-store", "banana range delete history"),
+        ("etcdctl", "version api-2 translate keys value json fields cluster variable"),
+        ("deployment-controllers", "create objects update sets break undo"),
+        ("probes", "not-ready ask-why open wrong-path who-restarts trio sidecar-log"),
+    ] {
+        let levels = String::from_iter(steps.split(' ').map(|step| format!("alone notes/{slug}#{step}\n")));
+
+        with_history(&course(), &[(Kind::Levels, &levels)], |mut history| {
+            history.learning.levels.reach_last_step(slug, "on-your-own", Level::Alone);
+            assert_eq!(history.of_page(&format!("notes/{}", served_at(slug).slug)), Standing::Alone, "{slug}");
+        });
+    }
 }
 
 #[test]

@@ -296,3 +296,39 @@ fn the_cluster_of_a_removed_note_opens_beside_the_chapters_that_replace_it() {
         assert_eq!(reader.keys(), "mine", "{slug}");
     }
 }
+
+#[test]
+fn the_cluster_of_a_rebuilt_note_opens_although_its_chapter_is_gone() {
+    // As in 2d9fe41e, where the last of these had no chapters.
+    for (slug, layout, heading) in [
+        ("backup-and-restore", "layout: chapters\n", "What changes in the cluster"),
+        ("etcdctl", "layout: chapters\n", "Output formats"),
+        ("etcd-maintenance", "", "Compact and defragment"),
+    ] {
+        let text = format!(
+            "---\ntitle: Old\nsummary: S.\nsection: etcd\netcd: current\n{layout}---\n## {heading}\n\
+             ```step put\nStore\n--- do\netcdctl put mine x\n--- check effects\n```\n\
+             ## End\n```step end\nEnd\n--- do\netcdctl put end x\n--- check effects\n```\n"
+        );
+        let released = lesson::parse_note(&format!("{slug}.md"), &text).unwrap();
+
+        let browser = Browser::start();
+        let mut old = if layout.is_empty() {
+            Reader::in_tab(browser, browser.load(note(slug), own_cluster(&released).map(Need::Note)), &released)
+        } else {
+            Reader::at_chapter(browser, &released, 0)
+        };
+        old.tab.act(Core::wake);
+        old.until(|reader| matches!(reader.tab.phase(), Phase::Ready));
+        old.enter("etcdctl put mine x");
+        let id = old.listing().items[0].entry.id.clone();
+        old.tab.close();
+
+        let (_, rebuilt) = crate::drills::CONTENT.notes.iter().find(|(_, note)| note.slug == slug).unwrap();
+        let mut reader = Reader::at_chapter(browser, rebuilt, 0);
+        let draft = run(reader.tab.store.open(&id)).unwrap().unwrap();
+        reader.tab.act(|core| core.open_stored(draft)).unwrap();
+        reader.turn(None);
+        assert_eq!(reader.keys(), "mine", "{slug}");
+    }
+}
