@@ -1,12 +1,11 @@
-//! The buttons in the corner of the diagram: its arrows, its legend, saving it as an image, and starting etcd.
+//! The buttons in the corner of the diagram: its arrows, its legend, and saving it as an image.
 
 use super::kinds;
 use crate::base::escape::close_on_escape;
-use crate::base::layout::Layout;
-use crate::link::world_link::{DiagramFacet, Phase};
+use crate::link::world_link::DiagramFacet;
 use crate::views::player::SaveMenu;
 use leptos::prelude::*;
-use protocol::{Fault, Nodes, Power, Program, WireKind};
+use protocol::WireKind;
 
 /// The id of the button that explains the arrows.
 pub const ARROWS: &str = "diagram-arrows";
@@ -15,7 +14,6 @@ pub const ARROWS: &str = "diagram-arrows";
 pub fn Tools(picture: NodeRef<leptos::svg::Svg>, arrow: RwSignal<Option<usize>>) -> impl IntoView {
     view! {
         <div class="diagram-tools">
-            <EtcdStarter />
             <button
                 type="button"
                 id=ARROWS
@@ -52,36 +50,6 @@ pub fn LegendButton() -> impl IntoView {
         </button>
         <Show when=move || is_open.get()>
             <Legend />
-        </Show>
-    }
-}
-
-/// The way back from the front page's "Stop etcd" when its story is gone, as after a reload.
-#[component]
-fn EtcdStarter() -> impl IntoView {
-    let world = DiagramFacet::from_context();
-    let layout: Layout = expect_context();
-    let is_offered = Memo::new(move |_| {
-        layout.is_front()
-            && layout.pressed.with(Option::is_none)
-            && world.phase.get() == Phase::Ready
-            && world.prepared_for().is_none()
-            && world.history.looked_at.get().is_none()
-            && world.members.with(|all| !all.is_empty() && all.iter().all(|member| member.power == Power::Stopped))
-            && world.kubernetes.with(|known| {
-                known.component(&Program::Kubelet.on(Nodes::FIRST)).is_some_and(|it| it.power == Power::Running)
-            })
-    });
-
-    let start = move |_| {
-        crate::base::dom::focus_first(".diagram [tabindex='0']");
-        world.members.get_untracked().iter().for_each(|member| world.fault(&member.part(), Fault::Restart));
-    };
-    let label = page::breakage::Repair::StartEtcd.label();
-
-    view! {
-        <Show when=move || is_offered.get()>
-            <button type="button" class="button small primary" on:click=start>{label}</button>
         </Show>
     }
 }
