@@ -108,6 +108,7 @@ impl Unit {
     fn status(&self) -> Status {
         let state = match (self.is_running, self.restart_at) {
             (true, _) => ActiveState::Active { pid: self.pid },
+            (false, Some(_)) if self.is_booting => ActiveState::Booting,
             (false, Some(_)) => ActiveState::Activating,
             (false, None) => ActiveState::Inactive,
         };

@@ -70,6 +70,9 @@ pub fn node(case: &mut Case, node: &Object) -> Fault {
     if is_ready && has_kubelet(case, name) {
         return ready(case, node);
     }
+    if processes::booting(case, &case.component(Role::Machine, name)) {
+        return State::Booting.of(node);
+    }
     if !case.enter(Visit::of(node)) {
         case.about(node, Cause::ExplainedAbove);
         return State::NotReady.of(node);

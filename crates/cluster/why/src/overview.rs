@@ -147,6 +147,12 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
                 ask(case, None, &mut |case| calls::locked_out(case, &case.component(role, node.name())));
             }
         }
+
+        // During a boot, each workload and each Service would only repeat the answer for the node.
+        if case.list("Node", "").iter().any(|node| case.is_booting(node.name())) {
+            return answers;
+        }
+
         let mut has_names = true;
         if let Some(service) = case.get("Service", "default", "kubernetes") {
             ask(case, None, &mut |case| {

@@ -5,7 +5,7 @@ use crate::members::Etcdctl;
 use crate::{Member, Process};
 use kube_runtime::files::machine_id;
 use kube_types::Typed;
-use machine_api::node::{Request, Response};
+use machine_api::node::{ActiveState, Request, Response, Service};
 use protocol::{Fault, Nodes, Power, Program};
 
 /// What a component is.
@@ -95,6 +95,12 @@ impl Case<'_> {
         self.scene.ask(&self.machine(node), request)
     }
 
+    /// Whether a machine has power, but has not started its services yet.
+    pub fn is_booting(&self, machine: &str) -> bool {
+        let status = self.scene.ask(machine, &Request::Status(Service::Kubelet));
+        matches!(status, Some(Response::Status(unit)) if unit.state == ActiveState::Booting)
+    }
+
     /// The process of a component; `None` if the world has no such component.
     pub fn process(&self, component: &Component) -> Option<Process> {
         self.scene.process(&component.process)
@@ -120,6 +126,7 @@ pub enum Cause {
     StoppedClock,
     SlowDisk,
     NoPower,
+    Booting,
     NotRunning,
     Ended { error: String },
     NoRecordOfEnd,
@@ -137,10 +144,19 @@ pub enum Cause {
     NoKubeconfig,
 }
 
-/// Explains why a process that is alive does not work, and returns whether that is so.
+/// Explains that the machine of a component is booting, and returns whether that is so.
+pub fn booting(case: &mut Case, component: &Component) -> bool {
+    let is_booting = case.is_booting(&component.node);
+    if is_booting {
+        case.about(component, Cause::Booting);
+    }
+    is_booting
+}
+
+/// Explains that a process is held up from outside, by a fault or by its machine's boot. Returns whether that is so.
 pub fn imposed(case: &mut Case, component: &Component) -> bool {
     let Some(process) = case.process(component).filter(|process| process.power != Power::Stopped) else {
-        return false;
+        return booting(case, component);
     };
     let (cause, faults): (Cause, &[Fault]) = match (process.cut_outgoing, process.cut_incoming) {
         _ if process.power == Power::Paused => (Cause::Paused, &[Fault::Pause]),

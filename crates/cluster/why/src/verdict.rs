@@ -104,6 +104,7 @@ pub enum State {
     RequestsFail,
     // Nodes.
     AboutToFail,
+    Booting,
     Cordoned,
     UnderPressure,
     NoRuntime,

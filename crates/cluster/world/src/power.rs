@@ -22,8 +22,7 @@ impl Cluster {
     /// Whether a node has power, and its systemd is waiting to start the kubelet for the first time.
     pub(crate) fn is_booting(&self, node: &str) -> bool {
         let answer = self.answer(&format!("systemd {node}"), &Request::Status(Service::Kubelet));
-        let Some(Response::Status(unit)) = answer else { return false };
-        self.has_power(node) && matches!(unit.state, ActiveState::Activating) && unit.since == 0
+        matches!(answer, Some(Response::Status(unit)) if unit.state == ActiveState::Booting)
     }
 
     /// The node that a button switches on or off: Stop and Restart of the node, and Restart of a process that cannot run

@@ -182,9 +182,11 @@ pub enum ActiveState {
     Active {
         pid: u32,
     },
-    /// systemd waits before it starts the service.
+    /// systemd waits before it starts the service again.
     Activating,
     Inactive,
+    /// Its machine is booting, and systemd has not got to it yet.
+    Booting,
 }
 
 /// A process that a service has started.

@@ -15,6 +15,8 @@ pub struct KubernetesNews {
     pub gone: Vec<Part>,
     /// The names of all nodes whose machines are switched off.
     pub unpowered: Vec<String>,
+    /// The names of all nodes that have power, but have not started their services yet.
+    pub booting: Vec<String>,
     /// The number of further pods, which are not sent.
     pub more: u64,
     /// All containers that Podman has on the learner's machine.

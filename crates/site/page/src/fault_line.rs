@@ -23,8 +23,8 @@ pub struct Facts<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultLine {
     pub sentence: String,
-    /// The label of the button that applies all `cures`.
-    pub offer: &'static str,
+    /// The label of the button that applies all `cures`; `None` if nothing is wrong, and you only have to wait.
+    pub offer: Option<&'static str>,
     pub cures: Vec<Cure>,
 }
 
@@ -46,7 +46,7 @@ struct Standing {
 }
 
 impl FaultLine {
-    /// `None` while no fault of yours stands.
+    /// `None` while no fault of yours stands, and no node is booting.
     pub fn of(facts: Facts<'_>) -> Option<Self> {
         let outages = outages(facts.members, facts.kubernetes);
         let mut faults: Vec<Standing> = outages.iter().filter_map(|outage| facts.standing(outage)).collect();
@@ -57,7 +57,7 @@ impl FaultLine {
         }
         faults.dedup_by(|one, other| one.cure == other.cure);
 
-        let (first, others) = faults.split_first()?;
+        let Some((first, others)) = faults.split_first() else { return Self::of_boot(&facts.kubernetes.booting) };
         let mut sentence = match first.deed {
             Some(deed) => format!("You {deed} {}", first.name),
             None if first.name.starts_with("the ") => format!("T{} {}", &first.name[1..], first.condition),
@@ -71,7 +71,15 @@ impl FaultLine {
         };
 
         let offer = if others.is_empty() { first.offer } else { "Repair all" };
-        Some(Self { sentence, offer, cures: faults.into_iter().map(|fault| fault.cure).collect() })
+        Some(Self { sentence, offer: Some(offer), cures: faults.into_iter().map(|fault| fault.cure).collect() })
+    }
+
+    fn of_boot(nodes: &[String]) -> Option<Self> {
+        let sentence = match nodes.split_last()? {
+            (node, []) => format!("{node} is booting."),
+            (last, others) => format!("{} and {last} are booting.", others.join(", ")),
+        };
+        Some(Self { sentence, offer: None, cures: Vec::new() })
     }
 }
 
@@ -82,6 +90,9 @@ impl Facts<'_> {
         let is_node = matches!(part, Part::Node(_));
         let is_asked_for = self.steps.iter().any(|task| outage.last_press_in(task).is_some());
         if is_asked_for || self.retired.contains(&part) || !is_node && self.kubernetes.is_off(&part) {
+            return None;
+        }
+        if outage.remedy == Fault::Restart && self.kubernetes.is_booting(&part) {
             return None;
         }
 

@@ -6,7 +6,7 @@
 use super::{
     labels::{LARGE, SMALL, STRONG, first_fitting, fit, width},
     layout::{Look, Placed, Point, Rect, TWO_LINES, tenths},
-    state::{State, hindrance, is_booting, role_word},
+    state::{State, hindrance, role_word},
 };
 use crate::{
     component::{Family, title},
@@ -140,7 +140,7 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
     let has_api = scene.known.components.iter().any(|it| it.part.program() == Some(Program::ApiServer));
     let view = name.node().and_then(|node| scene.known.node(node));
     let is_off = scene.known.is_off(name);
-    let boots = !is_off && name.node().is_some_and(|node| is_booting(node, scene));
+    let boots = scene.known.is_booting(name);
     let outage = if boots { Some("booting") } else { is_off.then_some("no power") };
     // For a while, the API server still takes a node without power for ready.
     let status = view.map(|view| match (outage, view.is_ready()) {

@@ -1,7 +1,7 @@
 //! The state of a component, as the diagram shows it.
 
 use page::cluster::Scene;
-use protocol::{CauseKind, MemberView, Nodes, Part, PodPhase, Power, Program, Role};
+use protocol::{MemberView, Nodes, Part, Power, Program, Role};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
@@ -61,13 +61,6 @@ impl State {
     pub fn is_broken(self) -> bool {
         !matches!(self, Self::Running | Self::Absent)
     }
-}
-
-/// Whether a node is booting. Only then does a pod that has already run wait for its kubelet.
-pub fn is_booting(node: &str, scene: &Scene) -> bool {
-    let started = scene.known.pods.iter().filter(|pod| pod.node == node && pod.phase == PodPhase::Running);
-    State::of(&Program::Kubelet.on(node), scene) == State::Stopped
-        && started.filter_map(|pod| pod.cause.as_ref()).any(|cause| cause.kind == CauseKind::Unclaimed)
 }
 
 /// What a running process of the control plane lacks to do its job, in a long and a short wording.

@@ -236,7 +236,7 @@ fn readers(case: &Case, node: &str, path: &str) -> Vec<Intervention> {
     let service = if path.contains("containerd") { Service::Containerd } else { Service::Kubelet };
     let is_wanted = matches!(
         case.ask(node, &Request::Status(service)),
-        Some(Response::Status(status)) if matches!(status.state, ActiveState::Active { .. } | ActiveState::Activating)
+        Some(Response::Status(status)) if status.state != ActiveState::Inactive
     );
     let restart = is_wanted.then(|| Intervention::Restart { node: node.into(), service });
 

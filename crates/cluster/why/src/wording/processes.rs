@@ -69,6 +69,9 @@ impl Link for (Component, Cause) {
             Cause::StoppedClock => format!("{it} runs, but its clock has stopped, so none of its timers fires."),
             Cause::SlowDisk => format!("{it} needs more than a second for each write to its disk."),
             Cause::NoPower => format!("{it} has no power, so nothing runs on it."),
+            Cause::Booting => {
+                return say(format!("{} is booting. Its services start by themselves within half a minute.", it.node));
+            }
             Cause::NotRunning => match it.role {
                 Role::Balancer => "The load balancer in front of the API servers is not running.".into(),
                 KUBE_PROXY => format!("kube-proxy writes these rules, but it is not running on {}.", it.node),

@@ -72,6 +72,7 @@ fn of_object(object: &Named, state: State) -> String {
         State::Restarting => format!("Why does {object} keep restarting?"),
         State::RequestsFail => format!("Why do requests of {object} fail?"),
         State::AboutToFail => format!("Why is {object} about to fail?"),
+        State::Booting => format!("Why does {object} run no pods yet?"),
         State::Cordoned | State::UnderPressure => format!("Why does {object} refuse new pods?"),
         State::NoRuntime => format!("Why does {object} not start containers?"),
         State::NoLogs => format!("Why do kubectl logs and exec fail on {object}?"),

@@ -154,6 +154,7 @@ struct Observer {
     viewer: graph::Viewer,
     flows: flows::Flows,
     unpowered: Vec<String>,
+    booting: Vec<String>,
     containers: Vec<protocol::ContainerView>,
     corrections: Corrections,
     deletions: deletions::Deletions,
@@ -268,6 +269,10 @@ impl Reporter for Observer {
             let machine = component.name.strip_prefix(kube_cluster::MACHINE);
             let off = machine.filter(|_| view::power(cluster, component.node) == Power::Stopped);
             changes.unpowered.extend(off.map(str::to_owned));
+            // The history does not record the state of systemd.
+            let booting = machine.filter(|node| cluster.past.is_none() && cluster.is_booting(node));
+            changes.booting.extend(booting.map(str::to_owned));
+
             // Other actors are not on the diagram.
             let part @ (Part::Process(..) | Part::Balancer) = component.name.as_str().into() else { continue };
             let power = view::power(cluster, component.node);
@@ -298,7 +303,10 @@ impl Reporter for Observer {
         let containers_changed = self.containers != changes.containers;
         self.containers.clone_from(&changes.containers);
 
-        let has_switched = std::mem::replace(&mut self.unpowered, changes.unpowered.clone()) != self.unpowered;
+        let has_switched = self.unpowered != changes.unpowered || self.booting != changes.booting;
+        self.unpowered.clone_from(&changes.unpowered);
+        self.booting.clone_from(&changes.booting);
+
         self.correct_pods(world, &mut changes);
         self.route_services(world, !was_silent, &mut changes);
         let has_objects = !changes.pods.is_empty() || !changes.gone.is_empty() || !changes.services.is_empty();

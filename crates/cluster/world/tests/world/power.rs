@@ -112,3 +112,21 @@ fn poweroff_uses_the_switch() {
     stored.run("poweroff");
     assert_eq!(stored.lines_of(0, "hostname"), ["controlplane"]);
 }
+
+#[test]
+fn why_and_the_tips_say_that_a_node_is_booting() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    for node in ["worker1", Nodes::FIRST] {
+        switch(&mut page, node, Fault::Stop);
+        switch(&mut page, node, Fault::Restart);
+        let sentence = format!("{node} is booting.");
+
+        let tip = page.driver.world().explain_object(&protocol::Subject::default()).expect("there is a cause").cause;
+        assert!(tip.starts_with(&sentence), "{tip}");
+        let answer = page.run("why").join("\n");
+        assert!(answer.matches(&sentence).count() == 1 && !answer.contains("exits"), "{answer}");
+
+        page.wait(30 * SECOND);
+        assert!(!page.run("why").concat().contains("booting"));
+    }
+}

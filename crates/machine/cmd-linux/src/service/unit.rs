@@ -108,7 +108,7 @@ impl State {
         let Status { state, since, code, .. } = node.status(service).await.unwrap_or(never_started);
         let (active, pid) = match state {
             ActiveState::Active { pid } => ("active", pid),
-            ActiveState::Activating => ("activating", 0),
+            ActiveState::Activating | ActiveState::Booting => ("activating", 0),
             ActiveState::Inactive => ("inactive", 0),
         };
         State {

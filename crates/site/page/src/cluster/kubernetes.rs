@@ -17,6 +17,8 @@ pub struct Known {
     pub services: Vec<Arc<ServiceView>>,
     /// The names of the nodes whose machines are switched off.
     pub unpowered: Vec<String>,
+    /// The names of all nodes that have power, but have not started their services yet.
+    pub booting: Vec<String>,
     /// The number of pods that are not listed individually.
     pub more: u64,
     /// Podman's containers on the learner's machine.
@@ -61,6 +63,7 @@ impl Known {
             }
         }
         (self.unpowered, self.more) = (news.unpowered, news.more);
+        self.booting = news.booting;
         self.containers = news.containers;
         self.deleted = news.deleted;
     }
@@ -94,6 +97,11 @@ impl Known {
     /// Whether a part is a node without power, or is on one.
     pub fn is_off(&self, part: &Part) -> bool {
         self.unpowered.iter().any(|node| part.node() == Some(node))
+    }
+
+    /// Whether a part is a node that is booting, or is on one.
+    pub fn is_booting(&self, part: &Part) -> bool {
+        self.booting.iter().any(|node| part.node() == Some(node))
     }
 
     /// The index of a pod.

@@ -24,7 +24,7 @@ impl Reader {
     #[track_caller]
     fn repair_fault(&mut self, sentence: &str, offer: &str) {
         let line = self.fault_line().expect(sentence);
-        assert_eq!((line.sentence.as_str(), line.offer), (sentence, offer));
+        assert_eq!((line.sentence.as_str(), line.offer), (sentence, Some(offer)));
 
         for cure in line.cures {
             self.tab.act(|core| match cure {
@@ -33,7 +33,7 @@ impl Reader {
             });
         }
         self.pause(5);
-        assert_eq!(self.fault_line(), None);
+        assert_eq!(self.fault_line().and_then(|line| line.offer), None);
         self.until(|reader| outages(&reader.members, &reader.kubernetes).is_empty());
     }
 }
@@ -88,4 +88,18 @@ fn an_exercise_hides_its_own_fault_but_not_yours() {
 
     reader.press("etcd-1", Fault::Pause);
     assert_eq!(reader.fault_line().unwrap().sentence, "You paused etcd-1.");
+}
+
+#[test]
+fn a_booting_node_needs_no_repair() {
+    let mut reader = Reader::beside_picture(Route::Playground);
+    reader.press("node worker1", Fault::Stop);
+    reader.press("node worker1", Fault::Restart);
+    // After a line of yours, a stopped kubelet could be your doing.
+    reader.enter("kubectl get pods");
+
+    let booting = Some(FaultLine { sentence: "worker1 is booting.".into(), offer: None, cures: Vec::new() });
+    assert_eq!(reader.fault_line(), booting);
+    reader.until(|reader| reader.fault_line() != booting);
+    assert_eq!(reader.fault_line(), None);
 }
