@@ -469,6 +469,7 @@ impl Actor for ControllerManager {
         for notification in self.client.handle(now, &input, out) {
             self.handle_notification(now, notification, out);
         }
+        self.client.log_forbidden_watch(now, &mut self.log);
         self.elector.tick(now, &mut self.client, &mut self.log, out);
         self.run_workers(now, out);
     }

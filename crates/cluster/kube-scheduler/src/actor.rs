@@ -523,6 +523,7 @@ impl Actor for Scheduler {
         for notification in self.client.handle(now, &input, out) {
             self.handle_notification(now, notification, out);
         }
+        self.client.log_forbidden_watch(now, &mut self.log);
         self.elector.tick(now, &mut self.client, &mut self.log, out);
         self.schedule(now, out);
     }

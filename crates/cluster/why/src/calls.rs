@@ -2,7 +2,7 @@
 
 use crate::case::{Case, Visit};
 use crate::logs::{self, Source};
-use crate::processes::{Component, KUBELET, Role};
+use crate::processes::{Component, KUBELET, Role, SCHEDULER};
 use crate::verdict::{Fault, Verdict};
 use crate::{access, control_plane};
 use calendar::micros::SECOND;
@@ -101,4 +101,14 @@ pub fn hinders(case: &mut Case, component: &Component, namespace: &str, resource
 /// Like [`hinders`], for any instance of the scheduler or the controller manager.
 pub fn hinders_leader(case: &mut Case, role: Role, namespace: &str, resources: &[&str]) -> bool {
     control_plane::instances(case, role).iter().any(|component| hinders(case, component, namespace, resources))
+}
+
+/// Like [`hinders`], for any scheduler that you have added.
+pub fn hinders_other_scheduler(case: &mut Case, namespace: &str) -> bool {
+    let nodes = case.layout();
+    (0..nodes.count()).map(|index| nodes.name(index)).any(|node| {
+        let process = format!("another {} {node}", SCHEDULER.name());
+        let scheduler = Component { role: SCHEDULER, node, process, is_single: false, endpoint: None };
+        hinders(case, &scheduler, namespace, &["pods", "bindings"])
+    })
 }

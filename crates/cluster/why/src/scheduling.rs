@@ -65,7 +65,9 @@ pub fn pending(case: &mut Case, pod: &Object) -> Fault {
         case.about(pod, Cause::Unseen);
         if spec.scheduler_name() != "default-scheduler" {
             case.about(pod, Cause::OtherScheduler);
-            case.blame_pod(pod, field!(Pod.spec.scheduler_name));
+            if !calls::hinders_other_scheduler(case, pod.namespace()) {
+                case.blame_pod(pod, field!(Pod.spec.scheduler_name));
+            }
         } else if control_plane::leader(case, SCHEDULER).is_none()
             && !calls::hinders_leader(case, SCHEDULER, pod.namespace(), &["pods", "bindings"])
         {

@@ -58,7 +58,7 @@ pub struct Client {
     pub(super) server: NodeId,
     pub(super) link: Link,
     /// The latest watch that has failed, with the error.
-    failed_watch: Option<(usize, String)>,
+    failed_watch: Option<(usize, Status)>,
     next_id: u64,
     calls: SortedMap<u64, Call>,
     deadlines: SortedSet<(Time, u64)>,
@@ -256,7 +256,7 @@ impl Client {
                     && let Some(index) = self.informer_of(*id)
                 {
                     let chance = out.random();
-                    self.failed_watch = result.as_ref().err().map(|status| (index, status.message.clone()));
+                    self.failed_watch = result.as_ref().err().map(|status| (index, status.clone()));
                     self.pausing(index).failed(now, result.as_ref().err(), chance);
                 } else {
                     self.handle_response(*id, result.clone(), out, &mut notifications);
@@ -299,9 +299,16 @@ impl Client {
 
     /// Logs the latest failure of a watch, if there is a new one.
     pub fn log_failed_watch(&mut self, now: Time, log: &mut crate::Log) {
-        if let Some((index, why)) = self.failed_watch.take() {
-            let why = format!("failed to list *v1.{}: {why}", self.kind(index).kind);
+        if let Some((index, status)) = self.failed_watch.take() {
+            let why = format!("failed to list *v1.{}: {}", self.kind(index).kind, status.message);
             log.error(now, "reflector.go:205", &format!("\"Failed to watch\" err={why:?}"));
+        }
+    }
+
+    /// Like [`Client::log_failed_watch`], for a component whose Lease already reports a lost connection.
+    pub fn log_forbidden_watch(&mut self, now: Time, log: &mut crate::Log) {
+        if self.failed_watch.as_ref().is_some_and(|(_, status)| status.reason == Reason::Forbidden) {
+            self.log_failed_watch(now, log);
         }
     }
 
@@ -331,7 +338,7 @@ impl Client {
         for id in ids {
             if let Some(index) = self.informer_of(*id) {
                 let chance = out.random();
-                self.failed_watch = Some((index, why.to_owned()));
+                self.failed_watch = Some((index, Status::new(Reason::ServiceUnavailable, why)));
                 self.pausing(index).failed(now, None, chance);
             } else {
                 self.handle_response(*id, Err(Status::new(Reason::ServiceUnavailable, why)), out, notifications);
