@@ -75,6 +75,8 @@ pub struct Kubelet {
     pub(super) serving: Serving,
     pub(super) visitors: Visitors,
     pub(super) url_pods: UrlPods,
+    /// Whether it has asked all sources for its pods, and has yet to compare them with the runtime.
+    pub(super) may_have_orphans: bool,
 }
 
 impl Kubelet {
@@ -112,6 +114,7 @@ impl Kubelet {
             serving: Serving::default(),
             visitors: Visitors::default(),
             url_pods: UrlPods::default(),
+            may_have_orphans: false,
         }
     }
 
@@ -147,7 +150,10 @@ impl Kubelet {
                 self.register(now, out);
             }
             Identity::Bootstrap(kubeconfig) => self.bootstrap(now, kubeconfig),
-            Identity::Standalone => self.log.info(now, "server.go:640", "\"Standalone mode, no API client\""),
+            Identity::Standalone => {
+                self.log.info(now, "server.go:640", "\"Standalone mode, no API client\"");
+                self.may_have_orphans = true;
+            }
         }
         self.read_manifests(now, out);
         self.adopt(now, out);
@@ -168,6 +174,7 @@ impl Kubelet {
         self.node.start(now);
         self.begin_serving(now);
         self.client.watch(now, kinds::PODS, format!("spec.nodeName={}", self.config.name), out);
+        self.may_have_orphans = true;
         if let Some(host) = self.config.host {
             // Containers get environment variables for Services. The host may also have sent news.
             self.client.watch(now, kinds::SERVICES, "", out);
@@ -442,6 +449,7 @@ impl Actor for Kubelet {
             _ => self.local_probe_answered(now, &input, out),
         }
         let notifications = self.client.handle(now, &input, out);
+        self.client.log_forbidden_watch(now, &mut self.log);
         // A third of all inputs are responses to events, and changes that a response has already reported.
         let is_echo = matches!(
             input,
@@ -486,6 +494,7 @@ impl Actor for Kubelet {
         self.kill_overdue(now, out);
         self.reconnect_runtime(now, out);
         if self.runtime.down.is_none() {
+            self.stop_orphans(now, out);
             self.sync_pods(now, out);
         }
         self.follow(now, out);
@@ -512,6 +521,7 @@ impl Actor for Kubelet {
         self.client = self.client.restarted();
         self.node = NodeAgent::default();
         self.workers.clear();
+        self.may_have_orphans = false;
         self.backoff = Backoff::default();
         self.followers.clear();
         self.streams = self.streams.restarted();

@@ -31,6 +31,7 @@ mod network;
 mod network_plugins;
 mod node;
 mod options;
+mod orphans;
 mod output;
 mod plugins;
 mod probes;

@@ -19,11 +19,14 @@ pub(super) struct UrlPods {
     pub(super) at: Option<Time>,
     /// The pod in the last valid response.
     pub(super) manifests: Vec<Value>,
+    /// Whether there is a URL, but no valid response yet.
+    pub(super) is_awaited: bool,
 }
 
 impl UrlPods {
     pub(super) fn start(&mut self, now: Time, url: &str) {
-        self.at = (!url.is_empty()).then_some(now);
+        self.is_awaited = !url.is_empty();
+        self.at = self.is_awaited.then_some(now);
     }
 }
 
@@ -52,6 +55,7 @@ impl Kubelet {
             PacketAnswer::Http(response) => manifest(&response.body).map(|pod| vec![pod]),
             _ => Err("connection refused".to_owned()),
         };
+        self.url_pods.is_awaited &= found.is_err();
         match found {
             Ok(manifests) if manifests == self.url_pods.manifests => {}
             Ok(manifests) => {
