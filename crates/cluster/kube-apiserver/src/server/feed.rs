@@ -37,6 +37,7 @@ impl Server {
                     self.start_compactions();
                 }
                 self.resume_tasks(out);
+                self.begin_serving(out);
             }
             EtcdEvent::Reply(Purpose::List, _, result) => {
                 // The heartbeats begin with the first connection.

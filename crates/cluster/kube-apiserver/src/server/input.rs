@@ -19,6 +19,7 @@ impl Server {
         [deadline, list, watch_end, bookmark, webhook, self.backend.retry_at, self.identity.next, self.compaction.next]
             .into_iter()
             .flatten()
+            .chain(self.backlog.as_ref().and_then(|backlog| Some(backlog.front()?.until)))
             .min()
     }
 
@@ -38,9 +39,7 @@ impl Server {
                 Err(status) => out.send(from, Msg::Answer { id, result: Err(status) }),
             },
             Input::Message { from, msg: Msg::Net(Message::Call { id, request: net::Request::Http(request), .. }) } => {
-                if let Some(request) = self.http(from, id, &request, out) {
-                    self.start_task(Caller::Http { node: from, id }, request.into(), out);
-                }
+                self.accept(from, id, request, out);
             }
             Input::Message { from, msg: Msg::Cancel { id } | Msg::Net(Message::Cancel { id }) } => {
                 self.cancel(from, id, out);
@@ -72,6 +71,9 @@ impl Server {
     }
 
     pub(super) fn cancel(&mut self, node: NodeId, id: u64, out: &mut Out) {
+        if let Some(backlog) = &mut self.backlog {
+            backlog.retain(|early| (early.node, early.id) != (node, id));
+        }
         self.watchers.remove(node, id);
         if let Some(number) = self.by_caller.get(&(node, id)).copied() {
             self.cancel_kubelet_request(number, out);
@@ -110,6 +112,7 @@ impl Server {
                 self.backend.probe(Vec::new(), self.cache.revision(), out);
             }
         }
+        self.expire_backlog(out);
         self.advance_outages(out);
         self.send_bookmarks(out);
         while let Some((at, (node, id))) = self.watch_ends.first().copied()

@@ -5,6 +5,7 @@ mod access;
 mod admission;
 mod audit;
 mod authn;
+mod backlog;
 mod bootstrap;
 mod compaction;
 mod components;

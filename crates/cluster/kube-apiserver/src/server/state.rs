@@ -1,8 +1,10 @@
 //! The state of the running process.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
-use sim::{NodeId, Time};
+use net::HttpRequest;
+use sim::{Cause, NodeId, Time};
 use sorted::{SortedMap, SortedSet};
 
 use crate::backend::Backend;
@@ -31,6 +33,8 @@ pub(crate) struct Server {
     pub(super) backend: Backend,
     pub(crate) network: Network,
     pub(super) ready: bool,
+    /// The requests that wait for it to serve, the oldest first; `None` once it does.
+    pub(super) backlog: Option<VecDeque<EarlyRequest>>,
     /// Whether etcd has refused the last connection since the start.
     pub(crate) lacks_etcd: bool,
     pub(crate) tasks: SortedMap<u64, Box<Task>>,
@@ -67,6 +71,16 @@ pub(crate) struct Server {
     pub(super) counts: Counts,
     pub(crate) started: Time,
     pub(crate) request_log: RequestLog,
+}
+
+/// A request to a server that does not serve yet.
+#[derive(Clone, Debug)]
+pub(super) struct EarlyRequest {
+    pub(super) node: NodeId,
+    pub(super) id: u64,
+    pub(super) request: HttpRequest,
+    pub(super) cause: Cause,
+    pub(super) until: Time,
 }
 
 /// The identity of a server process.
@@ -117,6 +131,7 @@ impl Server {
             config,
             network: Network::default(),
             ready: false,
+            backlog: Some(VecDeque::new()),
             lacks_etcd: false,
             tasks: SortedMap::new(),
             last_task: 0,
