@@ -8,6 +8,7 @@ mod charts;
 mod examples;
 mod manifests;
 mod releases;
+mod tools;
 
 use net::HttpResponse;
 use sha2::{Digest, Sha256};
@@ -50,6 +51,7 @@ pub fn answer(host: &str, path: &str) -> Option<HttpResponse> {
         }
         "download.docker.com" if path.ends_with("/gpg") => Some(page(200, "application/pgp-keys", KEY)),
         "get.helm.sh" | "storage.googleapis.com" => releases::find(&format!("{host}{path}")),
+        "kind.sigs.k8s.io" if path.starts_with("/dl/") => releases::find(&format!("{host}{path}")),
         // The files of a release are on another host.
         "github.com" if release(path).is_some() => Some(redirect(format!("https://{ASSETS}{path}"))),
         ASSETS => release(path),
@@ -58,6 +60,11 @@ pub fn answer(host: &str, path: &str) -> Option<HttpResponse> {
         }
         "raw.githubusercontent.com" if path.starts_with("/helm/helm/") && path.contains("/scripts/get-helm-") => {
             Some(text(releases::get_helm()))
+        }
+        "raw.githubusercontent.com"
+            if path.starts_with("/kubernetes-sigs/kustomize/") && path.ends_with("/hack/install_kustomize.sh") =>
+        {
+            Some(text(tools::INSTALL_KUSTOMIZE.to_owned()))
         }
         _ => manifests::find(path)
             .map(text)

@@ -4,7 +4,7 @@
 use net::HttpResponse;
 use tar::{EXECUTABLE, Entry, PLAIN};
 
-use crate::{manifests, page};
+use crate::{manifests, page, tools};
 use program::web::REPOSITORIES;
 use program::{Feature, Release, installed};
 
@@ -60,7 +60,10 @@ pub(super) fn find(address: &str) -> Option<HttpResponse> {
     let found = ARCHIVES.iter().find_map(|known| Some((known, version(known.address, address)?)));
     let content = match found {
         Some((archive, version)) => archive.pack(version),
-        None => runc(address).or_else(|| package(address)).or_else(|| repository(address))?,
+        None => runc(address)
+            .or_else(|| package(address))
+            .or_else(|| repository(address))
+            .or_else(|| tools::find(address))?,
     };
     Some(page(200, "application/octet-stream", content))
 }
@@ -82,12 +85,11 @@ fn runc(address: &str) -> Option<Vec<u8>> {
     Some(installed::program("runc", version))
 }
 
-/// The package of `cri-dockerd`, with only the parts that `dpkg` reads here.
+/// The package of `cri-dockerd`.
 fn package(address: &str) -> Option<Vec<u8>> {
     let (_, file) = address.strip_prefix("github.com/Mirantis/cri-dockerd/releases/download/v")?.split_once('/')?;
     let version = file.strip_prefix("cri-dockerd_")?.strip_suffix("_amd64.deb")?;
-    let control = format!("Package: cri-dockerd\nVersion: {version}\nArchitecture: amd64\n");
-    Some(format!("!<arch>\ndebian-binary\n2.0\n{control}").into_bytes())
+    Some(tools::package("cri-dockerd", version))
 }
 
 /// The latest state of a repository: `github.com/OWNER/NAME/archive/HEAD.tar.gz`.
