@@ -75,16 +75,8 @@ pub fn run(process: &Process) -> i32 {
 
 /// The device, the type and the mount point for each path; without paths, for all file systems.
 fn mounts(process: &Process, paths: &[String]) -> Vec<[String; 3]> {
-    let listed = super::text(process, "/proc/mounts");
-    let mount = |line: &str| {
-        let mut words = line.split(' ').map(str::to_owned);
-        let (source, target, kind) = (words.next()?, words.next()?, words.next()?);
-        (kind != "proc").then_some([source, kind, target])
-    };
-    let mut all: Vec<[String; 3]> = listed.lines().filter_map(mount).collect();
-    if all.is_empty() {
-        all.push(["/dev/vda1", "ext4", "/"].map(str::to_owned));
-    }
+    let sized = super::mounts::all(process).into_iter().filter(|mount| mount.has_size);
+    let all: Vec<[String; 3]> = sized.map(|mount| [mount.source, mount.kind, mount.target]).collect();
     let containing = |path: &String| {
         let path = shell::path::join(&process.path(path), "");
         let above = all.iter().filter(|[.., target]| path.starts_with(&shell::path::join(target, "")));

@@ -14,6 +14,7 @@ pub(crate) mod ip;
 pub(crate) mod kernel;
 pub(crate) mod lookup;
 pub(crate) mod lsof;
+mod mounts;
 mod node_packages;
 pub(crate) mod nsenter;
 pub(crate) mod packages;

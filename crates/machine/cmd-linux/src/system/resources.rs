@@ -3,6 +3,7 @@
 use calendar::Moment;
 use shell::{Kind, Process, Reader, pipe};
 
+use super::mounts::{self, Mount};
 use super::text;
 use shell::options::{Spec, lenient};
 use shell::read_options;
@@ -165,15 +166,8 @@ pub fn disks(process: &Process) -> i32 {
             return 32;
         }
         _ => {
-            for (device, place, kind) in [
-                ("/dev/vda1", "/", "ext4"),
-                ("proc", "/proc", "proc"),
-                ("sysfs", "/sys", "sysfs"),
-                ("udev", "/dev", "devtmpfs"),
-                ("tmpfs", "/run", "tmpfs"),
-                ("cgroup2", "/sys/fs/cgroup", "cgroup2"),
-            ] {
-                process.stdout.put(format!("{device} on {place} type {kind} (rw,relatime)\n"));
+            for Mount { source, target, kind, options, .. } in mounts::all(process) {
+                process.stdout.put(format!("{source} on {target} type {kind} ({options})\n"));
             }
         }
     }
