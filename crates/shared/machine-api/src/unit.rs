@@ -165,7 +165,23 @@ impl Unit {
         }
     }
 
+    /// Replaces the specifiers for the names of the unit and its machine (systemd.unit(5), "Specifiers").
+    fn resolve_specifiers(&self, disk: &dyn Disk, value: &str) -> String {
+        if !value.contains('%') {
+            return value.to_owned();
+        }
+
+        let host = disk.read("/etc/hostname").unwrap_or_default();
+        let (stem, _) = self.name.rsplit_once('.').unwrap_or_default();
+        let (prefix, _) = stem.split_once('@').unwrap_or((stem, ""));
+        let resolve = |part: &str| {
+            part.replace("%n", &self.name).replace("%N", stem).replace("%p", prefix).replace("%H", host.trim())
+        };
+        value.split("%%").map(resolve).collect::<Vec<_>>().join("%")
+    }
+
     fn assign(&mut self, disk: &dyn Disk, name: &str, value: &str) {
+        let value = &*self.resolve_specifiers(disk, value);
         self.settings.push((name.to_owned(), value.to_owned()));
         match name {
             "Unit.Description" => value.clone_into(&mut self.description),
