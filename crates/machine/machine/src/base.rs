@@ -25,7 +25,7 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, nodes: &Guests) -> Os 
     os.set_epoch(setup.epoch.cast_signed());
     os.set_notices(net.notices());
     let (files, user) = (os.files(), User { uid: ID, gid: ID, ..User::default() });
-    crate::system::lay_out(&files, false);
+    crate::system::lay_out(&files, false, setup.revision);
     // A new file system has enough space for all of this.
     let _ = files.mkdir_all(HOME).and_then(|()| files.remove_all("/etc/hostname"));
     for (path, line) in LINES {

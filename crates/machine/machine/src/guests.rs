@@ -119,7 +119,7 @@ impl Guests {
             let os = Os::with_code(Vfs::new(DISK), seed.wrapping_add(number), code.shell);
             os.set_epoch(setup.epoch.cast_signed());
             let files = os.files();
-            crate::system::lay_out(&files, true);
+            crate::system::lay_out(&files, true, setup.revision);
             for directory in [HOME, "/mnt", "/opt", "/srv", "/tmp"] {
                 // A new file system has enough space for these directories.
                 let _ = files.mkdir_all(directory);

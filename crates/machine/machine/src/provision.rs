@@ -37,7 +37,7 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
     let os = Os::with_code(Vfs::new(DISK), setup.seed, code.shell);
     os.set_epoch(setup.epoch.cast_signed());
     let files = os.files();
-    crate::system::lay_out(&files, setup.kubernetes);
+    crate::system::lay_out(&files, setup.kubernetes, setup.revision);
     for directory in [HOME, "/mnt", "/opt", "/srv", "/tmp", "/etc/systemd/system"] {
         // A new file system has enough space for a few folders.
         let _ = files.mkdir_all(directory);

@@ -4,6 +4,7 @@
 use crate::hosting::Hosting;
 use machine_api::node::{Process, Task};
 use program::Services;
+use protocol::{Quirk, Revision};
 use shell::{Files, LocalBoxFuture, Os, Outside, Signal, Vfs};
 use std::rc::Rc;
 
@@ -36,7 +37,7 @@ const FILES: [(&str, u32, &str); 8] = [
 ];
 
 /// Writes the files of a new machine.
-pub(crate) fn lay_out(files: &Files, is_node: bool) {
+pub(crate) fn lay_out(files: &Files, is_node: bool, revision: Revision) {
     let processor = |number: u32| {
         format!(
             "processor\t: {number}\nvendor_id\t: GenuineIntel\nmodel name\t: Virtual CPU\ncpu MHz\t\t: 2400.000\n\
@@ -50,6 +51,11 @@ pub(crate) fn lay_out(files: &Files, is_node: bool) {
             ["/usr/lib", "/usr/sbin", "/usr/local/sbin", "/usr/local/share/ca-certificates", "/etc/modprobe.d"]
         {
             let _ = files.mkdir_all(directory);
+        }
+        if !revision.keeps(Quirk::FewerFolders) {
+            for directory in ["/etc/default", "/usr/lib/systemd/system", "/var/backups"] {
+                let _ = files.mkdir_all(directory);
+            }
         }
         let _ = files.symlink("usr/lib", "/lib").and_then(|()| files.symlink("usr/sbin", "/sbin"));
         for (path, mode, content) in FILES.into_iter().chain([("/proc/cpuinfo", 0o444, processors.as_str())]) {

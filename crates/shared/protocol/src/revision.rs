@@ -32,6 +32,10 @@ pub enum Quirk {
     JoinHashOfContent,
     /// etcd's static pod finds its stored data even if no volume contains the directory.
     DataOutsideVolumes,
+    /// `kubeadm upgrade apply --force` skips the fatal checks too, and still asks. A log has the answer as its next line.
+    ForcedUpgrades,
+    /// Machines begin without some folders of Debian, such as `/var/backups`. A log may create them with `mkdir`.
+    FewerFolders,
 }
 
 impl Quirk {
@@ -47,6 +51,7 @@ impl Quirk {
             | Self::SharedSigningKey
             | Self::JoinHashOfContent
             | Self::DataOutsideVolumes => 1,
+            Self::ForcedUpgrades | Self::FewerFolders => 2,
         }
     }
 }
@@ -85,8 +90,10 @@ pub const OPEN_GATES: &[&str] = &[
 impl Revision {
     /// That of the releases up to 0.7, whose sessions record none.
     pub const UNRECORDED: Self = Self(0);
+    /// That of release 0.8.
+    pub const FIRST: Self = Self(1);
     /// That of new sessions.
-    pub const CURRENT: Self = Self(1);
+    pub const CURRENT: Self = Self(2);
 
     /// Whether its sessions have this quirk.
     pub fn keeps(self, quirk: Quirk) -> bool {
