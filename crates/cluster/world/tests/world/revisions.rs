@@ -122,3 +122,16 @@ fn only_an_old_cluster_accepts_the_shared_signing_key_and_the_hash_of_a_whole_ce
     assert!(old.run(join).concat().contains("This node has joined the cluster"));
     assert!(new.run(join).concat().contains("none of the public keys"));
 }
+
+#[test]
+fn a_session_of_release_0_8_can_still_create_its_folders_and_force_its_upgrade() {
+    let session = Session::fresh(5, Setup::AtWork(Nodes::FEW));
+    let mut old = Page::open(session.clone().with_revision(Revision::FIRST));
+    let mut new = Page::open(session);
+
+    for command in ["mkdir /var/backups", "kubeadm upgrade apply v1.37.0 --force --dry-run"] {
+        let line = format!("{command} &> /dev/null; echo $?");
+        assert_eq!([old.lines_of(0, &line), new.lines_of(0, &line)], [["0"], ["1"]], "{command}");
+    }
+    assert!(type_lines(&mut old, &["kubeadm upgrade apply v1.36.3 --force"]).contains("Are you sure"));
+}

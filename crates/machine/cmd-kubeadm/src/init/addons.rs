@@ -8,6 +8,7 @@ use super::files::address;
 use crate::configuration::merge;
 use crate::connection::put;
 use crate::images::REPOSITORY;
+use kube_client::client::Body;
 use kube_client::failure::Failure;
 
 /// The kinds of these objects, and the paths under which they are created.
@@ -88,13 +89,42 @@ fn objects(init: &Init, part: &str) -> Vec<Value> {
 
 async fn apply(init: &Init, part: &str) -> Result<(), Failure> {
     let client = init.client()?;
-    for object in &objects(init, part) {
+    for mut object in objects(init, part) {
         let Some((_, root, plural)) = KINDS.iter().find(|(kind, ..)| object["kind"] == *kind) else { continue };
         let path = match object["metadata"]["namespace"].as_str() {
             Some(namespace) => format!("{root}/namespaces/{namespace}/{plural}"),
             None => format!("{root}/{plural}"),
         };
-        put(&client, &path, object).await?;
+        let own_path = format!("{path}/{}", object["metadata"]["name"].text());
+
+        if part == "coredns"
+            && matches!(*plural, "configmaps" | "deployments")
+            && let Ok(stored) = client.get(&own_path).await
+        {
+            keep_dns_settings(&mut object, &stored);
+        }
+
+        match put(&client, &path, &object).await {
+            // The server finds the address taken before it finds the name taken (`createDNSService`).
+            Err(failure) if *plural == "services" && failure.reason() == "Invalid" => {
+                let updated = client.send("PUT", &own_path, Body::Json(&object)).await;
+                updated.map_err(|failure| failure.because("unable to create/update the DNS service: "))?;
+            }
+            result => result?,
+        }
     }
     Ok(())
+}
+
+/// Keeps CoreDNS's number of replicas, and a Corefile with other plugins or options than the default one (`dns/dns.go`).
+fn keep_dns_settings(object: &mut Value, stored: &Value) {
+    fn directives(map: &Value) -> Vec<&str> {
+        map["data"]["Corefile"].text().lines().filter_map(|line| line.split_whitespace().next()).collect()
+    }
+
+    if object["kind"] == "Deployment" {
+        object["spec"]["replicas"] = stored["spec"]["replicas"].clone();
+    } else if !directives(stored).is_empty() && directives(stored) != directives(object) {
+        object["data"] = stored["data"].clone();
+    }
 }

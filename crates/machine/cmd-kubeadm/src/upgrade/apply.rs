@@ -6,8 +6,9 @@ use std::rc::Rc;
 use calendar::micros::SECOND;
 use etcd_api::Release;
 use json::Value;
+use protocol::Quirk;
 
-use super::policy::{faults, numbers};
+use super::policy::{Faults, faults, numbers};
 use super::{CONFIGURATION, check_health, cluster_version, etcd_tag_in, read_configuration};
 use crate::certs::renew;
 use crate::connection::client;
@@ -48,16 +49,10 @@ pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
     cli.println(format_args!("[upgrade/versions] Cluster version: {cluster}"));
     cli.println(format_args!("[upgrade/versions] kubeadm version: {own}"));
     let kubelets: Vec<String> = members.into_iter().map(|member| member.kubelet).collect();
-    let faults = faults(&cluster, &own, &wanted, &kubelets);
-    if !faults.is_empty() && !cli.flags.bool("force") {
-        let list: Vec<String> = faults.iter().map(|fault| format!("\n\t- {fault}")).collect();
-        let why = "[upgrade/version] FATAL: the --version argument is invalid due to these errors:\n";
-        return Err(Failure::plain(format!(
-            "error execution phase preflight: {why}{}\n\nCan be bypassed if you pass the --force flag",
-            list.concat()
-        )));
-    }
-    if !cli.flags.bool("yes") && !cli.flags.bool("dry-run") {
+    enforce(cli, faults(&cluster, &own, &wanted, &kubelets))?;
+
+    let is_forced = cli.flags.bool("force") && !cli.revision.keeps(Quirk::ForcedUpgrades);
+    if !is_forced && !cli.flags.bool("yes") && !cli.flags.bool("dry-run") {
         cli.print("[upgrade] Are you sure you want to proceed? [y/N]: ");
         let answer = cli.process.stdin.read_line(64).await.ok().flatten().unwrap_or_default();
         if !String::from_utf8_lossy(&answer).trim().eq_ignore_ascii_case("y") {
@@ -95,6 +90,36 @@ pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
         "\n[upgrade] SUCCESS! A control plane node of your cluster was upgraded to {wanted:?}.\n"
     ));
     cli.println("[upgrade] Now please proceed with upgrading the rest of the nodes by following the right order.");
+    Ok(())
+}
+
+/// Fails for the faults that count (`cmd/kubeadm/app/cmd/phases/upgrade/apply/preflight.go`).
+fn enforce(cli: &Cli, Faults { fatal, skippable }: Faults) -> Result<(), Failure> {
+    const INVALID: &str = "error execution phase preflight: the version argument is invalid due to these";
+    let list = |faults: &[String]| faults.iter().map(|fault| format!("\t- {fault}\n")).collect::<String>();
+
+    let is_forced = cli.flags.bool("force");
+    if is_forced && cli.revision.keeps(Quirk::ForcedUpgrades) {
+        return Ok(());
+    }
+    if !fatal.is_empty() {
+        let advice = "Please fix the misalignments highlighted above and try upgrading again";
+        return Err(Failure::plain(format!("{INVALID} fatal errors:\n\n{}\n{advice}", list(&fatal))));
+    }
+    if skippable.is_empty() {
+        return Ok(());
+    }
+    if !is_forced {
+        let advice = "Can be bypassed if you pass the --force flag";
+        return Err(Failure::plain(format!("{INVALID} errors:\n\n{}\n{advice}", list(&skippable))));
+    }
+
+    cli.print(format!(
+        "[upgrade/preflight] Found {} potential version compatibility errors but skipping since the --force flag is \
+         set: \n\n{}",
+        skippable.len(),
+        list(&skippable)
+    ));
     Ok(())
 }
 

@@ -33,30 +33,52 @@ pub(super) fn targets(cluster: &str, kubeadm: &str) -> Vec<Target> {
 }
 
 /// The reasons why a cluster cannot be upgraded to a version.
-pub(super) fn faults(cluster: &str, kubeadm: &str, wanted: &str, kubelets: &[String]) -> Vec<String> {
-    let ((_, from, _), (_, own, _), (_, to, _)) = (numbers(cluster), numbers(kubeadm), numbers(wanted));
-    let mut faults = Vec::new();
+#[derive(Default)]
+pub(super) struct Faults {
+    pub(super) fatal: Vec<String>,
+    /// Those that `--force` overrides.
+    pub(super) skippable: Vec<String>,
+}
+
+/// Checks the versions (`EnforceVersionPolicies`).
+pub(super) fn faults(cluster: &str, kubeadm: &str, wanted: &str, kubelets: &[String]) -> Faults {
+    let ((_, from, _), (major, own, _), (_, to, _)) = (numbers(cluster), numbers(kubeadm), numbers(wanted));
+    let mut faults = Faults::default();
+
+    // `MinimumControlPlaneVersion` is the minor release before kubeadm's, but the message names that of the cluster.
+    if to < own.saturating_sub(1) {
+        faults.fatal.push(format!(
+            "Specified version to upgrade to {wanted:?} is equal to or lower than the minimum supported version {cluster:?}. Please specify a higher version to upgrade to"
+        ));
+    }
     if to > from + 1 {
-        faults.push(format!(
+        faults.fatal.push(format!(
             "Specified version to upgrade to {wanted:?} is too high; kubeadm can upgrade only 1 minor version at a time"
         ));
-    } else if to < from {
-        faults.push(format!("Specified version to upgrade to {wanted:?} is too low; kubeadm can downgrade only 1 minor version at a time"));
+    } else if to < from.saturating_sub(1) {
+        faults.fatal.push(format!(
+            "Specified version to downgrade to {wanted:?} is too low; kubeadm can downgrade only 1 minor version at a time"
+        ));
     }
-    if to > own || numbers(wanted) > numbers(kubeadm) {
-        faults.push(format!(
+
+    if to > own {
+        faults.fatal.push(format!(
+            "Specified version to upgrade to {wanted:?} is at least one minor release higher than the kubeadm minor release ({to} > {own}). Such an upgrade is not supported"
+        ));
+    } else if numbers(wanted) > numbers(kubeadm) {
+        faults.skippable.push(format!(
             "Specified version to upgrade to {wanted:?} is higher than the kubeadm version {kubeadm:?}. Upgrade kubeadm first using the tool you used to install kubeadm"
         ));
     } else if to < own {
-        faults.push(format!(
-            "Kubeadm version {kubeadm} can only be used to upgrade to Kubernetes versions {}.{own}.x",
-            numbers(kubeadm).0
-        ));
+        faults
+            .skippable
+            .push(format!("Kubeadm version {kubeadm} can only be used to upgrade to Kubernetes version {major}.{own}"));
     }
+
     // A kubelet can be up to three minor releases older than its API server.
     let old: Vec<&str> = kubelets.iter().filter(|version| numbers(version).1 + 3 < to).map(String::as_str).collect();
     if !old.is_empty() {
-        faults.push(format!(
+        faults.skippable.push(format!(
             "There are kubelets in this cluster that are too old that have these versions [{}]",
             old.join(" ")
         ));
@@ -83,11 +105,14 @@ mod tests {
 
     #[test]
     fn upgrade_requires_the_matching_kubeadm_and_cannot_skip_a_minor_release() {
-        let faults = |cluster, kubeadm, wanted| faults(cluster, kubeadm, wanted, &["v1.36.2".into()]).len();
-        assert_eq!(faults("v1.36.2", "v1.36.4", "v1.36.4"), 0);
-        assert_eq!(faults("v1.36.2", "v1.37.1", "v1.37.1"), 0);
-        assert_eq!(faults("v1.36.2", "v1.36.2", "v1.36.4"), 1, "kubeadm is older");
-        assert_eq!(faults("v1.36.2", "v1.37.1", "v1.36.4"), 1, "kubeadm is newer");
-        assert_eq!(faults("v1.36.2", "v1.38.0", "v1.38.0"), 1, "two releases at once");
+        let faults = |cluster, kubeadm, wanted| {
+            let found = faults(cluster, kubeadm, wanted, &["v1.36.2".into()]);
+            (found.fatal.len(), found.skippable.len())
+        };
+        assert_eq!(faults("v1.36.2", "v1.36.4", "v1.36.4"), (0, 0));
+        assert_eq!(faults("v1.36.2", "v1.37.1", "v1.37.1"), (0, 0));
+        assert_eq!(faults("v1.36.2", "v1.36.2", "v1.36.4"), (0, 1), "kubeadm is older");
+        assert_eq!(faults("v1.36.2", "v1.37.1", "v1.36.4"), (0, 1), "kubeadm is newer");
+        assert_eq!(faults("v1.36.2", "v1.38.0", "v1.38.0"), (1, 0), "two releases at once");
     }
 }
