@@ -82,7 +82,7 @@ impl Printable for RoleShown {
             if is_root {
                 line(out, "\t[, <open ended>");
             }
-            self.response.perm.iter().filter(|p| p.perm_type != other).for_each(|p| permission(p, out));
+            self.response.perm.iter().filter(|p| p.perm_type != other).for_each(|p| permission(p, style, out));
         }
     }
 
@@ -105,7 +105,7 @@ impl Printable for RoleShown {
     }
 }
 
-fn permission(permission: &Permission, out: &mut Vec<u8>) {
+fn permission(permission: &Permission, style: Style, out: &mut Vec<u8>) {
     let (key, end) = (&permission.key[..], &permission.range_end[..]);
     out.push(b'\t');
     if end.is_empty() {
@@ -120,7 +120,7 @@ fn permission(permission: &Permission, out: &mut Vec<u8>) {
         out.extend_from_slice(end);
         out.push(b')');
     }
-    if prefix_end(key)[..] == *end {
+    if prefix_end(key)[..] == *end && !(key.is_empty() && style.has(Feature::RootRoleRange)) {
         out.extend_from_slice(b" (prefix ");
         out.extend_from_slice(key);
         out.push(b')');

@@ -4,7 +4,7 @@
 use etcd_api::Feature;
 
 use super::{Op, StateMachine};
-use crate::auth::AuthInfo;
+use crate::auth::{AuthInfo, ROOT_ROLE};
 use crate::rpc::*;
 
 impl StateMachine {
@@ -26,7 +26,15 @@ impl StateMachine {
                 Ok(AuthUserGetResponse { roles, ..Default::default() }.into())
             }),
             Op::RoleGet(r) => self.auth.check_role_get(info, &r.role).and_then(|()| {
-                let perm = self.auth.role_permissions(&r.role)?;
+                let mut perm = self.auth.role_permissions(&r.role)?;
+                // It may use all keys, whatever it was granted (etcd: server/auth/store.go, `rootPerm`).
+                if r.role == ROOT_ROLE && self.series.has(Feature::RootRoleRange) {
+                    perm = vec![Permission {
+                        perm_type: PermissionType::ReadWrite,
+                        range_end: vec![0].into(),
+                        ..Default::default()
+                    }];
+                }
                 Ok(AuthRoleGetResponse { perm, ..Default::default() }.into())
             }),
             Op::AuthStatus(_) if self.series.has(Feature::OpenStatus) => self.administer(op),

@@ -30,7 +30,7 @@ pub use tokens::token_prefix;
 /// The user without which authentication cannot be enabled.
 const ROOT_USER: &str = "root";
 /// The role with all permissions.
-const ROOT_ROLE: &str = "root";
+pub(crate) const ROOT_ROLE: &str = "root";
 
 /// The user on whose behalf a request is made.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
