@@ -111,6 +111,16 @@ pub(super) struct Column {
     pub(super) counts: bool,
 }
 
+/// The default of a column that gets the time of each insertion.
+pub(super) const NOW: &str = "CURRENT_TIMESTAMP";
+
+impl Column {
+    /// In a column for times, [`NOW`] cannot be a literal.
+    pub(super) fn defaults_to_now(&self) -> bool {
+        self.kind.contains("time") && self.default.as_deref() == Some(NOW)
+    }
+}
+
 /// A table with its columns and its rows, whose cells are text.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Table {

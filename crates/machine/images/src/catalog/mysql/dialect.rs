@@ -205,8 +205,11 @@ impl Cluster {
 /// The statements that create a table again.
 fn dump(name: &str, table: &Table, as_inserts: bool) -> String {
     let column = |column: &data::Column| {
-        let default =
-            column.default.as_ref().map_or(String::new(), |value| format!(" DEFAULT {}", quoted(value, '\'')));
+        let default = match &column.default {
+            Some(value) if column.defaults_to_now() => format!(" DEFAULT {value}"),
+            Some(value) => format!(" DEFAULT {}", quoted(value, '\'')),
+            None => String::new(),
+        };
         let rule = if column.is_key {
             " PRIMARY KEY"
         } else if column.is_required {

@@ -53,7 +53,7 @@ impl Server<'_> {
             if table.rows.len() >= ROWS {
                 return Err(full(&place.1));
             }
-            fill(&table, &mut row, &order, &place.1)?;
+            fill(&table, &mut row, &order, &place.1, &names)?;
             table.rows.push(row);
             if !reader.symbol(",") {
                 break;
@@ -323,14 +323,18 @@ fn items(reader: &mut Reader) -> Vec<Item> {
 }
 
 /// Fills in the default values of a new row, and validates it.
-fn fill(table: &Table, row: &mut [Option<String>], given: &[usize], name: &str) -> Result<(), Error> {
+fn fill(table: &Table, row: &mut [Option<String>], given: &[usize], name: &str, functions: &Row) -> Result<(), Error> {
     for (at, column) in table.columns.iter().enumerate() {
         if column.counts && row[at].as_deref().is_none_or(|value| value == "0") {
             let last = table.rows.iter().filter_map(|row| row[at].as_ref()?.parse::<i64>().ok()).max().unwrap_or(0);
             row[at] = Some((last + 1).to_string());
         }
         if row[at].is_none() && !given.contains(&at) {
-            row[at].clone_from(&column.default);
+            row[at] = if column.defaults_to_now() {
+                functions.call("now", &[]).and_then(|now| now.text())
+            } else {
+                column.default.clone()
+            };
         }
         if row[at].is_none() && column.is_required {
             let Column { name, .. } = column;

@@ -1,6 +1,6 @@
 //! Runs the statements of a MySQL server.
 
-use super::data::{self, Column, Data, Disk, OWN, Table, User};
+use super::data::{self, Column, Data, Disk, NOW, OWN, Table, User};
 use super::expression::{Fault, NameResolver, Reader, Token, Value, like, tokens};
 use super::{Error, Session, version};
 use calendar::Moment;
@@ -490,6 +490,7 @@ fn columns(reader: &mut Reader) -> Result<Vec<Column>, Fault> {
             } else if reader.skip("default") {
                 column.default = match reader.next() {
                     Some(Token::Text(text) | Token::Number(text)) => Some(text.clone()),
+                    Some(Token::Word(word)) if [NOW, "NOW"].contains(&&*word.to_uppercase()) => Some(NOW.to_owned()),
                     _ => None,
                 };
             } else {
