@@ -79,6 +79,9 @@ pub enum InvalidTransaction {
     Request(String),
 }
 
+/// `txn` has panicked on a comparison of a lease, although it is well-formed.
+pub struct LeaseComparison;
+
 /// The gist of a successful response.
 pub enum Reply {
     Keys {

@@ -36,7 +36,11 @@ pub fn parse_compare(invocation: &Invocation, line: &str) -> Result<Compare, Exi
         "c" | "create" => CompareTarget::Create(number()?),
         "m" | "mod" => CompareTarget::Mod(number()?),
         "val" | "value" => CompareTarget::Value(value.clone().into()),
-        "lease" => return Err(crash(invocation, result(&op).map_or(UNKNOWN_RESULT, |_| "bad value"))),
+        "lease" if result(&op).is_none() => return Err(crash(invocation, UNKNOWN_RESULT)),
+        "lease" => {
+            invocation.process.record_fact(|| crate::facts::LeaseComparison);
+            return Err(crash(invocation, "bad value"));
+        }
         other => return Err(invalid(format!("malformed comparison: {line} (unknown target {other})"))),
     };
     match result(&op) {

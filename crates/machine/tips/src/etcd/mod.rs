@@ -162,6 +162,13 @@ fn transaction(call: &Call<'_>) -> Option<Finding> {
         ));
     }
 
+    if call.run.fact::<cmd_etcd::facts::LeaseComparison>().is_some() {
+        return Some(say!(
+            "Your comparison is well-formed, but this etcdctl has a bug, and panics on any comparison of a lease. \
+             `etcdctl get KEY -w fields` shows the lease of a key."
+        ));
+    }
+
     Some(match &*call.run.fact()? {
         InvalidTransaction::Unfinished => say!(
             "The input ends too early. A transaction has three parts, and each needs a blank line after it, even an \
@@ -176,7 +183,8 @@ fn transaction(call: &Call<'_>) -> Option<Finding> {
         InvalidTransaction::Comparison(line) => {
             say!(
                 "`{line}` is not a valid comparison. Write it like `value(\"key\") = \"text\"`: both sides in double \
-                 quotes, even numbers, and spaces around `=`, `!=`, `<` or `>`."
+                 quotes, even numbers, and spaces around `=`, `!=`, `<` or `>`. You can also compare \
+                 `version`, `create` or `mod` with a number."
             )
         }
         InvalidTransaction::Request(line) => say!(

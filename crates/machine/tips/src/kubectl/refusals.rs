@@ -6,12 +6,33 @@ use crate::finding::{Finding, is_among, say};
 use crate::manifest::invalid_field;
 use machine_api::tips::Topic;
 
+/// A role has a subresource after the slash, but `can-i` has the name of an object there.
+fn subresource_as_name(call: &Call<'_>) -> Option<Finding> {
+    const SUBRESOURCES: &str =
+        "approval attach binding ephemeralcontainers eviction exec log portforward proxy resize scale status token";
+
+    let [verb, target] = call.operands()[..] else { return None };
+    let (resource, name) = target.split_once('/')?;
+    if call.path != ["auth", "can-i"] || call.flags.changed("subresource") || !is_among(name, SUBRESOURCES) {
+        return None;
+    }
+
+    let flag = format!("--subresource={name}");
+    call.confirm(
+        say!("In `can-i`, `{target}` means the object that is called `{name}`. To ask about the subresource, use `{flag}`."),
+        call.with_operands(&[verb, resource, &flag]),
+    )
+}
+
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let user = call.flags.text("as");
     if user.contains(':') && !user.starts_with("system:")
         || user.strip_prefix("system:serviceaccount:").is_some_and(|rest| !rest.contains(':'))
     {
         return Some(say!("The user name of a ServiceAccount is `system:serviceaccount:NAMESPACE:NAME`.").at(user));
+    }
+    if let Some(finding) = subresource_as_name(call) {
+        return Some(finding);
     }
     if call.path == ["auth", "can-i"] && !user.is_empty() && !user.contains(':') {
         let full = format!("system:serviceaccount:{}:{user}", super::namespace(call));
