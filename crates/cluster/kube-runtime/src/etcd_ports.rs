@@ -13,14 +13,17 @@ pub struct Ports {
     pub metrics: Vec<Port>,
 }
 
-/// Reads the flags, the variables and the configuration file. An image without a version has the release of kubeadm.
+/// The release in an image with this tag. One without a version has the release of kubeadm.
+pub fn release(tag: &str) -> Release {
+    Release::new(if tag.contains('.') { tag } else { machine_api::release::KUBEADM_ETCD_TAG })
+}
+
+/// Reads the flags, the variables and the configuration file.
 ///
 /// # Errors
 /// Why etcd ends.
 pub fn settings(invocation: &Invocation) -> Result<Settings, Refusal> {
-    let has_version = invocation.release.contains('.');
-    let release = Release::new(if has_version { &invocation.release } else { machine_api::release::KUBEADM_ETCD_TAG });
-
+    let release = release(&invocation.release);
     let words = invocation.arguments.get(1..).unwrap_or_default();
     Settings::read(&release, words, &invocation.variables, &|path| read(invocation, path))
 }

@@ -51,9 +51,22 @@ pub fn of_manifest(text: &str) -> Vec<String> {
     found.extend(unknown.map(|field| crate::spelling::misspelt("a Pod", field, "")));
     for container in pod["spec"]["containers"].items() {
         let lists = ["command", "args"].into_iter().filter_map(|field| container[field].as_array());
-        found.extend(settings::of_command_line(&lists.flatten().filter_map(Value::as_str).collect::<Vec<_>>()));
+        let words: Vec<&str> = lists.flatten().filter_map(Value::as_str).collect();
+        if !has_flag_of_other_etcd(container["image"].text(), &words) {
+            found.extend(settings::of_command_line(&words));
+        }
     }
     found
+}
+
+/// Whether a command line gives etcd a flag that the release in its image lacks, so that it ends at once.
+fn has_flag_of_other_etcd(image: &str, words: &[&str]) -> bool {
+    let (_, tag) = image.rsplit_once(':').unwrap_or_default();
+    let release = kube_runtime::etcd_ports::release(tag);
+
+    let mut flags = words.iter().filter_map(|word| word.strip_prefix("--")?.split('=').next());
+    words.first().is_some_and(|program| container_api::base_name(program) == "etcd")
+        && flags.any(|name| !release.has_server_flag(name))
 }
 
 /// Adds the notices for a value of a type, or for a list of such values.

@@ -135,15 +135,17 @@ pub static FLAGS: &[Marks] = &[
         .gaps(&[gap("feature-gates", NO_GATES), gap("proxy-mode", MODE).only("ipvs nftables")]),
     marks(
         "etcd",
-        "advertise-client-urls auto-compaction-mode auto-compaction-retention cert-file client-cert-auth config-file \
-         data-dir election-timeout experimental-initial-corrupt-check force-new-cluster heartbeat-interval \
-         initial-advertise-peer-urls initial-cluster initial-cluster-state key-file listen-client-urls \
-         listen-metrics-urls listen-peer-urls max-request-bytes max-txn-ops name peer-cert-file peer-client-cert-auth \
-         peer-key-file peer-trusted-ca-file pre-vote quota-backend-bytes snapshot-count strict-reconfig-check \
-         trusted-ca-file wal-dir",
+        "advertise-client-urls auto-compaction-mode auto-compaction-retention cert-file client-cert-auth \
+         config-file data-dir election-timeout enable-v2 experimental-initial-corrupt-check force-new-cluster \
+         heartbeat-interval initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token \
+         key-file listen-client-urls listen-metrics-urls listen-peer-urls max-request-bytes max-txn-ops name \
+         peer-cert-file peer-client-cert-auth peer-key-file peer-trusted-ca-file pre-vote \
+         quota-backend-bytes snapshot-count strict-reconfig-check trusted-ca-file version wal-dir \
+         watch-progress-notify-interval",
     )
-    .inert("initial-cluster-token watch-progress-notify-interval")
     .gaps(&[
+        gap("log-level log-outputs", "The static pod of a control plane ignores your value. These flags work if you start etcd yourself."),
+        gap("auto-tls peer-auto-tls", "The static pod of a control plane generates no certificate. These flags work if you start etcd yourself."),
         gap("feature-gates", "The only feature that you can turn on or off is `InitialCorruptCheck`.")
             .unless("InitialCorruptCheck=true InitialCorruptCheck=false"),
         gap(
