@@ -156,7 +156,7 @@ impl Invocation {
 }
 
 /// The rest of a path that is a directory or in it.
-fn beneath<'a>(path: &'a str, folder: &str) -> Option<&'a str> {
+pub fn beneath<'a>(path: &'a str, folder: &str) -> Option<&'a str> {
     path.strip_prefix(folder).filter(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 

@@ -93,6 +93,8 @@ pub enum End {
     Answered,
     /// The name server has no address for the name.
     NoAddress,
+    /// The client and the server have no version of TLS in common.
+    NoHandshake,
     Refused,
     Timeout,
 }

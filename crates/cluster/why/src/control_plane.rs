@@ -11,6 +11,7 @@ use crate::{exits, logs, members, nodes, processes, units};
 use kube_api::Object;
 use kube_api::kubeadm::kubeconfig::ADMIN;
 use kube_runtime::client::pods::is;
+use kube_runtime::invocation::beneath;
 use kube_types::Typed;
 use machine_api::MANIFESTS;
 use machine_api::node::{Container, Service};
@@ -44,6 +45,8 @@ pub enum Cause {
     AwaitsStart,
     NoLease,
     KubeconfigIgnored,
+    /// The path of a file that its node has, but its container does not.
+    NotMounted(String),
     StaleLease(Object),
     ProbeFails {
         pod: Object,
@@ -281,11 +284,16 @@ fn failure(case: &mut Case, component: &Component) -> bool {
     if last.is_none() && units::complaint(case, component) {
         return true;
     }
-    let own = last.and_then(|Container { id, .. }| {
-        let error = units::error(&logs::lines(case, node, &id))?;
+    let own = last.and_then(|Container { id, exit, .. }| {
+        // A program that fails by itself, and not by a signal, ends with the reason, in whatever words.
+        let mut lines = logs::lines(case, node, &id);
+        let error = units::error(&lines).or_else(|| lines.pop().filter(|_| matches!(exit, Some((_, 1..128)))))?;
         case.about(&Source::Runtime { node: node.clone(), id }, logs::Cause::Error(error.clone()));
         Some(error)
     });
+    if let Some(path) = own.as_ref().and_then(|error| unmounted_file(case, component, error)) {
+        case.about(component, Cause::NotMounted(path));
+    }
     let error = own.or_else(|| {
         let mut lines = logs::of_service(case, node, Service::Kubelet);
         lines.retain(|line| line.contains(&manifest(role)) || line.contains(&pod_name(component)));
@@ -303,6 +311,17 @@ fn failure(case: &mut Case, component: &Component) -> bool {
     let Some(error) = error else { return false };
     server(case, if role == API_SERVER { Role::Etcd } else { API_SERVER }, &error);
     true
+}
+
+/// A file of the node that a static pod names in its error, and that is beneath none of its mounts.
+fn unmounted_file(case: &Case, Component { role, node, .. }: &Component, error: &str) -> Option<String> {
+    let pod = Object::from(yaml::documents(&settings(case, *role, node)).ok()?.into_iter().next()?);
+    let mounts = pod.as_pod().spec().containers().first()?.volume_mounts();
+    let is_mounted =
+        |path| mounts.iter().any(|mount| beneath(path, mount.mount_path().trim_end_matches('/')).is_some());
+
+    let mut paths = error.split([' ', ':', '"', '\\']).filter(|word| word.starts_with('/'));
+    paths.find(|path| !is_mounted(*path) && case.scene.has_file(node, path)).map(str::to_owned)
 }
 
 /// The text of a manifest. The journal only has it once a manifest of the node has changed.

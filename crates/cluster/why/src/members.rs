@@ -158,7 +158,7 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
             case.about(etcdctl, Cause::NoLeader);
         }
         Verdict::NoWrites
-    } else if let Some(member) = members.iter().find(|member| !member.view.alarms.is_empty()) {
+    } else if let Some(member) = fullest_under_alarm(&members) {
         alarm(case, member, etcdctl);
         Verdict::NoWrites
     } else if !broken.is_empty() || working < voters || voters == 2 && !learners.is_empty() || !removed.is_empty() {
@@ -215,6 +215,12 @@ fn unsupervised(case: &mut Case, member: &Member, component: &Component) {
         }
     }
     case.blame_wipe(&member.name, &member.data_dir);
+}
+
+/// Each member has its own file and its own quota, and the one with the least room raises the alarm for all.
+fn fullest_under_alarm(members: &[Member]) -> Option<&Member> {
+    let alarmed = members.iter().filter(|member| !member.view.alarms.is_empty());
+    alarmed.min_by_key(|member| member.quota.saturating_sub(member.view.db_size))
 }
 
 fn alarm(case: &mut Case, member: &Member, etcdctl: &Etcdctl) {

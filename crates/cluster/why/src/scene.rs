@@ -68,6 +68,9 @@ pub trait Scene {
     /// The requests of components to the API server that have failed since a world time, and not succeeded afterward.
     fn failed_calls(&self, since: u64) -> Vec<FailedCall>;
 
+    /// Whether a node has a file with this path.
+    fn has_file(&self, node: &str, path: &str) -> bool;
+
     /// Whether a directory of a node exists and is not empty.
     fn has_files(&self, node: &str, directory: &str) -> bool;
 

@@ -91,6 +91,7 @@ pub fn explain(case: &mut Case, failure: &Failure) {
 
     let is_known = match failure.way.error_status() {
         Some(status) => responses::explain(case, failure, status),
+        None if failure.way.end() == Some(End::NoHandshake) => true,
         None if failure.way.query().is_some() => lookup(case, failure, client.as_ref()),
         None => connection(case, failure, client.as_ref()),
     };

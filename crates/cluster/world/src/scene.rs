@@ -254,6 +254,10 @@ impl Scene for World {
         self.supervision.map_or_else(Vec::new, |supervision| (supervision.failed_calls)(self, since))
     }
 
+    fn has_file(&self, node: &str, path: &str) -> bool {
+        self.machine.read(&self.on_node(node, path)).is_some()
+    }
+
     fn has_files(&self, node: &str, directory: &str) -> bool {
         !self.machine.list(&self.on_node(node, directory)).is_empty()
     }

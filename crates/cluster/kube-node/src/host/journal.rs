@@ -3,7 +3,7 @@
 use super::Host;
 use super::policy::Connection;
 use super::traffic::Origin;
-use container_api::{Answer, Packet, PacketAnswer, PacketRequest};
+use container_api::{Answer, Packet, PacketAnswer, PacketRequest, TLS_ALERT};
 use kube_runtime::journal::{End, Fate, Passage, Question, Sender};
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
@@ -59,6 +59,7 @@ impl Host {
     /// Records the response to a flow, or that none has come.
     pub(super) fn record_end(&mut self, flow: u64, answer: Option<&PacketAnswer>) {
         let end = match answer {
+            Some(PacketAnswer::Http(response)) if response.header(TLS_ALERT).is_some() => End::NoHandshake,
             Some(PacketAnswer::Http(response)) => End::Http(response.status),
             Some(PacketAnswer::Refused | PacketAnswer::Unreachable) => End::Refused,
             Some(PacketAnswer::Names(Answer::NoSuchName | Answer::NoData | Answer::ServerFailure)) => End::NoAddress,

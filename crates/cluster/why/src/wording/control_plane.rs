@@ -24,7 +24,7 @@ impl Link for (Component, Cause) {
         match self.1 {
             Cause::NeedsKubelet { .. } => Purpose::Aside,
             Cause::BackOff | Cause::AwaitsStart => Purpose::Unknown,
-            Cause::KubeconfigIgnored => Purpose::Detail,
+            Cause::KubeconfigIgnored | Cause::NotMounted(_) => Purpose::Detail,
             _ => Purpose::Fact,
         }
     }
@@ -61,6 +61,10 @@ impl Link for (Component, Cause) {
             Cause::KubeconfigIgnored => {
                 say("With --config, the scheduler ignores --kubeconfig. Set clientConnection.kubeconfig in that file.")
             }
+            Cause::NotMounted(path) => show(
+                format!("The node has {path}, but the container cannot see it, because no volume is mounted there."),
+                on_node(&it.node, &format!("grep mountPath {}", manifest(it.role))),
+            ),
             Cause::NoLease => {
                 show(format!("{it} runs, but has never held its lease."), "kubectl get leases -n kube-system")
             }

@@ -10,7 +10,7 @@ use std::fmt;
 const HEALTH: &str = "endpoint health --cluster";
 const MEMBERS: &str = "member list -w table";
 const OVERVIEW: &str = "endpoint status --cluster -w table";
-const SIZES: &str = "endpoint status -w json";
+const SIZES: &str = "endpoint status --cluster -w json";
 
 impl fmt::Display for Etcdctl {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
@@ -90,10 +90,9 @@ impl Link for (Etcdctl, Cause) {
                 "The alarm NOSPACE is raised. Until you disarm it, etcd only accepts reads and deletions.".into(),
                 "alarm list",
             ),
-            Cause::Database { member, size, quota } => (
-                format!("The database of {member} has {size} kB, and its quota is {quota} kB."),
-                "endpoint status -w table",
-            ),
+            Cause::Database { member, size, quota } => {
+                (format!("The database of {member} has {size} kB, and its quota is {quota} kB."), OVERVIEW)
+            }
             Cause::StaleAlarm => ("There is room again, but an alarm does not end by itself.".into(), SIZES),
             Cause::Fragmented { used } => {
                 (format!("Only {used} kB are in use. The file does not shrink until you defragment it."), SIZES)

@@ -76,6 +76,7 @@ fn recorded(failure: &Failure) -> String {
         (Some(status), Some(server)) => format!("{request}, and the pod {} answered with status {status}.", server.pod),
         (Some(status), None) => format!("{request}, and got the status {status}."),
         (None, _) if way.end() == Some(End::Refused) => format!("{request}, which was refused.{loss}"),
+        (None, _) if way.end() == Some(End::NoHandshake) => format!("{request}, but the TLS handshake failed.{loss}"),
         (None, _) => format!("{request}, and got no answer.{loss}"),
     }
 }

@@ -206,6 +206,9 @@ impl<'a> Request<'a> {
         match (&passage.fate, end.map(|(at, end)| (at.as_micros(), end))) {
             (_, Some((at, End::Http(status @ 500..)))) => Some((at, Err(format!("The pod answers with {status}")))),
             (_, Some((at, End::Http(_) | End::Answered | End::NoAddress))) => Some((at, Ok(()))),
+            (_, Some((at, End::NoHandshake))) => {
+                Some((at, Err("The server accepts none of the versions of TLS that the client offers".into())))
+            }
             (Fate::NoEndpoint, _) => at_once(format!("The rules on {node} have no ready pod for the Service")),
             (Fate::Denied { is_egress, policies, .. }, _) => {
                 let (noun, verb) = if policies.len() == 1 { ("Policy", "does") } else { ("Policies", "do") };

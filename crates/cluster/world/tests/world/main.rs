@@ -48,5 +48,6 @@ mod timeline;
 mod trace_hash;
 mod why;
 mod why_clients;
+mod why_clues;
 mod why_damage;
 mod why_experiments;

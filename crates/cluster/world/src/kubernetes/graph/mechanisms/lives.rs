@@ -140,7 +140,9 @@ impl Traffic {
             let outcome = match (&request.last.passage.fate, request.first.passage.end) {
                 _ if result.is_ok() => Outcome::Answered,
                 (_, Some((_, End::Http(status)))) => Outcome::Error(status),
-                (Fate::Closed | Fate::NoEndpoint, _) | (_, Some((_, End::Refused))) => Outcome::Refused,
+                (Fate::Closed | Fate::NoEndpoint, _) | (_, Some((_, End::Refused | End::NoHandshake))) => {
+                    Outcome::Refused
+                }
                 _ => Outcome::Unanswered,
             };
             let pod = self.pod_at(request.last.passage.to.ip());

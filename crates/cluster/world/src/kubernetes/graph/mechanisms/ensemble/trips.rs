@@ -143,7 +143,7 @@ fn answer(request: &Request) -> Answer {
     match request.first.passage.end {
         Some((_, End::Http(status))) => Answer::Http(status),
         Some((_, End::Answered | End::NoAddress)) => Answer::Other,
-        Some((_, End::Refused)) => Answer::Refused,
+        Some((_, End::Refused | End::NoHandshake)) => Answer::Refused,
         Some((_, End::Timeout)) | None => Answer::None,
     }
 }
