@@ -67,7 +67,12 @@ impl Plan {
             let act = if random.chance(650_000) { command(&mut random) } else { fault(&mut random) };
             (pause, act)
         });
-        Self { seed, acts: acts.collect() }
+        let mut acts: Vec<_> = acts.collect();
+
+        // In the second half, there is something to delete.
+        let position = (ACTS / 2 + random.below(ACTS / 2)) as usize;
+        acts.splice(position..position, unseen_deletion(&mut random));
+        Self { seed, acts }
     }
 
     /// The actions that repair every possible fault.
@@ -96,6 +101,23 @@ fn fault(random: &mut Random) -> Act {
     let (trouble, end) = TROUBLES[random.below(TROUBLES.len() as u64) as usize];
     let fault = if random.chance(600_000) { trouble } else { end };
     Act::Fault { component: component.into(), fault }
+}
+
+/// Deletes objects at once while a component is down, so that it gets no event for them.
+fn unseen_deletion(random: &mut Random) -> [(u64, Act); 3] {
+    let component = COMPONENTS[random.below(COMPONENTS.len() as u64) as usize];
+    let (trouble, end) = TROUBLES[random.below(TROUBLES.len() as u64) as usize];
+    let objects = match random.below(4) {
+        0 => "pods -n kube-system -l k8s-app",
+        1 => "deployments,services,pods -l app",
+        _ => "pods --all",
+    };
+
+    [
+        (SECOND, Act::Fault { component: component.into(), fault: trouble }),
+        (SECOND, Act::Command(format!("kubectl delete {objects} --force --wait=false"))),
+        (SECOND + random.below(PAUSE), Act::Fault { component: component.into(), fault: end }),
+    ]
 }
 
 fn command(random: &mut Random) -> Act {

@@ -27,7 +27,10 @@ pub fn reached(world: &World) -> Result<(), String> {
         unless(!pod.is_terminating(), pod, "is still being deleted")?;
         unless(pod.is_over() || pod.condition("Ready") == "True", pod, "is not ready")?;
     }
-    invariants::Objects::of(world).check_at_rest()
+
+    let objects = invariants::Objects::of(world);
+    objects.check_at_rest()?;
+    objects.check_machines(world)
 }
 
 /// Returns a complaint about an object, unless it is as it should be.

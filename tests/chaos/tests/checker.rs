@@ -2,6 +2,8 @@
 
 use calendar::micros::SECOND;
 use chaos::always::Checker;
+use invariants::Objects;
+use protocol::Nodes;
 use world::{World, WorldSetup};
 
 /// Writes the objects to their keys, checks the store after each, and returns the first violation.
@@ -60,4 +62,23 @@ fn a_generation_only_grows() {
     assert_eq!(words.as_deref(), Some("default/d has gone from generation 2 back to 1"));
     let words = complaint(&[(key, &of(2, 3))]);
     assert_eq!(words.as_deref(), Some("default/d observes generation 3, but has 2"));
+}
+
+#[test]
+fn the_machines_only_agree_with_the_current_objects() {
+    let mut world = World::at_work(1, Nodes::FEW, &machine::maker(), world::Kubernetes::kubeadm()).expect("it starts");
+    for (change, complaint) in [
+        ("kubectl run extra --image=nginx", "default/extra, which is none of its pods"),
+        ("kubectl expose pod extra --port=80", "the rules on"),
+        ("kubectl delete service extra", "to {} instead of"),
+        ("kubectl delete pod extra", "does not run it"),
+    ] {
+        let outdated = Objects::of(&world);
+        let _job = world.begin(change);
+        world.run_until(world.now() + 10 * SECOND);
+
+        assert_eq!(Objects::of(&world).check_machines(&world), Ok(()), "{change}");
+        let found = outdated.check_machines(&world);
+        assert!(found.as_ref().is_err_and(|found| found.contains(complaint)), "{change}: {found:?}");
+    }
 }

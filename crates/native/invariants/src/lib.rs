@@ -3,6 +3,7 @@
 
 #![forbid(unsafe_code)]
 
+mod machines;
 mod rules;
 #[cfg(test)]
 mod tests;
@@ -51,6 +52,14 @@ impl Objects {
         [rules::bindings, rules::owners, rules::endpoints, rules::quotas].iter().try_for_each(|rule| rule(self))
     }
 
+    /// Checks that the nodes of a world do what these objects say, once their components have caught up.
+    ///
+    /// # Errors
+    /// Describes the first violation.
+    pub fn check_machines(&self, world: &World) -> Result<(), String> {
+        machines::check(self, world)
+    }
+
     fn of_kind(&self, kind: &'static str) -> impl Iterator<Item = &Object> {
         self.0.iter().filter(move |object| object.kind() == kind)
     }
@@ -68,7 +77,7 @@ pub fn check(world: &mut World) -> Result<(), String> {
     loop {
         let objects = Objects::of(world);
         objects.check_always().map_err(violation)?;
-        let Err(what) = objects.check_at_rest() else { return Ok(()) };
+        let Err(what) = objects.check_at_rest().and_then(|()| objects.check_machines(world)) else { return Ok(()) };
         let before = renewed(world);
         world.run_until(world.now() + INTERVAL * SECOND);
         if world.now() > limit {

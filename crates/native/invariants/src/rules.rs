@@ -9,9 +9,9 @@ use kube_runtime::client::volumes::{claims, is_for_one_pod};
 
 use crate::Objects;
 
-type Verdict = Result<(), String>;
+pub(crate) type Verdict = Result<(), String>;
 
-fn is_over(pod: &Object) -> bool {
+pub(crate) fn is_over(pod: &Object) -> bool {
     matches!(pod.text("/status/phase"), "Succeeded" | "Failed")
 }
 
