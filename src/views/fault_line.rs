@@ -19,6 +19,7 @@ fn StandingFault() -> impl IntoView {
     let world = DiagramFacet::from_context();
     let steps: OpenSteps = expect_context();
     let line = use_line(world, steps);
+    let offer = move || line.get().and_then(|line| line.offer);
 
     // The pressed button is about to disappear.
     let host = NodeRef::<Div>::new();
@@ -46,13 +47,18 @@ fn StandingFault() -> impl IntoView {
     view! {
         <div class="fault-place" aria-live="polite" tabindex="-1" node_ref=host>
             <Show when=move || line.read().is_some()>
-                <div class="fault-line" role="group" aria-label="Fault">
+                <div
+                    class="fault-line"
+                    class:is-calm=move || offer().is_none()
+                    role="group"
+                    aria-label=move || if offer().is_some() { "Fault" } else { "Booting" }
+                >
                     <p>{move || line.get().map(|line| line.sentence)}</p>
-                    <button type="button" class="button small" on:click=repair>
-                        {move || line.get().map(|line| line.offer)}
-                    </button>
+                    <Show when=move || offer().is_some()>
+                        <button type="button" class="button small" on:click=repair>{offer}</button>
+                    </Show>
                     // An exercise has its own way to start over.
-                    <Show when=move || world.lab.read().is_none()>
+                    <Show when=move || offer().is_some() && world.lab.read().is_none()>
                         <button type="button" class="button small" on:click=start_again>"New cluster"</button>
                     </Show>
                 </div>

@@ -26,4 +26,8 @@ test("the README's three things work, and a command confirms each", { tag: '@gat
   await expect(button(page, 'Kill')).toBeInViewport({ ratio: 1 });
   await button(page, 'Kill').click();
   await expect.poll(() => site.saysOf('etcd-2')).toContain('stopped');
+
+  await door(page, 'Architecture').click();
+  await button(page, 'Switch it on').click();
+  await expect(page.locator('.fault-line')).toHaveText(/^worker\d is booting\.$/);
 });
