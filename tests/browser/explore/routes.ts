@@ -58,6 +58,7 @@ export async function walk(visitor: Visitor, path: string, seed: string, length:
   let draws = 0;
   const below = (limit: number) => createHash('sha256').update(`${seed} ${(draws += 1)}`).digest().readUInt32BE() % limit;
   const oneOf = <T>(choices: T[]) => choices[below(choices.length)];
+  const pressed = new Set<string>();
   const firstSize = visitor.page.viewportSize() ?? SCREENS.laptop.viewport;
 
   const choose = (): Action => {
@@ -70,8 +71,10 @@ export async function walk(visitor: Visitor, path: string, seed: string, length:
     if (percent < 23) return { type: oneOf(COMMANDS) };
     if (percent < 38 || visitor.controls.length === 0) return { key: oneOf(KEYS) };
 
-    // By kind, because the links would otherwise outnumber everything else.
-    const kind = oneOf([...new Set(visitor.controls.map((control) => control.kind))]);
+    // A kind that is still new goes first, because the header and the links would otherwise get most presses.
+    const kinds = [...new Set(visitor.controls.map((control) => control.kind))];
+    const kind = [oneOf(kinds), oneOf(kinds), oneOf(kinds)].find((kind) => !pressed.has(kind)) ?? oneOf(kinds);
+    pressed.add(kind);
     return { press: oneOf(visitor.controls.filter((control) => control.kind === kind)) };
   };
 

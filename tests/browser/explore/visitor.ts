@@ -107,7 +107,7 @@ export class Visitor {
   }
 
   private async type(line: string): Promise<boolean> {
-    const prompt = this.controls.find(({ kind }) => kind.includes('> textarea.'));
+    const prompt = this.controls.find(({ name }) => /^(Console input|Your command)/.test(name));
     if (!prompt || !(await this.press(prompt))) return false;
 
     const mark = newMark();
