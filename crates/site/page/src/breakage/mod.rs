@@ -92,7 +92,7 @@ impl Breakage {
         match self {
             Self::Without(Component::Program(Program::Scheduler)) => 3,
             Self::Etcd(EtcdStory::Write) => 6,
-            Self::Etcd(EtcdStory::Split) => 5,
+            Self::Etcd(EtcdStory::KillLeader | EtcdStory::Split) => 5,
             Self::Etcd(EtcdStory::Restore) => 8,
             _ => 4,
         }
