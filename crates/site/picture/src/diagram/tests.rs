@@ -163,6 +163,7 @@ fn a_booting_node_says_so_and_shows_its_terminating_pod() {
     let cause = Some(PodCause { kind: CauseKind::Unclaimed, words: "its node is booting".into() });
     let pod = PodView { phase: protocol::PodPhase::Running, ..running_pod("default", "web-2", "worker1") };
     cluster.put(PodView { cause, state: PodState::Terminating, status: "Terminating".into(), ..pod });
+    cluster.scene.known.booting.push("worker1".into());
     let words = cluster.words(FRONT);
     assert!(words.contains("booting, still Ready") && words.contains("Terminating"), "{words}");
 }
