@@ -29,7 +29,7 @@ test('a trial survives a reload on a phone, and its result leads to the first no
 
   await expect(page.getByText('You passed 1 of 6 tasks without help.')).toBeVisible({ timeout: 90_000 });
   await expect(page.getByText('You can get a value back from the history.')).toBeVisible();
-  await expect(page.getByRole('link', { name: 'Read this first, because task 1 needs it' })).toHaveAttribute('href', /notes\/key-value-store$/);
+  await expect(page.getByRole('link', { name: 'Read this first, because task 4 needs it' })).toHaveAttribute('href', /notes\/quorum-and-raft$/);
   expect(await excess(page)).toBeLessThanOrEqual(0);
   expect(await violations(page, '.trial-page')).toEqual([]);
 
