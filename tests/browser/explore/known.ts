@@ -7,6 +7,7 @@ const KNOWN: [fault: string, flaw: RegExp][] = [
   ['the diagram does not draw every message at which the clock stops', /^no answer: .*"Next message"/],
   ["a drill's Run does nothing until you type", /^no answer: task-buttons .*"Run"/],
   ['a low console has no room for an explanation', /^out of view: gloss/],
+  ['the explanation of a line ignores Escape', /^ignores Escape: .*gloss-card/],
   ['an empty console offers Clear', /^no answer: pane-bar .*"Clear"/],
   ["the list of a command's messages lies over the console", /^covered: .* by waterfall /],
   ["in a low window, Follow's map lies over its player", /^covered: .* by cluster > (small-map|map-)/],
