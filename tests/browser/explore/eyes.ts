@@ -203,7 +203,7 @@ function makeEyes() {
       // The control can move away at the last moment, and an answer can be brief.
       let isHit = false;
       isAnswered = isIdle;
-      target.addEventListener('click', () => (isHit = true), { once: true });
+      addEventListener('click', (event) => (isHit = event.composedPath().includes(target)), { once: true, capture: true });
       watcher = new MutationObserver(() => (isAnswered ||= isHit && screen() !== before));
       watcher.observe(document.body, { subtree: true, childList: true, characterData: true });
 

@@ -24,7 +24,7 @@ const FAULTS: { name: string; flaw: RegExp; style?: string; lost?: [string, stri
   { name: 'a panel behind the picture', flaw: /^covered: panel/m, style: '.front > .panel { grid-area: story / story / buttons / buttons !important }' },
   { name: 'a button without a handler', flaw: /^no answer: .*Split the network/m, lost: ['click', '[data-break=split]'] },
   { name: 'a panel that ignores Escape', flaw: /^ignores Escape: .*details/m, lost: ['keydown', 'body:has(.panel)'] },
-  { name: 'an answer below the visible area', flaw: /^out of view: .*details/m, style: '.front > .panel { position: fixed; top: 100vh }' },
+  { name: 'an answer below the visible area', flaw: /^out of view: .*panel/m, style: '.front > .panel { position: fixed; top: 100vh }' },
 ];
 
 for (const { name, flaw, style, lost } of FAULTS) {
@@ -33,7 +33,7 @@ for (const { name, flaw, style, lost } of FAULTS) {
       const sheet = new CSSStyleSheet();
       sheet.replaceSync(style ?? '');
       document.adoptedStyleSheets.push(sheet);
-      if (lost) addEventListener(lost[0], (event) => (event.target as Element).closest(lost[1]) && event.stopImmediatePropagation(), true);
+      if (lost) addEventListener(lost[0], (event) => (event.target as Element).closest(lost[1]) && event.stopPropagation(), true);
     }, { style, lost });
 
     visitor.patience = 4_000;
