@@ -109,7 +109,7 @@ const standIn = () => {
 
     const folder = document.querySelector('meta[name="kubarium-files"]')?.getAttribute('content');
     const { introduce } = await import(`./${folder}poster.js`);
-    await introduce(part, part.getBoundingClientRect());
+    await introduce(part);
   });
 };
 

@@ -50,10 +50,8 @@ addEventListener('click', ({ target }) => {
   const button = target.closest?.('button[data-break]');
   if (button && document.querySelector('.poster')) importFile('recording.js').then(({ play }) => play(button.dataset.break), () => {});
 
-  // The site may replace this copy of the poster before the script has arrived.
   const part = target.closest?.(':is(.poster, .stills) [data-intro]');
-  const place = part?.getBoundingClientRect();
-  if (part) importFile('poster.js').then(({ introduce }) => introduce(part, place)).catch(() => warn(document.body));
+  if (part) importFile('poster.js').then(({ introduce }) => introduce(part)).catch(() => warn(document.body));
 });
 
 // The site's code does not take over in the middle of a tap (src/base/layout/stage.rs). After each of these events, it

@@ -3,7 +3,7 @@
 //
 // The card is outside the site's elements, so it stays while the site and then the live diagram take over.
 
-/** The distance from the clicked part and from the edges of the window, in pixels. */
+/** The distance from the edges of the window, in pixels. */
 const GAP = 8;
 
 /** @type {Promise<string> | undefined} */
@@ -39,13 +39,16 @@ function highlight(id) {
   }
 }
 
-/** Puts the card below a part, or else above it, and always inside the window. @param {HTMLElement} card @param {DOMRect} part */
-function placeCard(card, part) {
-  const { width, height } = card.getBoundingClientRect();
-  const fitsBelow = part.bottom + height + 2 * GAP <= innerHeight;
+/** Puts the card where the page has its panel. @param {HTMLElement} card */
+function placeCard(card) {
+  const beside = [...document.querySelectorAll('.front-hint, .pane-notes')].find((place) => place.clientWidth > 0);
+  if (!beside) return;
 
-  card.style.top = `${Math.max(GAP, fitsBelow ? part.bottom + GAP : part.top - GAP - height)}px`;
-  card.style.left = `${Math.max(GAP, Math.min(part.left, innerWidth - GAP - width))}px`;
+  const { left, top, width } = beside.getBoundingClientRect();
+  card.style.left = `${left}px`;
+  card.style.width = `${width}px`;
+  const lowest = innerHeight - card.offsetHeight - GAP;
+  card.style.top = `${beside.matches('.front-hint') ? Math.max(GAP, Math.min(top, lowest)) : lowest}px`;
 }
 
 /** @param {HTMLElement} card @param {MouseEvent} event */
@@ -64,14 +67,14 @@ function press(card, event) {
   }
 }
 
-/** Once the cluster runs, the card stops promising it, and gives way to the result of a command. @param {HTMLElement} card */
+/** Once the cluster runs, the card stops promising it, and gives way to the panel. @param {HTMLElement} card */
 function followCluster(card) {
   const observer = new MutationObserver(() => {
     if (!card.isConnected) return observer.disconnect();
     if (document.querySelector('.poster')) return;
 
     card.querySelector('.poster-later')?.remove();
-    if (document.querySelector('.side-store-card')) card.remove();
+    if (document.querySelector('.panel-place[data-open]')) card.remove();
   });
   observer.observe(document.body, { childList: true, subtree: true });
 }
@@ -79,9 +82,8 @@ function followCluster(card) {
 /**
  * Leads to the section that explains a part beside the poster, or else opens the card with its introduction.
  * @param {Element} part
- * @param {DOMRect} place Where it was at the click.
  */
-export async function introduce(part, place) {
+export async function introduce(part) {
   const id = part.getAttribute('data-intro') ?? undefined;
   const heading = part.closest('.poster') && headingOf(id);
   if (heading) {
@@ -101,7 +103,7 @@ export async function introduce(part, place) {
   const card = /** @type {HTMLElement} */ (document.body.firstElementChild);
   card.addEventListener('click', (event) => {
     press(card, event);
-    placeCard(card, place);
+    placeCard(card);
   });
   card.addEventListener('toggle', () => {
     if (!card.isConnected || card.matches(':popover-open')) return;
@@ -117,6 +119,6 @@ export async function introduce(part, place) {
 
   show(card, id);
   card.showPopover();
-  placeCard(card, place);
+  placeCard(card);
   card.focus();
 }

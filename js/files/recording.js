@@ -14,7 +14,7 @@
 
 const TICK = 50;
 const FRONT = '.workbench.front:not(.etcd-page)';
-const LIVE_CARD = '.front-story:not(.recorded)';
+const LIVE_CARD = '.panel-place';
 
 /** @type {Record<string, number | undefined>} By how many steps a key moves, as in `page::player::remote`. */
 const KEYS = { ArrowRight: 1, PageDown: 1, ArrowLeft: -1, PageUp: -1 };

@@ -1,34 +1,44 @@
-//! Which component's inside is open, and its address: `?inside=scheduler`, or `?inside=kubelet/worker1`.
+//! The address of an inside: `?inside=scheduler`, or `?inside=kubelet/worker1`.
 
 use crate::base::router::{HistoryEntry, Parameter, Router};
+use crate::base::shown::{Closeup, ShownEvent, ShownLink};
 use leptos::prelude::*;
+use page::reading::overview::part_of;
 pub use picture::component::target_of;
 use protocol::decisions::Target;
 
-/// The open inside, kept in step with the address, so that links and the browser's Back work.
-pub fn follow_address(router: Router) -> RwSignal<Option<Target>> {
-    let addressed =
-        move || Target::parse(&js_sys::decode_uri_component(&router.parameter(Parameter::Inside)?).ok()?.as_string()?);
-    let open = RwSignal::new(addressed());
-    // A frame must not add to the history of the page around it.
-    if router.embedded {
-        return open;
-    }
+fn addressed(router: Router) -> Option<Target> {
+    Target::parse(&js_sys::decode_uri_component(&router.parameter(Parameter::Inside)?).ok()?.as_string()?)
+}
 
-    Effect::new(move |_| {
-        router.visits.track();
-        router.has_returned.track();
-        if open.get_untracked().filter(|target| target.focus.is_none()) != addressed() {
-            open.set(addressed());
+/// A focus belongs to the replay of a command, which has an address of its own.
+fn open(shown: &ShownLink) -> Option<Target> {
+    shown.inside.get().filter(|target| target.focus.is_none())
+}
+
+/// Opens the inside that the address names, or closes one that it does not name.
+pub fn read_address(router: Router, shown: &ShownLink) {
+    match addressed(router) {
+        target if target == untrack(|| open(shown)) => {}
+        None => shown.send(ShownEvent::CloseupClosed),
+        Some(target) => {
+            // The panel introduces the component. In a frame, the page around it does.
+            if !router.embedded && shown.panel.read_untracked().is_none() {
+                shown.select(part_of(target.component));
+            }
+            shown.open(Closeup::Inside(target));
         }
-    });
+    }
+}
+
+/// Keeps the open inside in the address, so that links and the browser's Back work.
+pub fn write_address(router: Router, shown: &'static ShownLink) {
     Effect::new(move |_| {
-        // A focus belongs to the replay of a command, which has an address of its own.
-        let target = open.get().filter(|target| target.focus.is_none());
-        if target != addressed() {
-            let entry = if addressed().is_none() { HistoryEntry::New } else { HistoryEntry::Current };
+        let (target, before) = (open(shown), addressed(router));
+        // A frame must not add to the history of the page around it.
+        if target != before && !router.embedded {
+            let entry = if before.is_none() { HistoryEntry::New } else { HistoryEntry::Current };
             router.set_parameter(Parameter::Inside, target.map(|target| target.address()).as_deref(), entry);
         }
     });
-    open
 }

@@ -15,6 +15,7 @@ pub mod panic;
 pub mod router;
 pub mod screen_output;
 pub mod script;
+pub mod shown;
 pub mod verbatim;
 
 pub use page::route;

@@ -242,6 +242,9 @@ impl Router {
         if let Some(fragment) = href.strip_prefix('#') {
             // With a `<base>`, a link with only a fragment would lead to the front page.
             event.prevent_default();
+            if self.has_returned.get_untracked() {
+                self.has_returned.set(false);
+            }
             self.fragment.set(fragment.to_owned());
             dom::focus(fragment);
             if fragment == MAIN {

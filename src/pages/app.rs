@@ -1,5 +1,6 @@
 //! The root of the page: it provides the contexts, and frames the workbench.
 
+use crate::base::shown::ShownLink;
 use crate::base::{
     dialog::Dialogs,
     escape,
@@ -67,11 +68,12 @@ pub fn App() -> impl IntoView {
 #[component]
 fn Site() -> impl IntoView {
     let router: Router = expect_context();
-    let world = WorldLink::new(router, notes::arrival(router, expect_context()));
+    let shown = ShownLink::start();
+    let world = WorldLink::new(router, shown, notes::arrival(router, expect_context()));
     world_link::provide(world);
 
     let task = TaskPlace::provide();
-    let layout = Layout::new(router, Signal::derive(move || task.is_taken()));
+    let layout = Layout::new(router, shown, Signal::derive(move || task.is_taken()));
     provide_context(layout);
     provide_context(Players::default());
     provide_context(Catalog::fetch(router));

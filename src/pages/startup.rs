@@ -38,7 +38,7 @@ pub fn schedule_downloads() {
 
     Effect::new(move || {
         if world.phase.get() == Phase::Ready {
-            if layout.view.get_untracked() == ClusterView::Diagram && world.has_kubernetes() {
+            if layout.shown.view.get_untracked() == ClusterView::Diagram && world.has_kubernetes() {
                 spawn_local(async { _ = preload_diagram().await });
             }
             if !world.is_back_from_story() {

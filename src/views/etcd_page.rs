@@ -1,7 +1,7 @@
 //! What the page `/etcd` adds to the view of etcd.
 
 use crate::base::{
-    layout::{ClusterView, Layout},
+    layout::Layout,
     lazy::{LazyView, wasm_split},
 };
 use crate::link::{
@@ -24,7 +24,6 @@ pub(crate) fn lazy_choices() -> LazyView {
 fn Choices() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
-    keep_picture(layout);
     make_room_for_stories(layout);
 
     // What you have chosen, while the store looks for such a cluster.
@@ -92,7 +91,7 @@ fn make_room_for_stories(layout: Layout) {
     let world = BannerFacet::from_context();
     Effect::new(move |_| {
         let offer = world.notice.get_untracked().and_then(|notice| notice.offer);
-        if layout.pressed.get().is_some() && matches!(offer, Some(Offer::Aside)) {
+        if layout.shown.story.get().is_some() && matches!(offer, Some(Offer::Aside)) {
             world.notify(None);
         }
     });
@@ -101,16 +100,4 @@ fn make_room_for_stories(layout: Layout) {
 /// The world for another release. The page also shows a bare machine, or one with kubeadm's etcd.
 fn with_members(open: Setup) -> Setup {
     if matches!(open, Setup::Etcd { .. }) { open } else { Setup::default() }
-}
-
-/// Returns from an inside, which takes the place of the diagram. The page has no tabs for that.
-fn keep_picture(layout: Layout) {
-    Effect::new(move |_| {
-        let wanted = if layout.inside.with(Option::is_some) { ClusterView::Diagram } else { ClusterView::Raft };
-        let shown = layout.view.get();
-
-        if layout.is_etcd() && shown != wanted && shown != ClusterView::Files {
-            layout.view.set(wanted);
-        }
-    });
 }

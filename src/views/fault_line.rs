@@ -21,6 +21,13 @@ fn StandingFault() -> impl IntoView {
     let line = use_line(world, steps);
     let offer = move || line.get().and_then(|line| line.offer);
 
+    let is_shown = Memo::new(move |_| line.read().is_some());
+    Effect::new(move || {
+        if is_shown.get() {
+            crate::base::layout::mark_page("has-fault");
+        }
+    });
+
     // The pressed button is about to disappear.
     let host = NodeRef::<Div>::new();
     let keep_focus = move || host.get_untracked().iter().for_each(|host| dom::focus_element(host));
@@ -74,7 +81,7 @@ fn use_line(world: DiagramFacet, steps: OpenSteps) -> Memo<Option<FaultLine>> {
     Memo::new(move |_| {
         // A story tells of its own fault, and the past cannot be repaired.
         let is_present = world.phase.get() == Phase::Ready && world.history.looked_at.read().is_none();
-        if !is_present || layout.pressed.read().is_some() {
+        if !is_present || layout.shown.story.read().is_some() {
             return None;
         }
 

@@ -2,6 +2,7 @@
 
 use crate::base::island::{Mount, Place, Text};
 use crate::base::layout::{Layout, Pane, mark_page};
+use crate::base::shown::ShownEvent;
 use crate::base::{dom, router::Router};
 use crate::link::world_link::{ConsoleFacet, NoteFacet};
 use crate::views::console::PROMPT;
@@ -11,6 +12,7 @@ use crate::views::task_bar::{BORROWERS, Placement, Rank};
 use leptos::{ev, html::Div, prelude::*};
 use leptos_use_event_listener::{UseEventListenerOptions, use_event_listener_with_options};
 use page::lending::{Activity, Lending, Spot};
+use page::shown::Shown;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
 
@@ -144,7 +146,19 @@ impl Lender {
         let sequence = self.sequence;
         let position =
             Memo::new(move |_| if sequence.has_several() { sequence.position(place) } else { String::new() });
-        Borrower { lender: self, place, is_at, position, may_borrow }
+        let shown = self.layout.shown;
+        let has_panes = Memo::new(move |_| is_at.get() && shown.with(Shown::borrower) == spot);
+        let borrower = Borrower { lender: self, place, spot, is_at, position, may_borrow, has_panes };
+
+        let wants_panes =
+            Memo::new(move |_| is_at.get() && (borrower.uses(Pane::Cluster) || borrower.uses(Pane::Console)));
+        Effect::new(move || {
+            if let Some(spot) = spot.filter(|_| wants_panes.get()) {
+                shown.send(ShownEvent::Borrowed(spot));
+                on_cleanup(move || shown.send(ShownEvent::GivenBack(spot)));
+            }
+        });
+        borrower
     }
 
     /// You go on from the task in this place, to the one that follows it in the text.
@@ -219,10 +233,13 @@ fn focus_panes() {
 pub struct Borrower {
     lender: Lender,
     pub place: Place,
+    /// Its index in the text.
+    pub spot: Option<usize>,
     pub is_at: Memo<bool>,
     /// Such as "Step 2 of 4"; empty for the only task of a text.
     pub position: Memo<String>,
     may_borrow: Memo<bool>,
+    has_panes: Memo<bool>,
 }
 
 impl Borrower {
@@ -291,7 +308,7 @@ pub fn Lent(
 
     move || {
         let Some(borrower) = borrower.filter(|_| is_in_pane.get()) else { return Some(untrack(|| children())) };
-        let at = Place::new(slot?.get().filter(|_| borrower.is_at.get())?.into());
+        let at = Place::new(slot?.get().filter(|_| borrower.has_panes.get())?.into());
         let children = children.clone();
         let give_back = move |_| borrower.lender.change(Lending::leave);
         mark_page("lends");

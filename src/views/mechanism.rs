@@ -1,13 +1,12 @@
 //! The drawing of a mechanism, which has the place of the diagram while it is the view of the subject.
 
-use crate::base::escape::close_on_escape;
-use crate::base::layout::{Layout, Pane};
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::use_painter;
-use crate::link::world_link::{Narrator, Phase, WorkbenchFacet, WorldLink};
+use crate::base::shown::Closeup;
+use crate::link::world_link::{Phase, WorkbenchFacet};
+use crate::views::closeup::WayBack;
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
-use lesson::spotlight::{Spotlight, View};
 use page::mechanism::{Film, label, offered_for, query};
 use picture::mechanisms::Figure;
 use protocol::{Part, ToWorld, mechanisms::Mechanism, objects::Packed};
@@ -23,7 +22,7 @@ fn Drawing() -> impl IntoView {
     let film = RwSignal::new(Film::default());
 
     // A new world has to be asked again.
-    let wanted = Memo::new(move |_| world.spotlight.shown.with(query).filter(|_| world.phase.get() == Phase::Ready));
+    let wanted = Memo::new(move |_| world.shown.subject.with(query).filter(|_| world.phase.get() == Phase::Ready));
     Effect::new(move || {
         if let Some(query) = wanted.get() {
             world.send(&ToWorld::Mechanism(Packed::of(&query)));
@@ -59,56 +58,29 @@ fn Drawing() -> impl IntoView {
         // The previous drawing stays for the moment that the world needs to answer.
         let is_asking = wanted.with(Option::is_some) && film.read().first().is_none();
         (is_visible && !is_asking)
-            .then(|| vec![figure.draw::<()>(&film.read(), &world.spotlight.shown.read(), size.get())])
+            .then(|| vec![figure.draw::<()>(&film.read(), &world.shown.subject.read(), size.get())])
     });
     let caption = Memo::new(move |_| film.with(Figure::caption));
 
-    let close = move || {
-        world.spotlight.set(Narrator::Drawing, None);
-        // The drawing of a step stays its subject, to which the diagram offers the way back.
-        world.spotlight.shows_all.set(world.spotlight.chosen.with_untracked(query).is_some());
-    };
-    Effect::new(move || {
-        if world.spotlight.cast.read().is_none() {
-            close_on_escape(close);
-        }
-    });
-
     view! {
         <section class="mechanism-view" aria-label="Drawing">
+            <Show when=move || world.shown.closeup.read().is_some()><WayBack /></Show>
             <div node_ref=host class="mechanism-pane" tabindex="0"></div>
-            <Show
-                when=move || world.spotlight.cast.with(Option::is_none)
-                fallback=move || caption.get().map(|words| view! { <p class="mechanism-caption">{words}</p> })
-            >
-                <button type="button" class="button small" on:click=move |_| close()>"Back to the diagram"</button>
+            <Show when=move || world.shown.cast.with(Option::is_some)>
+                {move || caption.get().map(|words| view! { <p class="mechanism-caption">{words}</p> })}
             </Show>
         </section>
     }
-}
-
-/// Makes the drawing of a part the subject of the picture.
-pub fn show(world: WorldLink, layout: Layout, part: Part, mechanism: Mechanism) {
-    let view = View::Mechanism(mechanism);
-    layout.show(&view);
-    world.spotlight.set(Narrator::Drawing, Some(Spotlight { view: Some(view), ..Spotlight::on([part]) }));
-    world.spotlight.shows_all.set(false);
-    layout.reveal(Pane::Cluster);
 }
 
 /// A button for each drawing that suits a part.
 #[component]
 pub fn Offers(part: Part) -> impl IntoView {
     let world = WorkbenchFacet::from_context();
-    let layout: Layout = expect_context();
 
     let button = |mechanism: Mechanism| {
         let (part, words) = (part.clone(), label(&mechanism));
-        let press = move |_| {
-            world.end_story();
-            layout.pressed.set(None);
-            show(*world, layout, part.clone(), mechanism.clone());
-        };
+        let press = move |_| world.shown.open(Closeup::Drawing(part.clone(), mechanism.clone()));
         view! { <button type="button" class="button small" on:click=press>{words}</button> }
     };
     let buttons: Vec<_> = offered_for(&part).into_iter().map(button).collect();

@@ -3,6 +3,7 @@
 pub mod about;
 pub mod breakage;
 pub mod causes;
+pub mod closeup;
 pub mod console;
 pub mod diagram;
 pub mod etcd_page;
@@ -13,7 +14,6 @@ pub mod help;
 pub mod hooks;
 pub mod insides;
 pub mod lending;
-pub mod map;
 pub mod mechanism;
 pub mod new_cluster;
 pub mod objects;

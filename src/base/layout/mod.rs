@@ -1,4 +1,4 @@
-//! What is visible: the panes, and the view of the cluster. Pages and views change it, and the workbench draws it.
+//! Which panes are visible. Pages and views change that, and the workbench draws it.
 
 mod body;
 pub mod prerendered;
@@ -7,17 +7,18 @@ mod tabs;
 
 pub use body::{MarkedBody, mark_page};
 pub use page::breakage::Breakage;
+pub use page::shown::ClusterView;
 pub use stage::{Piece, Stage};
 pub use tabs::{PaneTabs, Tab, TabList};
 
 use crate::base::{
-    dom,
+    dom, inside,
     route::Route,
     router::{Parameter, Router},
+    shown::{ShownEvent, ShownLink},
 };
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
-use lesson::spotlight::View;
 use page::reading::Tools;
 use page::room::{self, Room};
 
@@ -77,57 +78,17 @@ impl Purpose {
     }
 }
 
-/// A view of the cluster.
+/// Where a page has its panel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ClusterView {
-    Diagram,
-    Objects,
-    /// The view of etcd, from its top.
-    Raft,
-    Files,
-    /// The view of etcd, at its keys.
-    Keys,
-}
-
-impl ClusterView {
-    /// The view whose tab shows this one.
-    pub fn tab(self) -> Self {
-        if self == Self::Keys { Self::Raft } else { self }
-    }
-
-    /// The text that [`Self::named`] reads.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Diagram => "diagram",
-            Self::Objects => "objects",
-            Self::Raft => "etcd",
-            Self::Keys => "keys",
-            Self::Files => "files",
-        }
-    }
-
-    /// The view with this name in an address.
-    pub fn named(name: &str) -> Option<Self> {
-        Some(match name {
-            "diagram" => Self::Diagram,
-            "objects" => Self::Objects,
-            "etcd" | "raft" => Self::Raft,
-            "keys" => Self::Keys,
-            "files" => Self::Files,
-            _ => return None,
-        })
-    }
-}
-
-/// The tab that has a view.
-fn tab_of(view: &View) -> ClusterView {
-    match view {
-        View::Diagram | View::Mechanism(_) | View::Inside(_) | View::None => ClusterView::Diagram,
-        View::Objects => ClusterView::Objects,
-        View::Raft => ClusterView::Raft,
-        View::Keys => ClusterView::Keys,
-        View::Files => ClusterView::Files,
-    }
+pub enum PanelPlace {
+    /// In the grid of the front page and of `/etcd`.
+    Front,
+    BelowText,
+    /// In a room of its own, next to a picture that fills the screen.
+    Reserved,
+    WithConsole,
+    /// In a presentation, and in a frame that has only a picture.
+    BelowPicture,
 }
 
 /// The visible panes; a handle that can be copied.
@@ -146,18 +107,8 @@ pub struct Layout {
     /// Whether an embedded cluster has the console below it.
     with_console: bool,
     pub purpose: RwSignal<Purpose>,
-    /// The selected view in the cluster's pane.
-    pub view: RwSignal<ClusterView>,
-    /// The component whose inside has the place of the diagram.
-    pub inside: RwSignal<Option<protocol::decisions::Target>>,
-    /// The left, top, right and bottom edges in the window of the box that has just opened it.
-    pub inside_origin: StoredValue<Option<[f64; 4]>>,
-    /// The component that you have chosen in the diagram, for the text to explain. Each `set` is a press.
-    pub picked: RwSignal<Option<protocol::decisions::Target>>,
-    /// Whether the diagram has the store of etcd beside it.
-    pub is_store_open: RwSignal<bool>,
-    /// The button whose story is being told. Each `set` is a press.
-    pub pressed: RwSignal<Option<Breakage>>,
+    /// What the panes show.
+    pub shown: &'static ShownLink,
     /// Whether the page has a task bar.
     pub has_task: Signal<bool>,
     /// The tools that the open lessons use. There are two while one replaces the other.
@@ -169,7 +120,7 @@ pub struct Layout {
 }
 
 impl Layout {
-    pub fn new(router: Router, has_task: Signal<bool>) -> Self {
+    pub fn new(router: Router, shown: &'static ShownLink, has_task: Signal<bool>) -> Self {
         let narrow = use_media_query(NARROW);
         // Embedded pages without notes need no tabs, regardless of their width.
         let alone = move || router.embedded && matches!(router.route.get(), Route::Cluster | Route::Console);
@@ -182,12 +133,7 @@ impl Layout {
             working: RwSignal::new(None),
             with_console: router.embedded && router.has_flag(Parameter::Console),
             purpose: RwSignal::new(Purpose::Read),
-            view: RwSignal::new(ClusterView::Diagram),
-            inside: crate::base::inside::follow_address(router),
-            inside_origin: StoredValue::new(None),
-            picked: RwSignal::new(None),
-            is_store_open: RwSignal::new(false),
-            pressed: RwSignal::new(None),
+            shown,
             has_task,
             lessons: RwSignal::default(),
             shows_all_tools: RwSignal::new(false),
@@ -207,28 +153,41 @@ impl Layout {
             let route = router.route.get();
             layout.working.update(|working| _ = working.take_if(|page| *page != route));
         });
-        layout.reset_view_on_each_page();
+        layout.report_addresses();
         // The next page may have a task bar, which leaves no room for the picture below its text.
         Effect::watch(move || router.route.get(), move |route, _, _| layout.below.set(router.is_foreign(route)), false);
         layout.follow_address();
         layout
     }
 
-    /// Opens each page with the view of its address. Its text may then choose another one.
-    fn reset_view_on_each_page(self) {
+    /// Opens each page with the view and the inside of its address.
+    fn report_addresses(self) {
+        let Self { router, shown, .. } = self;
         // These addresses only enlarge a pane of the page before.
-        let page = Memo::new(move |before: Option<&Route>| match (self.router.route.get(), before) {
+        let page = Memo::new(move |before: Option<&Route>| match (router.route.get(), before) {
             (Route::Cluster | Route::Console, Some(before)) => before.clone(),
             (route, _) => route,
         });
-        let reset = move || {
-            let named = self.router.parameter(Parameter::View).as_deref().and_then(ClusterView::named);
-            let of_inside = self.router.parameter(Parameter::Inside).map(|_| ClusterView::Diagram);
-            self.view.set(of_inside.or(named).unwrap_or_else(|| untrack(|| self.usual_view())));
+        let report = move |is_new_page: bool| {
+            if is_new_page {
+                let asked = router.parameter(Parameter::View).as_deref().and_then(ClusterView::named);
+                // The page /etcd has no tabs that would lead back from another view.
+                let asked = asked.filter(|_| !self.is_etcd());
+                shown.send(ShownEvent::Navigated { usual: self.usual_view(), asked });
+            }
+            if is_new_page || !router.embedded {
+                inside::read_address(router, shown);
+            }
+        };
+        let address = move || {
+            router.visits.track();
+            router.has_returned.track();
+            page.get()
         };
 
-        reset();
-        Effect::watch(move || page.get(), move |_, _, _| reset(), false);
+        untrack(|| report(true));
+        Effect::watch(address, move |page, before, _| report(Some(page) != before), false);
+        inside::write_address(router, shown);
     }
 
     /// Takes the layout that the address asks for, now and after each link.
@@ -296,24 +255,6 @@ impl Layout {
         self.router.route.with(|route| *route == Route::Etcd)
     }
 
-    /// Chooses the view in which stories play.
-    pub fn show_picture(self) {
-        self.view.set(if untrack(|| self.is_etcd()) { ClusterView::Raft } else { ClusterView::Diagram });
-    }
-
-    /// Opens the view of a note or a step.
-    pub fn show(self, view: &View) {
-        if !self.is_showing(view) {
-            self.inside.set(None);
-            self.view.set(tab_of(view));
-        }
-    }
-
-    /// Whether that view is open. Not reactive.
-    pub fn is_showing(self, view: &View) -> bool {
-        tab_of(view) == self.view.get_untracked() && self.inside.read_untracked().is_none()
-    }
-
     /// The view with which the page opens, unless its text chooses another.
     pub fn usual_view(self) -> ClusterView {
         match self.router.route.get() {
@@ -338,13 +279,6 @@ impl Layout {
         !self.is_front() && !self.is_wide()
     }
 
-    /// Opens an inside, which grows out of the box that contains the pressed element.
-    pub fn open_inside_from(self, target: protocol::decisions::Target, pressed: &web_sys::Element) {
-        let bounds = pressed.closest("[data-component]").ok().flatten().map(|part| part.get_bounding_client_rect());
-        self.inside_origin.set_value(bounds.map(|it| [it.left(), it.top(), it.right(), it.bottom()]));
-        self.inside.set(Some(target));
-    }
-
     /// Whether the page is "How Kubernetes works".
     pub fn is_essay(self) -> bool {
         self.router.route.with(|route| route.path() == lesson::site::ESSAY)
@@ -357,7 +291,7 @@ impl Layout {
 
     /// Whether the text explains the diagram, so that a component needs no introduction of its own.
     pub fn explains_parts(self) -> bool {
-        self.is_architecture() && !self.is_for(Purpose::Teach)
+        self.is_architecture() && self.is_split()
     }
 
     /// Whether the page begins with the poster of the diagram.
@@ -424,19 +358,19 @@ impl Layout {
         !self.narrow.get() && self.has_panes() && self.purpose.get() == purpose
     }
 
-    /// The pane that makes room for the panel, so that the panel never covers a view; `None` on the front page, which has
-    /// a place of its own for it.
-    pub fn place_of_panel(self) -> Option<Pane> {
+    /// The place of the panel outside of a presentation; `None` in a phone's tab for the console.
+    pub fn place_of_panel(self) -> Option<PanelPlace> {
         if self.is_front() {
-            return None;
+            return Some(PanelPlace::Front);
         }
-        let order: &[Pane] = match self.narrow.get() || self.with_console {
-            true if self.explains_parts() => &[Pane::Cluster],
-            true if self.has_more_below() => &[Pane::Notes],
-            true => &[Pane::Cluster, Pane::Notes],
-            false => &[Pane::Console, Pane::Notes],
-        };
-        Some(order.iter().copied().find(|pane| self.shows(*pane)).unwrap_or(Pane::Cluster))
+        match Pane::ALL.map(|pane| self.shows(pane)) {
+            [true, _, _] => Some(PanelPlace::BelowText),
+            [_, true, true] => Some(PanelPlace::WithConsole),
+            [_, true, _] if self.router.embedded => Some(PanelPlace::BelowPicture),
+            [_, true, _] => Some(PanelPlace::Reserved),
+            _ if self.has_tabs() => None,
+            _ => Some(PanelPlace::WithConsole),
+        }
     }
 
     /// Whether cluster and console are visible below the notes.
@@ -468,6 +402,10 @@ impl Layout {
         }
         if self.narrow.get_untracked() {
             self.tab.set(pane);
+            // On a phone, the panel lies over the console.
+            if pane == Pane::Console {
+                self.shown.send(ShownEvent::Deselected);
+            }
         } else if !untrack(move || self.shows(pane)) {
             self.notes_fill.set(false);
             if !untrack(move || self.shows(pane)) {

@@ -2,6 +2,7 @@
 
 use super::{Core, Followed, Known, Report, WorldLink, WorldWorker, messages};
 use crate::base::dom;
+use crate::base::shown::ShownEvent;
 use crate::link::store;
 use leptos::prelude::*;
 use page::cluster::{Effect, InterruptWatch, Module};
@@ -79,14 +80,14 @@ impl WorldLink {
             Effect::Subscribe => {
                 self.tell_visibility();
                 self.timeline(TimelineRequest::Watch);
-                self.post(&ToWorld::Inspect(self.selected.get_untracked()));
+                self.post(&ToWorld::Inspect(self.shown.part.get_untracked()));
                 self.post(&ToWorld::Subscribe(self.inside.subscription.get_untracked()));
                 if let Some(targets) = self.inside.targets.get_untracked() {
                     self.post(&ToWorld::Insides(targets));
                 }
             }
             Effect::ResetViews => self.reset_views(),
-            Effect::ClosePanel => self.selected.set(None),
+            Effect::ClosePanel => self.shown.send(ShownEvent::ClusterReplaced),
             Effect::StartSaving => self.start_saving(),
             Effect::WatchInterrupt(watch) => {
                 dom::after(InterruptWatch::TIMEOUT_MS, move || self.act(|core| core.interrupt_timed_out(watch)));
@@ -164,6 +165,7 @@ impl WorldLink {
         self.terminals.keys.set_value(None);
         self.inside.forget();
         self.playback.forget();
+        self.shown.send(ShownEvent::ClusterReset);
         self.history.forget();
 
         self.reset_listeners.call(&());

@@ -65,7 +65,6 @@ facets! {
     NoteFacet {
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
-        selected: RwSignal<Option<Part>>,
         highlighted: RwSignal<Vec<Part>>,
         waits: Signal<String>,
         lab: Signal<Option<String>>,
@@ -88,7 +87,6 @@ facets! {
         clock: Signal<Clock>,
         members: Signal<Vec<MemberView>>,
         kubernetes: Signal<Known>,
-        selected: RwSignal<Option<Part>>,
         prompt: Signal<Option<PromptView>>,
         inside: InsideSignals,
         lab: Signal<Option<String>>,
@@ -110,7 +108,6 @@ facets! {
         phase: Signal<Phase>,
         members: Signal<Vec<MemberView>>,
         kubernetes: Signal<Known>,
-        selected: RwSignal<Option<Part>>,
         inside: InsideSignals,
         playback: Playback,
         has_prompt: Signal<bool>,
@@ -167,7 +164,6 @@ facets! {
         clock: Signal<Clock>,
         members: Signal<Vec<MemberView>>,
         kubernetes: Signal<Known>,
-        selected: RwSignal<Option<Part>>,
         highlighted: Signal<Vec<Part>>,
         flows: Signal<Vec<Flow>>,
         inside: InsideSignals,
@@ -178,7 +174,6 @@ facets! {
     EtcdFacet {
         clock: Signal<Clock>,
         members: RwSignal<Vec<MemberView>>,
-        selected: RwSignal<Option<Part>>,
         highlighted: Signal<Vec<Part>>,
         history: History,
         playback: Playback,
@@ -197,10 +192,8 @@ facets! {
 
     /// The insides of components.
     InsidesFacet {
-        playback: Playback,
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
-        selected: RwSignal<Option<Part>>,
         inside: InsideSignals,
         lab: Signal<Option<String>>,
     }
@@ -214,16 +207,15 @@ facets! {
     ObjectsFacet {
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
-        selected: RwSignal<Option<Part>>,
         inside: InsideSignals,
         draft: RwSignal<Option<String>>,
     }
 
     /// A component's panel.
     PanelFacet {
+        playback: Playback,
         members: Signal<Vec<MemberView>>,
         kubernetes: Signal<Known>,
-        selected: RwSignal<Option<Part>>,
         details: Signal<Option<Details>>,
         inside: InsideSignals,
         lab: Signal<Option<String>>,

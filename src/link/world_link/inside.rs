@@ -27,15 +27,11 @@ pub struct InsideSignals {
     pub decisions: RwSignal<Option<Packed<Vec<Report>>>>,
     /// The latest report for the drawing of a mechanism.
     pub mechanism: RwSignal<Packed<protocol::mechanisms::Report>>,
-    /// Whether the next panel of a component opens with its log.
-    pub asks_log: RwSignal<bool>,
     pub objects: RwSignal<Packed<ObjectsView>>,
     /// What the tab Objects and the live figures ask for.
     pub objects_query: RwSignal<ObjectsQuery>,
     /// The number of live figures on the page.
     pub figures: RwSignal<usize>,
-    /// Whether the next panel of an object opens with its causes.
-    pub asks_why: RwSignal<bool>,
     /// The latest chain of causes.
     pub why: RwSignal<Option<Why>>,
     /// The latest account of a lab.
@@ -58,12 +54,10 @@ impl InsideSignals {
             direct_call: RwSignal::default(),
             targets: RwSignal::default(),
             mechanism: RwSignal::default(),
-            asks_log: RwSignal::default(),
             decisions: RwSignal::default(),
             objects: RwSignal::default(),
             objects_query: RwSignal::default(),
             figures: RwSignal::default(),
-            asks_why: RwSignal::default(),
             why: RwSignal::default(),
             debrief: RwSignal::default(),
             watches: RwSignal::default(),

@@ -10,13 +10,13 @@ mod listeners;
 mod messages;
 mod saving;
 mod spare;
-mod spotlight;
 mod story;
 mod terminals;
 mod worker;
 
 use crate::base::dom;
 use crate::base::router::Router;
+use crate::base::shown::{Selection, ShownEvent, ShownLink};
 use crate::link::{
     session,
     store::{self, Web, locks::Lock},
@@ -28,11 +28,11 @@ use leptos::{ev, prelude::*};
 use listeners::Listeners;
 use page::cluster::{Arrival, Cluster};
 pub use page::cluster::{Known, Notice, Offer, Phase, Scene};
+pub use page::shown::Narrator;
 use protocol::{
     Candidate, ClockControl, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView, TerminalId,
     ToWorld, Verdict, Waterfall,
 };
-pub use spotlight::{Narrator, SpotlightSignals};
 use std::cell::RefCell;
 pub use story::Playback;
 pub use terminals::Terminals;
@@ -110,12 +110,10 @@ pub struct Shared {
     pub(super) clock: RwSignal<Clock>,
     members: RwSignal<Vec<MemberView>>,
     kubernetes: RwSignal<Known>,
-    /// The component with an open panel.
-    selected: RwSignal<Option<Part>>,
     /// Components that are highlighted by the span under the pointer.
     highlighted: RwSignal<Vec<Part>>,
-    /// The subject of the picture. Every facet has it.
-    pub spotlight: SpotlightSignals,
+    /// What the page shows. Every facet has it.
+    pub shown: &'static ShownLink,
     /// The steady traffic to Services.
     flows: RwSignal<Vec<Flow>>,
     details: RwSignal<Option<Details>>,
@@ -166,7 +164,7 @@ pub struct Shared {
 
 impl WorldLink {
     /// Opens the cluster of the first page. [`Self::wake`] starts the worker.
-    pub fn new(router: Router, arrival: Arrival) -> Self {
+    pub fn new(router: Router, shown: &'static ShownLink, arrival: Arrival) -> Self {
         // The core and the signals last as long as the page.
         let core = Box::leak(Box::new(RefCell::new(Core::new(store::get(), arrival))));
         let shared = Shared {
@@ -180,9 +178,8 @@ impl WorldLink {
             clock: RwSignal::new(Clock { now: 0, playing: true, speed: 1000 }),
             members: RwSignal::new(Vec::new()),
             kubernetes: RwSignal::default(),
-            selected: RwSignal::new(None),
             highlighted: RwSignal::new(Vec::new()),
-            spotlight: SpotlightSignals::new(),
+            shown,
             flows: RwSignal::default(),
             details: RwSignal::new(None),
             prompt: RwSignal::new(None),
@@ -240,7 +237,7 @@ impl WorldLink {
         Effect::new(move |_| world.send(&ToWorld::Subscribe(world.inside.subscription.get())));
         // The frames contain the facts for the component with an open panel.
         Effect::new(move |_| {
-            let selected = world.selected.get();
+            let selected = world.shown.part.get();
             world.details.set(None);
             world.inside.objects_query.update(|query| query.selected = selected.as_ref().and_then(Part::subject));
             world.send(&ToWorld::Inspect(selected));
@@ -343,6 +340,7 @@ impl WorldLink {
     /// Requests the causal tree of a finished command.
     pub fn follow(self, id: u64, text: String) {
         self.followed.set(Followed::Asked(text));
+        self.shown.send(ShownEvent::Selected(Selection::Messages));
         self.send(&ToWorld::Follow(id));
     }
 

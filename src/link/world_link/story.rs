@@ -1,6 +1,7 @@
 //! The story of a command: which commands have one, and the step that the diagram shows.
 
 use super::{Notice, WorldLink};
+use crate::base::shown::ShownEvent;
 use leptos::prelude::*;
 use page::follow::{Commands, Shot};
 use protocol::{Frame, Story, ToWorld};
@@ -10,11 +11,8 @@ use protocol::{Frame, Story, ToWorld};
 pub struct Playback {
     /// The latest command that is worth a replay, with its text.
     pub latest: Memo<Option<(u64, String)>>,
-    pub story: RwSignal<Option<Story>>,
-    /// The index of its visible step.
+    /// The index of the visible step.
     pub at: RwSignal<usize>,
-    /// Whether its steps open the insides of their components.
-    pub shows_insides: RwSignal<bool>,
     /// Whether the picture and the player fill the page.
     pub is_presented: RwSignal<bool>,
     /// The step that the diagram shows instead of the current state.
@@ -36,9 +34,7 @@ impl Playback {
         let commands = RwSignal::<Commands>::default();
         Self {
             latest: Memo::new(move |_| commands.read().to_follow()),
-            story: RwSignal::new(None),
             at: RwSignal::new(0),
-            shows_insides: RwSignal::new(true),
             is_presented: RwSignal::new(false),
             shot: RwSignal::new(None),
             told_since: RwSignal::new(None),
@@ -50,20 +46,13 @@ impl Playback {
         }
     }
 
-    /// Returns to the current state.
-    pub fn end(self) {
-        self.shot.set(None);
-        self.story.set(None);
-        self.shows_insides.set(true);
-    }
-
     /// The number of the latest command. Reactive.
     pub fn last_command(self) -> Option<u64> {
         self.commands.read().last()
     }
 
     pub(super) fn forget(self) {
-        self.end();
+        self.shot.set(None);
         self.commands.set(Commands::default());
     }
 
@@ -86,20 +75,19 @@ impl WorldLink {
 
     /// Ends the story that is shown, if there is one.
     pub fn end_story(self) {
-        if self.playback.story.with_untracked(Option::is_some) {
-            self.playback.end();
-        }
+        self.shown.send(ShownEvent::FollowEnded);
     }
 
     pub(super) fn show_story(self, story: Option<Story>) {
         let fallback = self.playback.fallback.get_untracked();
         self.playback.fallback.set(None);
-        if let Some((command, text)) = fallback.filter(|_| story.is_none()) {
+        if let Some(story) = story {
+            self.shown.send(ShownEvent::FollowBegun { story: story.into(), has_kubernetes: self.has_kubernetes() });
+        } else if let Some((command, text)) = fallback {
             self.follow(command, text);
-        } else if story.is_none() {
+        } else {
             let text = "Only the latest commands that reached the cluster can be followed. Run the command again to follow it.";
             self.notify(Some(Notice::plain(text)));
         }
-        self.playback.story.set(story);
     }
 }

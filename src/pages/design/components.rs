@@ -3,16 +3,15 @@
 use super::Specimen;
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
-    layout::{Layout, Pane, Tab, TabList},
+    layout::{Tab, TabList},
     lazy::{FailureMessage, LoadingMessage},
 };
 use crate::pages::banner::{NotStored, OpenElsewhere, Panicked};
 use crate::pages::notes::Loading;
-use crate::views::map::SmallMap;
 use crate::views::player::{PlayerBar, PlayerLink};
 use leptos::prelude::*;
 use page::player::{Script, Step};
-use protocol::{Part, Program, decisions::Target};
+use protocol::Program;
 
 #[component]
 pub fn Components() -> impl IntoView {
@@ -118,27 +117,16 @@ fn steps() -> Vec<Step> {
 
 #[component]
 fn Players() -> impl IntoView {
-    let layout: Layout = expect_context();
     let complete = PlayerLink::new(Script::complete("A new pod", steps()));
     let growing = Script { steps_to_come: 2, ..Script::complete("A story under way", steps()[..1].to_vec()) };
     let growing = PlayerLink::new(growing);
     let wide = PlayerLink::new(Script::complete("Below a picture", steps()));
 
-    let path = Signal::derive(move || {
-        steps().into_iter().take(complete.at.get() + 1).filter_map(|step| step.actor).collect::<Vec<Part>>()
-    });
-    let acting = Signal::derive(move || path.read().last().cloned());
-    let open_inside = move |target: Target| {
-        layout.inside.set(Some(target));
-        layout.reveal(Pane::Cluster);
-    };
-
     view! {
         <div class="specimens">
             <Specimen name="The player as a card"><PlayerBar player=complete /></Specimen>
-            <Specimen name="The small map, which follows it"><SmallMap acting path on_open=open_inside /></Specimen>
             <Specimen name="With steps to come"><PlayerBar player=growing /></Specimen>
         </div>
-        <Specimen name="The player as a bar"><div class="cluster"><PlayerBar player=wide /></div></Specimen>
+        <Specimen name="The player as a bar"><div class="below-picture"><PlayerBar player=wide /></div></Specimen>
     }
 }

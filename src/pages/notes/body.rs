@@ -59,7 +59,9 @@ pub fn Body(
         if let Some(link) = closest(&event, "a[data-component]").filter(|_| !opens_elsewhere) {
             event.prevent_default();
             layout.reveal(Pane::Cluster);
-            world.selected.set(link.get_attribute("data-component").map(|id| named(&id)));
+            if let Some(id) = link.get_attribute("data-component") {
+                world.shown.select(named(&id));
+            }
         }
     };
     let components = move || {

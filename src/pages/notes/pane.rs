@@ -4,9 +4,9 @@ use super::messages::{Failed, Loading, Missing};
 use super::{Page, nav::NotesNav, scroll::Scroll};
 use crate::base::{
     fetch,
-    layout::{Layout, Piece, prerendered::Prerendered},
+    layout::{Piece, prerendered::Prerendered},
     route::Route,
-    router::{Parameter, Router, TEXT},
+    router::{Router, TEXT},
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
@@ -100,7 +100,7 @@ fn use_content(router: Router, catalog: Catalog) -> Memo<Content> {
     });
 
     Effect::new(move || match (router.route.get(), content.get()) {
-        (Route::Front | Route::Etcd | Route::Playground, _) => world.spotlight.set(Narrator::Text, None),
+        (Route::Front | Route::Etcd | Route::Playground, _) => world.shown.narrate(Narrator::Text, None),
         (Route::Cluster | Route::Console, _) => {}
         (_, Content::Missing) => untrack(|| {
             embed::tell(router, Event::Missing);
@@ -146,27 +146,15 @@ async fn fetch_page(address: String) -> Result<String, String> {
 fn OpenedPage(html: String, scroll: Scroll) -> impl IntoView {
     let world = NoteFacet::from_context();
     let router: Router = expect_context();
-    let layout: Layout = expect_context();
     let prerendered: Prerendered = expect_context();
     let spotlight = PageData::of(&html).spotlight;
-    on_cleanup(move || world.spotlight.set(Narrator::Text, None));
+    on_cleanup(move || world.shown.narrate(Narrator::Text, None));
 
-    Effect::new(move |previous: Option<()>| {
-        let route = router.route.get();
-        if matches!(route, Route::Front | Route::Etcd | Route::Playground) {
+    Effect::new(move || {
+        if matches!(router.route.get(), Route::Front | Route::Etcd | Route::Playground) {
             return;
         }
-        world.spotlight.set(Narrator::Text, Some(spotlight.clone()));
-
-        // An embedded page may have been asked for a view, and a replay needs the diagram.
-        let is_asked = [Parameter::Inside, Parameter::View, Parameter::Replay]
-            .into_iter()
-            .any(|name| router.parameter(name).is_some());
-        let may_choose =
-            previous.is_none() && matches!(route, Route::Tour | Route::Note(_) | Route::Lab(_)) && !is_asked;
-        if let Some(view) = spotlight.view.as_ref().filter(|_| may_choose) {
-            layout.show(view);
-        }
+        world.shown.narrate(Narrator::Text, Some(spotlight.clone()));
     });
 
     // A reader of the prerendered copy keeps their place.

@@ -9,8 +9,8 @@ use leptos::{html::Div, prelude::*};
 pub struct Scroll {
     pub pane: NodeRef<Div>,
     router: Router,
-    /// In pixels.
-    positions: StoredValue<Vec<(Route, i32)>>,
+    /// In pixels, for a page and what follows its `#`.
+    positions: StoredValue<Vec<((Route, String), i32)>>,
     /// While a page is loading, the pane scrolls because it has become short.
     has_page: StoredValue<bool>,
 }
@@ -23,15 +23,15 @@ impl Scroll {
     /// Notes the position of the open page.
     pub fn remember(self) {
         let Some(pane) = self.pane.get_untracked().filter(|_| self.has_page.get_value()) else { return };
-        let route = self.router.route.get_untracked();
+        let address = (self.router.route.get_untracked(), self.router.fragment.get_untracked());
         self.positions.update_value(|positions| {
-            positions.retain(|(of, _)| *of != route);
-            positions.push((route, pane.scroll_top()));
+            positions.retain(|(of, _)| *of != address);
+            positions.push((address, pane.scroll_top()));
         });
     }
 
-    /// Scrolls the page that the caller shows: to the heading in the address, to where the reader has left it if they
-    /// have returned, or else to `start`, in pixels.
+    /// Scrolls the page that the caller shows: to where the reader has left it if they have returned, to the heading in
+    /// the address, or else to `start`, in pixels.
     pub fn follow(self, start: impl Fn() -> i32 + 'static) {
         let Self { pane, router, positions, has_page } = self;
         let stage: Stage = expect_context();
@@ -43,11 +43,13 @@ impl Scroll {
                 return;
             }
             let (fragment, route) = (router.fragment.get(), router.route.get_untracked());
-            let left_at = positions.read_value().iter().find(|(of, _)| *of == route).map(|(_, top)| *top);
-            let top = left_at.filter(|_| router.has_returned.get_untracked()).unwrap_or(start());
+            let address = (route, fragment.clone());
+            let left_at = positions.read_value().iter().find(|(of, _)| *of == address).map(|(_, top)| *top);
+            let left_at = left_at.filter(|_| router.has_returned.get_untracked());
+            let top = left_at.unwrap_or(start());
 
             in_next_frame(move || {
-                if fragment.is_empty() {
+                if fragment.is_empty() || left_at.is_some() {
                     pane.get_untracked().inspect(|pane| pane.set_scroll_top(top));
                 } else if let Some(heading) = document().get_element_by_id(&fragment) {
                     heading.scroll_into_view();

@@ -1,4 +1,4 @@
-//! The terms of the glossary in a text, whose explanations open right after them.
+//! The terms of the glossary in a text, whose explanations open at the end of their paragraph.
 
 use crate::base::{
     dom,
@@ -45,13 +45,15 @@ pub fn Terms(root: Place) -> impl IntoView {
 /// Shows the sentence that is otherwise the tooltip of a term.
 #[component]
 fn Explanation(term: Place) -> impl IntoView {
+    let paragraph = term.element().closest("p, li, td, th, dd, div").ok().flatten().map_or(term, Place::new);
+    let word = term.element().text_content();
     let sentence = term.element().get_attribute("title");
     dom::set(&term.element(), "aria-expanded", "true");
     on_cleanup(move || dom::set(&term.element(), "aria-expanded", "false"));
 
     view! {
-        <Mount at=term after=true>
-            <span class="term-note" role="note">{sentence}</span>
+        <Mount at=paragraph>
+            <span class="term-note" role="note"><dfn>{word}</dfn>" "{sentence}</span>
         </Mount>
     }
 }

@@ -1,13 +1,14 @@
 //! The cluster's pane: its views, and what they share.
 
 use super::front::Poster;
-use super::inside::visible_target;
 use super::lesson_picture::PictureSwitch;
+use super::panel::PanelHere;
 use super::side_store::follow_calls;
 use super::status::{Announcer, Starting};
+use crate::base::shown::{Closeup, Panel, Selection, ShownEvent};
 use crate::base::{
-    layout::{ClusterView, Layout, Pane, Piece, Purpose, Tab, TabList, mark_page},
-    lazy::{InBackground, Lazy, use_downloads},
+    layout::{ClusterView, Layout, Pane, PanelPlace, Piece, Purpose, Tab, TabList, mark_page},
+    lazy::{Lazy, use_downloads},
     route::Route,
     router::{Parameter, Router},
 };
@@ -15,30 +16,30 @@ use crate::link::world_link::WorkbenchFacet;
 use crate::views::{
     breakage::lazy_story,
     diagram::lazy_diagram,
-    etcd_view::{has_store, lazy_etcd_view, lazy_members_diagram, lazy_side_store},
-    fault_line::lazy_fault_line,
+    etcd_view::{lazy_all_keys, lazy_etcd_view, lazy_members_diagram, lazy_raft_tables},
     insides::{lazy_insides, lazy_lesson_inside},
     mechanism::lazy_mechanism,
     new_cluster::NewClusterButton,
     objects::lazy_objects,
-    panel::Panel,
+    panel::{lazy_log, lazy_yaml},
     player::{Players, lazy_presenter},
     share::ShareButton,
     story::lazy_follow,
     timeline::Timeline,
 };
-use leptos::{html, prelude::*};
+use leptos::prelude::*;
 use lesson::spotlight::View;
-use page::viewpoint::Viewpoint;
+use page::{shown::Shown, viewpoint::Viewpoint};
 use protocol::Subscription;
-use protocol::decisions::{Component, Target};
+use protocol::decisions::Component;
+use std::sync::Arc;
 
 const DIAGRAM: Tab<ClusterView> = Tab { value: ClusterView::Diagram, panel: "view-diagram", label: "Diagram" };
 const OBJECTS: Tab<ClusterView> = Tab { value: ClusterView::Objects, panel: "view-objects", label: "Objects" };
 const ETCD: Tab<ClusterView> = Tab { value: ClusterView::Raft, panel: "view-etcd", label: "etcd" };
 pub const FILES: Tab<ClusterView> = Tab { value: ClusterView::Files, panel: "view-files", label: "Files" };
 
-/// The views of the cluster, with the timeline below them and the panel of a component beside them.
+/// The views of the cluster, with the timeline below them.
 #[component]
 pub fn ClusterPane() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
@@ -47,14 +48,15 @@ pub fn ClusterPane() -> impl IntoView {
 
     // An embedded page can show a single view as a figure, and even one half of the view of etcd.
     let requested = router.parameter(Parameter::View).filter(|_| router.embedded);
-    let has_inside = router.embedded && layout.inside.with_untracked(Option::is_some);
+    let has_inside = router.embedded && layout.shown.inside.with_untracked(Option::is_some);
     let figure = requested.as_deref().and_then(ClusterView::named).or(has_inside.then_some(ClusterView::Diagram));
     let half = figure.filter(|view| view.tab() == ClusterView::Raft && requested.as_deref() != Some("etcd"));
-    if let Some(figure) = figure {
-        layout.view.set(figure);
-    }
 
-    let inside = visible_target(world, layout);
+    Effect::new(move || {
+        if world.shown.closeup.read().is_some() {
+            layout.reveal(Pane::Cluster);
+        }
+    });
     follow_calls(world, layout);
     let is_presented = world.playback.is_presented;
     Effect::new(move || {
@@ -69,39 +71,37 @@ pub fn ClusterPane() -> impl IntoView {
         world.phase.track();
         world.nodes().is_some()
     };
-    let map_place = NodeRef::<html::Div>::new();
-    let follow = move |story: protocol::Story| view! { <Lazy view=move || lazy_follow(story.clone(), map_place) /> };
+    let follow = move |story: Arc<protocol::Story>| view! { <Lazy view=move || lazy_follow(story.clone()) /> };
 
     view! {
         <section
             class="cluster"
             class:single-view=figure.is_some()
-            class:shows-diagram=move || layout.view.get() == ClusterView::Diagram
-            class:of-lesson=move || world.spotlight.cast.read().is_some() && world.spotlight.view_of_lesson().is_some()
+            class:shows-diagram=move || layout.shown.view.get() == ClusterView::Diagram
+            class:of-lesson=move || world.shown.cast.read().is_some() && world.shown.with(Shown::has_excerpt)
             class:has-nodes=has_nodes
             class:presented=is_presented
             aria-label="Cluster"
         >
             <div class="pane-bar">
                 <h2 class="pane-title">"Cluster"</h2>
-                <ViewTabs inside />
+                <ViewTabs />
                 <Show when=move || router.embedded>
                     <NewClusterButton />
                     <ShareButton />
                 </Show>
             </div>
-            <InBackground view=lazy_fault_line />
             <div class="stage">
-                <div class="follow-map" node_ref=map_place></div>
-                <Piece><Views inside half /></Piece>
+                <Piece><Views half /><Closeups /></Piece>
                 <Piece><Poster /></Piece>
-                <Piece><Starting /><Announcer /><Panel beside=Pane::Cluster /></Piece>
+                <Piece><Starting /><Announcer /></Piece>
             </div>
             <Show when=move || figure.is_none()><PictureSwitch /></Show>
-            {move || world.playback.story.get().map(follow)}
-            <Show when=move || layout.pressed.with(Option::is_some)>
+            {move || world.shown.followed.get().map(follow)}
+            <Show when=move || layout.shown.story.with(Option::is_some)>
                 <Lazy view=lazy_story fallback=|| () />
             </Show>
+            <PanelHere place=PanelPlace::BelowPicture />
             <Presenter />
             // Without this pane, the timeline is below the console.
             <Show when=move || !layout.is_practice()>
@@ -113,7 +113,7 @@ pub fn ClusterPane() -> impl IntoView {
 
 /// Whether the lesson gives the room of the picture to the console below it.
 pub fn use_has_no_picture() -> Memo<bool> {
-    let subject = WorkbenchFacet::from_context().spotlight.shown;
+    let subject = WorkbenchFacet::from_context().shown.subject;
     let layout: Layout = expect_context();
 
     Memo::new(move |_| {
@@ -141,7 +141,7 @@ fn Presenter() -> impl IntoView {
 }
 
 #[component]
-fn ViewTabs(inside: Memo<Option<Target>>) -> impl IntoView {
+fn ViewTabs() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
 
@@ -150,18 +150,10 @@ fn ViewTabs(inside: Memo<Option<Target>>) -> impl IntoView {
         true => vec![DIAGRAM, OBJECTS, ETCD],
         false => vec![DIAGRAM, OBJECTS, ETCD, FILES],
     });
-    // The inside of etcd is the first section of its view.
-    let chosen = Signal::derive(move || match inside.get() {
-        Some(Target { component: Component::Etcd, focus: None, .. }) => ClusterView::Raft,
-        _ => layout.view.get().tab(),
-    });
+    let chosen = Signal::derive(move || layout.shown.view.get().tab());
     let on_choose = Callback::new(move |view: ClusterView| {
         let opens_keys = view == ClusterView::Raft && world.has_kubernetes();
-        if world.spotlight.view_of_lesson().is_some() {
-            world.spotlight.shows_all.set(true);
-        }
-        layout.inside.set(None);
-        layout.view.set(if opens_keys { ClusterView::Keys } else { view });
+        world.shown.send(ShownEvent::ViewChosen(if opens_keys { ClusterView::Keys } else { view }));
     });
 
     view! { <div class="views"><TabList label="Cluster views" tabs chosen on_choose /></div> }
@@ -170,8 +162,6 @@ fn ViewTabs(inside: Memo<Option<Target>>) -> impl IntoView {
 /// The panels of the tabs.
 #[component]
 fn Views(
-    /// The inside that has the place of the diagram.
-    inside: Memo<Option<Target>>,
     /// The only half of the view of etcd that is shown.
     half: Option<ClusterView>,
 ) -> impl IntoView {
@@ -183,10 +173,9 @@ fn Views(
         world.is_decided.get() && !world.has_kubernetes()
     });
 
-    let is_chosen = move |view| layout.view.get().tab() == view;
-    let has_inside = move || inside.with(Option::is_some);
+    let is_chosen = move |view| layout.shown.view.get().tab() == view && world.shown.closeup.read().is_none();
     let shows_pane = Signal::derive(move || layout.shows(Pane::Cluster));
-    let subject = world.spotlight.shown;
+    let subject = world.shown.subject;
     let has_mechanism = Memo::new(move |_| subject.with(page::mechanism::query).is_some());
     let lesson_inside = Memo::new(move |_| match &subject.read().view {
         Some(View::Inside(target)) => Some(target.clone()),
@@ -197,7 +186,7 @@ fn Views(
         Signal::derive(move || has_mechanism.get() || lesson_inside.read().is_some() || has_no_picture.get());
     subscribe_to_visible_view(half, has_only_etcd, is_replaced);
 
-    let has_diagram = move || is_chosen(ClusterView::Diagram) && !has_inside() && !is_replaced.get();
+    let has_diagram = move || is_chosen(ClusterView::Diagram) && !is_replaced.get();
     let has_objects = move || is_chosen(ClusterView::Objects) && !is_replaced.get();
     let shows_diagram = Signal::derive(move || shows_pane.get() && has_diagram());
     let shows_objects = Signal::derive(move || shows_pane.get() && has_objects());
@@ -222,12 +211,6 @@ fn Views(
                 </Show>
             </OnceShown>
         </TabPanel>
-        <Show when=move || shows_diagram.get() && layout.is_store_open.get()>
-            <section class="side-store" aria-label="The store of etcd"><Lazy view=lazy_side_store /></section>
-        </Show>
-        <Show when=has_inside>
-            <Lazy view=lazy_insides />
-        </Show>
         <Show when=move || has_mechanism.get()>
             <Lazy view=lazy_mechanism />
         </Show>
@@ -240,6 +223,21 @@ fn Views(
         </TabPanel>
         // The editor moves itself here.
         <TabPanel tab=FILES class="inside" attr:hidden=move || !is_chosen(ClusterView::Files) />
+    }
+}
+
+/// What has the place of the views. A drawing comes as the subject, like that of a lesson.
+#[component]
+fn Closeups() -> impl IntoView {
+    let shown = WorkbenchFacet::from_context().shown;
+    let is_open = move |closeup: Closeup| move || shown.closeup.read().as_ref() == Some(&closeup);
+
+    view! {
+        <Show when=move || shown.inside.read().is_some()><Lazy view=lazy_insides /></Show>
+        <Show when=is_open(Closeup::Log)><Lazy view=lazy_log /></Show>
+        <Show when=is_open(Closeup::Yaml)><Lazy view=lazy_yaml /></Show>
+        <Show when=is_open(Closeup::Keys)><Lazy view=lazy_all_keys /></Show>
+        <Show when=is_open(Closeup::Raft)><Lazy view=lazy_raft_tables /></Show>
     }
 }
 
@@ -260,34 +258,40 @@ pub fn OnceShown(shown: Signal<bool>, children: ChildrenFn) -> impl IntoView {
 /// The world only reports on the visible view.
 fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bool>, is_replaced: Signal<bool>) {
     let world = WorkbenchFacet::from_context();
-    let (inside, spotlight) = (world.inside, world.spotlight);
+    let (inside, shown) = (world.inside, world.shown);
     let layout: Layout = expect_context();
 
-    let shows_tab = move || layout.shows(Pane::Cluster) && !is_replaced.get();
-    let shows_store = move || layout.shows(Pane::Cluster) && layout.inside.read().as_ref().is_some_and(has_store);
+    let subscription = Memo::new(move |_| {
+        let closeup = shown.closeup.get().filter(|_| layout.shows(Pane::Cluster));
+        let view =
+            Some(shown.view.get()).filter(|_| layout.shows(Pane::Cluster) && closeup.is_none() && !is_replaced.get());
+        let is_etcd = view.is_some_and(|view| view.tab() == ClusterView::Raft);
 
-    let with_store = move |objects| {
-        let shows_diagram = layout.shows(Pane::Cluster) && layout.view.get() == ClusterView::Diagram;
-        if shows_diagram && layout.is_store_open.get() {
-            Subscription::ObjectsAndKeys(objects, inside.keys_query.get())
+        let needs_raft = is_etcd && half != Some(ClusterView::Keys)
+            || closeup == Some(Closeup::Raft)
+            || view == Some(ClusterView::Diagram) && has_only_etcd.get();
+        let needs_keys = is_etcd
+            || closeup == Some(Closeup::Keys)
+            || matches!(&closeup, Some(Closeup::Inside(target)) if target.component == Component::Etcd)
+            || matches!(shown.panel.get(), Some(Panel::Store | Panel::Selection(Selection::Key(_))));
+        let names_objects = inside.figures.get() > 0 || inside.objects_query.read().selected.is_some();
+
+        let objects = if view == Some(ClusterView::Objects) || names_objects {
+            Some(inside.objects_query.get())
+        } else if view == Some(ClusterView::Diagram) {
+            Some(shown.subject.with(page::cluster::diagram_query))
         } else {
-            Subscription::Objects(objects)
-        }
-    };
+            None
+        };
 
-    let subscription = Memo::new(move |_| match layout.view.get() {
-        ClusterView::Objects if shows_tab() => Subscription::Objects(inside.objects_query.get()),
-        ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
-            Some(ClusterView::Keys) => Subscription::Keys(inside.keys_query.get()),
-            _ => Subscription::Etcd(inside.keys_query.get()),
-        },
-        ClusterView::Diagram if shows_store() => Subscription::Keys(inside.keys_query.get()),
-        ClusterView::Diagram if shows_tab() && has_only_etcd.get() => Subscription::Raft,
-        _ if inside.figures.get() > 0 || inside.objects_query.with(|query| query.selected.is_some()) => {
-            with_store(inside.objects_query.get())
+        match (needs_raft, objects, needs_keys.then(|| inside.keys_query.get())) {
+            (true, _, Some(keys)) => Subscription::Etcd(keys),
+            (true, _, None) => Subscription::Raft,
+            (_, Some(objects), Some(keys)) => Subscription::ObjectsAndKeys(objects, keys),
+            (_, Some(objects), None) => Subscription::Objects(objects),
+            (_, None, Some(keys)) => Subscription::Keys(keys),
+            (_, None, None) => Subscription::Nothing,
         }
-        ClusterView::Diagram if shows_tab() => with_store(spotlight.shown.with(page::cluster::diagram_query)),
-        _ => Subscription::Nothing,
     });
     Effect::new(move || inside.subscription.set(subscription.get()));
 }

@@ -16,7 +16,7 @@ pub fn Editor() -> impl IntoView {
     let is_in_playground = Memo::new(move |_| layout.is_playground());
     let shown = Signal::derive(move || match is_in_playground.get() {
         true => layout.shows(Pane::Notes),
-        false => layout.view.get() == ClusterView::Files && layout.shows(Pane::Cluster),
+        false => layout.shown.view.get() == ClusterView::Files && layout.shows(Pane::Cluster),
     });
 
     // The editor needs the messages about transfers.

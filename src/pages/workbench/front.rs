@@ -1,6 +1,7 @@
 //! The front page and `/etcd`: text and four buttons around the cluster and the console. The build writes their HTML
 //! (`xtask/src/build/pages/front.rs`).
 
+use crate::base::shown::ShownEvent;
 use crate::base::{
     dom, fetch,
     layout::{Breakage, ClusterView, Layout, Purpose, Stage, prerendered::Prerendered},
@@ -9,7 +10,7 @@ use crate::base::{
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
-use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest, player::Players};
+use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest};
 use leptos::{prelude::*, task::spawn_local};
 use protocol::Frame;
 use web_sys::{Element, MouseEvent};
@@ -40,7 +41,7 @@ pub fn use_front_text() -> Signal<Option<String>> {
     let is_kubernetes = Memo::new(move |_| layout.is_front() && !layout.is_etcd());
     let kubernetes_html = text("front", is_kubernetes);
     let etcd_html = text("lists/etcd", is_etcd);
-    follow_presses(layout, is_kubernetes, is_etcd);
+    follow_presses(layout);
     let has_audience = Memo::new(move |_| is_kubernetes.get() || layout.is_for(Purpose::Teach));
     WorkbenchFacet::from_context().welcome_visitors(has_audience);
 
@@ -55,16 +56,13 @@ pub fn use_front_text() -> Signal<Option<String>> {
 #[component]
 pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     let layout: Layout = expect_context();
-    let followed = WorkbenchFacet::from_context().playback.story;
-    let is_telling =
-        move || (layout.pressed.with(Option::is_some) || followed.with(Option::is_some)) && layout.is_front();
     let world = WorkbenchFacet::from_context();
     let press = move |event: MouseEvent| {
         if let Some(command) = closest(&event, ".front-try").and_then(|link| dom::query(&link, "code")) {
             world.run(command.text_content().unwrap_or_default());
         }
         if let Some(pressed) = closest(&event, BUTTONS).as_ref().and_then(breakage) {
-            layout.pressed.set(Some(pressed));
+            layout.shown.send(ShownEvent::StoryBegun(pressed));
         }
     };
 
@@ -77,12 +75,11 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     world.on_reset(move || has_output.set(false));
 
     view! {
-        <div class="front-part" class:telling=is_telling class:console-used=has_output on:click=press>
+        <div class="front-part" class:console-used=has_output on:click=press>
             {move || part(text, 0)}
             <Show when=move || layout.is_etcd()>
                 <Lazy view=lazy_choices fallback=|| () />
             </Show>
-            <div class="front-story" hidden=move || !is_telling() node_ref={Players::from_context().seat}></div>
         </div>
     }
 }
@@ -121,18 +118,19 @@ fn text(name: &'static str, is_shown: Memo<bool>) -> RwSignal<Option<String>> {
     html
 }
 
-/// Takes up an early press, marks the pressed button, and ends its story when the visitor leaves.
-fn follow_presses(layout: Layout, is_kubernetes: Memo<bool>, is_etcd: Memo<bool>) {
+/// Takes up an early press, and marks the pressed button.
+fn follow_presses(layout: Layout) {
     let stage: Stage = expect_context();
     let root = || document().document_element();
     Effect::new(move |_| {
         let Some(root) = root().filter(|_| stage.is_built()) else { return };
-        let early = breakage(&root);
-        layout.pressed.set(if is_kubernetes.get() || is_etcd.get() { early } else { None });
+        if let Some(early) = breakage(&root).filter(|_| untrack(|| layout.is_front())) {
+            layout.shown.send(ShownEvent::StoryBegun(early));
+        }
         let _ = root.remove_attribute(NAME);
     });
     Effect::new(move |_| {
-        let pressed = layout.pressed.get();
+        let pressed = layout.shown.story.get();
         for button in root().filter(|_| stage.is_built()).map(|root| dom::all(&root, BUTTONS)).unwrap_or_default() {
             dom::set(&button, "aria-current", if breakage(&button) == pressed { "true" } else { "false" });
         }
@@ -161,7 +159,7 @@ pub fn Poster() -> impl IntoView {
         world.phase.track();
         let is_its_cluster =
             !world.is_decided.get() || world.setup() == page::session::TOUR && world.entry().inputs == 0;
-        layout.has_poster() && is_its_cluster && layout.view.get() == ClusterView::Diagram
+        layout.has_poster() && is_its_cluster && layout.shown.view.get() == ClusterView::Diagram
     });
     let is_starting = move || match world.phase.get() {
         Phase::Failed { .. } => false,

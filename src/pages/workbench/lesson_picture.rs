@@ -1,39 +1,21 @@
 //! The way from the picture of a lesson to the whole cluster, and back.
 
-use crate::base::layout::Layout;
-use crate::link::world_link::{Narrator, WorkbenchFacet};
+use crate::base::layout::ClusterView;
+use crate::base::shown::ShownEvent;
+use crate::link::world_link::WorkbenchFacet;
 use leptos::prelude::*;
-use lesson::spotlight::View;
 
 #[component]
 pub fn PictureSwitch() -> impl IntoView {
-    let spotlight = WorkbenchFacet::from_context().spotlight;
-    let layout: Layout = expect_context();
+    let shown = WorkbenchFacet::from_context().shown;
 
-    Effect::new(move || {
-        layout.view.track();
-        layout.inside.track();
-        spotlight.is_covered.set(spotlight.chosen.read().view.as_ref().is_some_and(|view| !layout.is_showing(view)));
-    });
-
-    // A story and an inside have their own ways back.
+    // A player and a closeup have their own ways back.
     let is_offered = move || {
-        spotlight.view_of_lesson().is_some()
-            && spotlight.narrator.get() < Some(Narrator::Drawing)
-            && layout.inside.read().is_none()
+        shown.with(|it| it.has_excerpt() && it.story().is_none() && it.followed().is_none() && it.closeup().is_none())
     };
-    let is_away = move || spotlight.cast.read().is_none();
-    let switch = move |_| match spotlight.view_of_lesson().filter(|_| is_away()) {
-        Some(view) => {
-            spotlight.set(Narrator::Tip, None);
-            spotlight.shows_all.set(false);
-            layout.show(&view);
-        }
-        None => {
-            spotlight.shows_all.set(true);
-            layout.show(&View::Diagram);
-        }
-    };
+    let is_away = move || shown.cast.read().is_none();
+    let switch =
+        move |_| shown.send(if is_away() { ShownEvent::Resumed } else { ShownEvent::ViewChosen(ClusterView::Diagram) });
 
     view! {
         <Show when=is_offered>

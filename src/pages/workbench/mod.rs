@@ -3,16 +3,17 @@
 mod cluster;
 mod editor;
 mod front;
-mod inside;
 mod lesson_picture;
+mod panel;
 mod room;
 mod separator;
 mod side_store;
 mod status;
 
+use crate::base::shown::Panel;
 use crate::base::{
     dom,
-    layout::{Layout, Pane, PaneTabs, Piece, Purpose, Stage},
+    layout::{Layout, Pane, PaneTabs, PanelPlace, Piece, Purpose, Stage},
     lazy::{InBackground, Lazy},
     router::{MAIN, Router},
 };
@@ -32,8 +33,7 @@ use crate::views::{
     files::{Hub, lazy_transfers},
     hooks::in_next_frame,
     lending::{LentPanes, LentSlot},
-    panel::Panel,
-    player::Players,
+    panel::PanelSlot,
     task_bar::{TaskPlace, TaskSlot},
     timeline::Timeline,
 };
@@ -41,7 +41,8 @@ use cluster::ClusterPane;
 use editor::Editor;
 use front::{FrontHead, FrontTail};
 use leptos::prelude::*;
-use page::separator::Axis;
+use page::{separator::Axis, shown::Shown};
+use panel::PanelHere;
 use separator::{Separator, share};
 
 #[component]
@@ -51,6 +52,7 @@ pub fn Workbench() -> impl IntoView {
     // Views in different panes share these.
     Surface::provide();
     Hub::provide();
+    provide_context(PanelSlot::default());
     provide_context(NoteDiscretion::default());
     provide_context(OpenSteps::default());
     provide_context(Explanations::default());
@@ -79,7 +81,9 @@ pub fn Workbench() -> impl IntoView {
             class:wide=move || layout.is_wide()
             class:playground=move || layout.is_playground()
             class:without-cluster=is_about_another_cluster
-            class:inspects=move || world.selected.with(Option::is_some)
+            class:has-panel=move || world.shown.panel.with(Option::is_some)
+            class:telling=move || world.shown.panel.get() == Some(Panel::Story)
+            class:has-reserve=move || layout.place_of_panel() == Some(PanelPlace::Reserved)
             class:split=is_split
             class:teach=teaches
             class:practice=move || layout.is_for(Purpose::Practice)
@@ -88,7 +92,7 @@ pub fn Workbench() -> impl IntoView {
             class:has-task=layout.has_task
             class:lesson=move || layout.is_lesson()
             class:answering=move || layout.is_answering()
-            class:no-tabs=move || layout.hides(|tools| tools.tabs) && !world.spotlight.shows_all.get()
+            class:no-tabs=move || layout.hides(|tools| tools.tabs) && !world.shown.with(Shown::is_whole)
             class:no-timeline=move || layout.hides(|tools| tools.timeline)
             class:no-terminals=move || layout.hides(|tools| tools.terminals)
             class:more-below=move || layout.has_more_below()
@@ -106,12 +110,12 @@ pub fn Workbench() -> impl IntoView {
                 </h1>
             </Show>
             <FrontHead text=front_text />
-            <Panel />
+            <PanelHere place=PanelPlace::Front />
             <PaneFrame pane=Pane::Notes>
                 <NoticePlace is_here=is_split.into() />
                 <Piece><NotesPane component_of /></Piece>
                 <Piece><Editor /></Piece>
-                <Panel beside=Pane::Notes />
+                <PanelHere place=PanelPlace::BelowText />
             </PaneFrame>
             <div class="separator-slot" hidden=move || !is_split.get()>
                 <Separator axis=Axis::Across label="Width of the notes" controls=Pane::Notes />
@@ -128,7 +132,6 @@ fn follow_address() {
     let router: Router = expect_context();
     let layout: Layout = expect_context();
     let stage: Stage = expect_context();
-    let world = WorkbenchFacet::from_context();
 
     // The link that skips to the console works in any pane.
     Effect::new(move || {
@@ -137,21 +140,15 @@ fn follow_address() {
             in_next_frame(|| dom::focus(PROMPT));
         }
     });
-
-    // The panel belongs to the page on which it was opened.
-    Effect::watch(move || router.route.track(), move |_, _, _| world.selected.set(None), false);
 }
 
 /// The cluster above the console.
 #[component]
 fn Column() -> impl IntoView {
     let layout: Layout = expect_context();
-    let world = WorkbenchFacet::from_context();
     let has_panes = move || layout.shows(Pane::Cluster) || layout.shows(Pane::Console);
     let shows_both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
-    let player_seat = Players::from_context().console_seat;
     let has_no_picture = cluster::use_has_no_picture();
-    let is_replaying = move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some);
 
     view! {
         <div class="column" hidden=move || !has_panes()>
@@ -165,22 +162,22 @@ fn Column() -> impl IntoView {
                     "✕"
                 </button>
             </Show>
-            <PaneFrame pane=Pane::Cluster class:no-picture=has_no_picture class:replaying=is_replaying class:alone=move || !shows_both()>
+            <PaneFrame pane=Pane::Cluster class:no-picture=has_no_picture class:alone=move || !shows_both()>
                 <Piece><ClusterPane /></Piece>
             </PaneFrame>
             <div class="separator-slot" hidden=move || !shows_both() || layout.is_for(Purpose::Teach)>
                 <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster />
             </div>
             <TaskSlot />
+            <PanelHere place=PanelPlace::Reserved />
             <PaneFrame pane=Pane::Console>
                 <Show when=move || layout.is_for(Purpose::Teach)>
                     <Lazy view=lazy_story_buttons fallback=|| () />
                 </Show>
+                <PanelHere place=PanelPlace::WithConsole />
                 <Piece>
                     <Console><InBackground view=lazy_transfers /></Console>
                 </Piece>
-                <div class="player-seat" node_ref=player_seat></div>
-                <Panel beside=Pane::Console />
                 <Show when=move || layout.is_practice()>
                     <Timeline />
                 </Show>

@@ -27,7 +27,7 @@ pub fn follow(layout: Layout) {
     });
 
     Effect::new(move |_| {
-        if layout.pressed.get().is_some() {
+        if layout.shown.story.get().is_some() {
             layout.report(Event::ClusterUsed);
         }
     });

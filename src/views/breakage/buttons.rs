@@ -1,5 +1,6 @@
 //! The buttons above the console in the layout for teaching: the stories, the visitors, and Present.
 
+use crate::base::shown::ShownEvent;
 use crate::base::{
     layout::{Breakage, Layout},
     lazy::{LazyView, wasm_split},
@@ -32,8 +33,8 @@ fn StoryButtons() -> impl IntoView {
                 type="button"
                 class="button"
                 data-break=name
-                aria-current=move || (layout.pressed.get() == Some(story)).to_string()
-                on:click=move |_| layout.pressed.set(Some(story))
+                aria-current=move || (layout.shown.story.get() == Some(story)).to_string()
+                on:click=move |_| layout.shown.send(ShownEvent::StoryBegun(story))
             >
                 {story.title()}
             </button>

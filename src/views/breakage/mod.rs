@@ -7,12 +7,12 @@ mod why;
 
 pub(crate) use buttons::lazy_story_buttons;
 
+use crate::base::shown::{Closeup, Panel, ShownEvent};
 use crate::base::{
     dom,
     flow::FlowLink,
     layout::{Breakage, Layout, Purpose},
     lazy::{LazyView, wasm_split},
-    router::Router,
 };
 use crate::link::{
     session::TOUR,
@@ -38,12 +38,11 @@ pub(crate) fn lazy_story() -> LazyView {
 fn Story() -> impl IntoView {
     let world = BreakageFacet::from_context();
     let layout: Layout = expect_context();
-    let router: Router = expect_context();
     let card = RwSignal::new(Card::default());
     let report = timeline::report(world.history);
 
     // While the story closes, no button is pressed.
-    let breakage = Memo::new(move |last| layout.pressed.get().or(last.copied()).unwrap_or(Breakage::KillPod));
+    let breakage = Memo::new(move |last| layout.shown.story.get().or(last.copied()).unwrap_or(Breakage::KillPod));
     let player = PlayerLink::new(Memo::new(move |_| {
         let card = card.read();
         if world.playback.is_presented.get() {
@@ -63,8 +62,7 @@ fn Story() -> impl IntoView {
         card.set(Card { repair, ..Card::default() });
         player.restart();
         world.look_at(None);
-        layout.show_picture();
-        layout.inside.set(None);
+        world.shown.send(ShownEvent::Stepped);
 
         let alive = running.with_untracked(Arc::downgrade);
         wasm_bindgen_futures::spawn_local(async move {
@@ -74,8 +72,9 @@ fn Story() -> impl IntoView {
         });
     };
     let repair_first = StoredValue::new(None);
+    let begun = Memo::new(move |_| world.shown.with(|shown| Some((shown.story()?, shown.stories_begun()))));
     Effect::new(move |_| {
-        if let Some(breakage) = layout.pressed.get() {
+        if let Some((breakage, _)) = begun.get() {
             untrack(|| world.leave_story());
             start(Some(breakage), repair_first.write_value().take());
             // A frame must not take the focus from the page around it.
@@ -93,13 +92,13 @@ fn Story() -> impl IntoView {
 
     let close = move || {
         if player.has_focus() {
-            dom::focus_first(".diagram [tabindex='0']");
-            dom::focus_first("[data-break][aria-current='true']");
+            for selector in [".diagram [tabindex='0']", "[data-break][aria-current='true']"] {
+                document().query_selector(selector).iter().flatten().for_each(dom::focus_in_place);
+            }
         }
         set_presented(world.playback, false);
-        layout.pressed.set(None);
+        layout.shown.send(ShownEvent::StoryEnded);
     };
-    Effect::watch(move || router.route.get(), move |_, _, _| close(), false);
     Effect::new(move |_| {
         let is_ready = world.phase.get() == Phase::Ready;
         if card.with(|card| card.ending == Ending::Closed || card.has_world && !is_ready) {
@@ -137,12 +136,12 @@ fn Story() -> impl IntoView {
     let asked = RwSignal::new(None);
     let on_choice = Callback::new(move |choice| match choice {
         Choice::AskWhy(subject) => asked.set(Some(subject)),
-        Choice::LookInside(target) => layout.inside.set(Some(target)),
+        Choice::LookInside(target) => layout.shown.open(Closeup::Inside(target)),
         Choice::End if repair.read_untracked().is_some() => start(None, repair.get_untracked()),
         Choice::End | Choice::Cancel => close(),
         Choice::RepairAndRetry(repair) => {
             repair_first.set_value(Some(repair));
-            layout.pressed.notify();
+            layout.shown.send(ShownEvent::StoryBegun(breakage.get_untracked()));
         }
         Choice::RetryElsewhere => {
             card.set(Card::default());
@@ -151,15 +150,15 @@ fn Story() -> impl IntoView {
             } else {
                 world.start_fresh(TOUR);
             }
-            layout.pressed.notify();
+            layout.shown.send(ShownEvent::StoryBegun(breakage.get_untracked()));
         }
     });
     let is_at_end = player.select(Player::is_at_end);
 
     view! {
         // A followed command has the player meanwhile.
-        <Show when=move || world.playback.story.with(Option::is_none)>
-            <Seat>
+        <Show when=move || world.shown.followed.with(Option::is_none)>
+            <Seat panel=Panel::Story>
                 <PlayerBar player on_close=close>
                     <Show when=move || is_at_end.get()>
                         <Choices card=card.read_only() breakage repair on_choice />
@@ -184,10 +183,9 @@ fn report_beginning(card: RwSignal<Card>) {
 /// Makes the views show the moment and the subject of the visible caption, until you do something else with them.
 fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
     let world = BreakageFacet::from_context();
-    let layout: Layout = expect_context();
     let (playback, looked_at) = (world.playback, world.history.looked_at);
 
-    let is_followed = Memo::new(move |_| playback.story.with(Option::is_some));
+    let is_followed = Memo::new(move |_| world.shown.followed.with(Option::is_some));
     let moment = Memo::new(move |_| (player.at.get(), player.flow().with(|player| card.read().moment(player))));
     let spotlight = Memo::new(move |_| card.read().captions.get(player.at.get()).map(Caption::spotlight));
 
@@ -203,10 +201,10 @@ fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
     });
     Effect::new(move || {
         if !is_followed.get() {
-            world.spotlight.set(Narrator::Player, player.at.with(|_| spotlight.get()));
+            world.shown.narrate(Narrator::Player, player.at.with(|_| spotlight.get()));
         }
     });
-    Effect::watch(move || player.at.get(), move |_, _, _| layout.inside.set(None), false);
+    Effect::watch(move || player.at.get(), move |_, _, _| world.shown.send(ShownEvent::Stepped), false);
 
     Effect::new(move || match (looked_at.get(), playback.held_at.get_untracked()) {
         // The caption follows the timeline.
@@ -217,7 +215,7 @@ fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
         (None, Some(_)) => {
             playback.held_at.set(None);
             if !is_followed.get_untracked() {
-                world.spotlight.set(Narrator::Player, None);
+                world.shown.narrate(Narrator::Player, None);
             }
         }
         _ => {}
@@ -229,7 +227,7 @@ fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
         if player.peek(Player::is_waiting) {
             return;
         }
-        world.spotlight.set(Narrator::Player, None);
+        world.shown.narrate(Narrator::Player, None);
         if !world.clock.get_untracked().playing {
             world.clock(ClockControl::Play);
         }
@@ -239,9 +237,6 @@ fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
     on_cleanup(move || {
         if playback.held_at.get_untracked().is_some() {
             world.look_at(None);
-        }
-        if playback.story.with_untracked(Option::is_none) {
-            world.spotlight.set(Narrator::Player, None);
         }
         playback.held_at.set(None);
     });

@@ -23,10 +23,10 @@ use crate::base::{
     screen_output::ScreenOutput,
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
-use crate::views::console::waterfall::WaterfallPane;
 pub(crate) use help::{Explanations, lazy_explanation};
 pub use input::ID as PROMPT;
 use page::console::screen::Document;
+pub(crate) use waterfall::lazy_messages;
 
 use input::InputLine;
 use key_row::KeyRow;
@@ -272,7 +272,6 @@ pub fn Console(
                     "Clear"
                 </button>
             </div>
-            <Piece><WaterfallPane /></Piece>
             {children()}
             <div class="flows" node_ref=flows on:click=click>
                 <InBackground view=split::lazy_split />

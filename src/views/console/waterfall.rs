@@ -1,15 +1,13 @@
 //! Follow the request: the effects of one command, as a tree with times.
 
-use crate::base::escape::close_on_escape;
 use crate::base::{
     component::{Family, title},
-    dom,
     layout::{Layout, Pane},
-    lazy::{Lazy, LazyView, wasm_split},
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::{Followed, WaterfallFacet};
-use crate::views::hooks::after;
-use leptos::{either::Either, html, prelude::*};
+use crate::views::panel::PanelFrame;
+use leptos::{either::Either, prelude::*};
 use page::time::duration;
 use picture::waterfall::{Row, rows};
 use protocol::{Waterfall, WaterfallSpan};
@@ -17,38 +15,24 @@ use protocol::{Waterfall, WaterfallSpan};
 /// The number of rows drawn before the reader requests more.
 const FIRST: usize = 120;
 
+#[wasm_split(views, fallible)]
+pub(crate) fn lazy_messages() -> LazyView {
+    Ok(ViewFn::from(Messages))
+}
+
 #[component]
-pub fn WaterfallPane() -> impl IntoView {
+fn Messages() -> impl IntoView {
     let world = WaterfallFacet::from_context();
-    let close = move || {
-        world.followed.set(Followed::Nothing);
-        world.highlighted.set(Vec::new());
-        dom::focus("console-input");
-    };
+    on_cleanup(move || world.highlighted.set(Vec::new()));
+
     let command = move || match &*world.followed.read() {
         Followed::Asked(text) => text.clone(),
         Followed::Found(waterfall) => waterfall.text.clone(),
         Followed::Nothing | Followed::Forgotten => "a command".to_owned(),
     };
-    let is_open = move || *world.followed.read() != Followed::Nothing;
-
-    let back = NodeRef::<html::Button>::new();
-    Effect::new(move || {
-        if !is_open() {
-            return;
-        }
-        close_on_escape(close);
-        after(0, move || {
-            // The view covers the button that was pressed.
-            back.get_untracked().iter().for_each(|back| dom::focus_element(back));
-            // On the front page, the console may have grown beyond the window.
-            document().get_element_by_id(Pane::Console.id()).inspect(dom::keep_in_sight);
-        });
-    });
-
     let remark = |words: &'static str| Either::Right(view! { <p class="quiet" role="status">{words}</p> });
     let content = move || match world.followed.get() {
-        Followed::Found(waterfall) => Either::Left(view! { <Lazy view=move || lazy_tree(waterfall.clone()) /> }),
+        Followed::Found(waterfall) => Either::Left(view! { <Tree waterfall /> }),
         Followed::Forgotten => {
             remark("Only the messages of the latest commands are kept. Run this one again to follow it.")
         }
@@ -56,23 +40,10 @@ pub fn WaterfallPane() -> impl IntoView {
     };
 
     view! {
-        <Show when=is_open>
-            <section class="waterfall" aria-label=move || format!("Trace of {}", command())>
-                <div class="waterfall-head">
-                    <h3>"Messages caused by " <code>{command}</code></h3>
-                    <button type="button" class="button small" node_ref=back on:click=move |_| close()>
-                        "Back to the output"
-                    </button>
-                </div>
-                {content}
-            </section>
-        </Show>
+        <PanelFrame title="Messages" state=Signal::derive(move || format!("of {}", command())) family=Family::Learner>
+            <div class="waterfall">{content}</div>
+        </PanelFrame>
     }
-}
-
-#[wasm_split(views, fallible)]
-pub(crate) fn lazy_tree(waterfall: Waterfall) -> LazyView {
-    Ok(ViewFn::from(move || view! { <Tree waterfall=waterfall.clone() /> }))
 }
 
 #[component]
@@ -124,7 +95,7 @@ fn Tree(waterfall: Waterfall) -> impl IntoView {
         world.replay(command);
     };
     view! {
-        <div class="waterfall-scroll" tabindex="0" role="group" aria-label="Steps">
+        <div>
             <button type="button" class="button small" on:click=replay>"▶ Follow it in the picture"</button>
             <table>
                 <caption>

@@ -2,6 +2,7 @@
 //! decide how.
 
 use super::draw::Drawing;
+use crate::base::shown::Panel;
 use crate::base::{dom, layout::Layout};
 use crate::link::world_link::{DiagramFacet, Known, Narrator};
 use leptos::prelude::*;
@@ -19,7 +20,6 @@ pub const PADDING: f32 = 4.0;
 #[derive(Clone, Copy)]
 pub struct Operator {
     world: DiagramFacet,
-    layout: Layout,
     /// The piece of a long diagram to which it has scrolled last.
     shot: StoredValue<Option<Rect>>,
     /// What the diagram shows of the subject; `None` if it has drawn none of it.
@@ -34,8 +34,8 @@ struct Placement {
 }
 
 impl Operator {
-    pub fn new(world: DiagramFacet, layout: Layout) -> Self {
-        Self { world, layout, shot: StoredValue::new(None), description: RwSignal::new(None) }
+    pub fn new(world: DiagramFacet) -> Self {
+        Self { world, shot: StoredValue::new(None), description: RwSignal::new(None) }
     }
 
     /// Has the next drawing scroll to its subject again.
@@ -43,26 +43,26 @@ impl Operator {
         self.shot.set_value(None);
     }
 
-    /// The member that your latest command has called, while the store is open beside the diagram.
+    /// The member that your latest command has called, while the panel has the store.
     pub fn called_member(self) -> Option<Part> {
         let call = self.world.inside.direct_call.get()?;
-        self.layout.is_store_open.get().then_some(Part::Member(call.member))
+        (self.world.shown.panel.get() == Some(Panel::Store)).then_some(Part::Member(call.member))
     }
 
     /// The subject of the diagram. Not reactive.
     pub fn spotlight(self) -> Spotlight {
         match untrack(|| self.called_member()) {
-            Some(member) if !self.world.spotlight.shows_all.get_untracked() => {
-                let cast = self.world.spotlight.cast.get_untracked();
+            Some(member) => {
+                let cast = self.world.shown.cast.get_untracked();
                 Spotlight { acting: Some(member), cast, ..Spotlight::on([Part::Learner]) }
             }
-            _ => self.world.spotlight.shown.get_untracked(),
+            _ => self.world.shown.subject.get_untracked(),
         }
     }
 
     /// Whether the diagram shows a step of a story. Not reactive.
     pub fn is_step(self) -> bool {
-        self.world.spotlight.narrator.get_untracked() == Some(Narrator::Player)
+        self.world.shown.narrator.get_untracked() == Some(Narrator::Player)
     }
 
     /// Marks the parts of a drawing that has changed, and keeps its subject in view.
@@ -74,7 +74,7 @@ impl Operator {
         }
 
         let at = placement(drawing)?;
-        let lighting = light(drawing, &spotlight, known, at, self.world.spotlight.narrator.get_untracked());
+        let lighting = light(drawing, &spotlight, known, at, self.world.shown.narrator.get_untracked());
         let description = (!lighting.found.is_empty()).then(|| describe(&lighting.found));
         if self.description.get_untracked() != description {
             self.description.set(description);

@@ -2,8 +2,7 @@
 //! The crate `picture` decides what it looks like.
 
 mod announce;
-mod arrow_card;
-mod callout;
+mod arrow_panel;
 mod camera;
 mod draw;
 mod keys;
@@ -17,6 +16,7 @@ mod tools;
 
 use picture::{kinds, labels, layers, layout, pods, routes, schedule, shapes, state};
 
+pub(crate) use arrow_panel::lazy_arrow_panel;
 pub use camera::emphasize;
 pub use kinds::mark;
 pub use surface::Surface;

@@ -34,6 +34,7 @@ pub struct Stage {
     pub unfolded: RwSignal<Vec<Fold>>,
     /// The part under the pointer, or with the keyboard's focus.
     pub pointed: RwSignal<Option<Part>>,
+    pub has_arrows: RwSignal<bool>,
     shown: Rc<RefCell<Scene>>,
     planner: Rc<RefCell<Option<Planner>>>,
     /// The objects of the latest scene that was drawn, as they arrived and decoded.
@@ -55,11 +56,12 @@ impl Stage {
         Self {
             drawing: Rc::default(),
             packets: Packets::default(),
-            operator: Operator::new(world, layout),
+            operator: Operator::new(world),
             world,
             layout,
             unfolded,
             pointed: RwSignal::default(),
+            has_arrows: RwSignal::default(),
             shown: Rc::default(),
             planner: Rc::default(),
             objects: Rc::default(),
@@ -139,7 +141,7 @@ impl Stage {
         if !is_complete {
             self.redraw();
         }
-        let (selected, highlighted) = (world.selected.get_untracked(), world.highlighted.get_untracked());
+        let (selected, highlighted) = (world.shown.part.get_untracked(), world.highlighted.get_untracked());
         let marks = Marks { selected, highlighted, pointed: self.pointed.get_untracked() };
         // Without any marks, new pods need none.
         let is_plain = marks == Marks::default();
@@ -149,6 +151,8 @@ impl Stage {
             self.marked.replace(is_complete.then(|| (marks, scene.known.clone())));
         }
         self.operator.follow(drawing, &scene.known);
+        let has_arrows = !drawing.picture.edges.is_empty();
+        self.has_arrows.maybe_update(|before| std::mem::replace(before, has_arrows) != has_arrows);
         keys::keep_a_stop(&drawing.root);
         self.play_etcd_request(drawing);
     }
@@ -179,7 +183,7 @@ impl Stage {
         self.drawing.replace(picture.and_then(|picture| Drawing::build(root, packets, picture)));
 
         // A pod that has the focus, or gets it back from its panel, cannot wait for a later frame.
-        let is_in_use = focused.is_some() || self.world.selected.with_untracked(Option::is_some);
+        let is_in_use = focused.is_some() || self.world.shown.part.with_untracked(Option::is_some);
         while is_in_use && !self.paint() {}
 
         self.draw();
@@ -191,7 +195,7 @@ impl Stage {
     /// Shows a scene as soon as all current messages have arrived.
     pub fn follow(&self, scene: Scene) {
         // The captions of a story do not wait for the messages, so its picture must not either.
-        let is_told = self.layout.pressed.with_untracked(Option::is_some);
+        let is_told = self.layout.shown.story.with_untracked(Option::is_some);
         let due = dom::now() + if is_told { 0.0 } else { self.packets.lag() };
         self.backlog.borrow_mut().add(scene, self.world.clock.get_untracked().now, due);
         self.wait();
@@ -226,7 +230,7 @@ impl Stage {
         // A slow clock shows everything.
         let is_busy = frame.playing && frame.speed > protocol::SLOW;
         if !is_busy || is_worth_playing(frame, &self.shown.borrow(), self.operator.called_member().is_some()) {
-            let is_told = self.layout.pressed.with_untracked(Option::is_some);
+            let is_told = self.layout.shown.story.with_untracked(Option::is_some);
             let is_omitted = |message: &WireMessage| is_told && is_in_vain(message, &self.shown.borrow());
             let messages = with_losses(&frame.wire, &self.shown.borrow());
             self.packets.add_sampled(&drawing.picture, &drawing.packets, &messages, is_busy, is_omitted);

@@ -15,7 +15,7 @@ pub struct Surface {
 }
 
 impl Surface {
-    /// Provides the context to the diagram, and to all views that put a bubble on it.
+    /// Provides the context to the diagram, and to the panel of its arrows.
     pub fn provide() {
         provide_context(Self { frame: NodeRef::new(), drawing: StoredValue::new_local(Weak::new()) });
     }

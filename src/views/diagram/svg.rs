@@ -1,15 +1,15 @@
 //! The diagram's SVG element: lays out the cluster, keeps the picture up to date, and handles clicks and keys.
 
 use super::{
-    Surface, announce::Workloads, arrow_card::lazy_arrow_card, camera::PADDING, keys, layout::Point, scene::Stage,
-    state::role_word, tools::Tools,
+    Surface, announce::Workloads, camera::PADDING, keys, layout::Point, scene::Stage, state::role_word, tools::Tools,
 };
+use crate::base::shown::ShownEvent;
 use crate::base::{
     dom,
     layout::Layout,
-    lazy::{Lazy, LazyView, wasm_split},
+    lazy::{LazyView, wasm_split},
 };
-use crate::link::world_link::{DiagramFacet, Scene};
+use crate::link::world_link::DiagramFacet;
 use crate::views::hooks::{closest, in_next_frame};
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
@@ -36,18 +36,14 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let motion = Root::new();
     let size = room_around(surface.frame);
     let unfolded = RwSignal::new(Vec::new());
-    // The index of the arrow that is explained.
-    let arrow = RwSignal::new(None);
-    let explains = Memo::new(move |_| arrow.with(Option::is_some));
 
     let stage = Stage::new(world, layout, unfolded);
-    let pointed = stage.pointed;
+    let (pointed, has_arrows) = (stage.pointed, stage.has_arrows);
     let operator = stage.operator;
     surface.drawing.set_value(Rc::downgrade(&stage.drawing));
     lay_out(world, (root, motion), size, stage.clone());
     follow_cluster(world, &stage);
     follow_traffic(world, &stage);
-    keep_selection_in_sight(world, root);
 
     let stage = StoredValue::new_local(stage);
     on_cleanup(move || _ = stage.try_with_value(Stage::end));
@@ -58,10 +54,10 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
             stage.packets.clear();
         }
         operator.forget();
-        world.spotlight.shown.track();
-        world.spotlight.narrator.track();
+        world.shown.subject.track();
+        world.shown.narrator.track();
         world.inside.direct_call.track();
-        layout.is_store_open.track();
+        world.shown.panel.track();
         stage.redraw();
     });
     world.on_frame(move |frame: &Frame| {
@@ -97,7 +93,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
         }
     };
     Effect::new(move || {
-        world.spotlight.shown.track();
+        world.shown.subject.track();
         world.playback.shot.track();
         if operator.is_step() {
             point_at(None);
@@ -115,12 +111,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
 
     let press = move |event: &Event| {
         let Some(control) = control_of(event) else { return };
-        let scene = Scene { members: world.members.get_untracked(), known: world.kubernetes.get_untracked() };
-        let is_replaying = world.playback.story.with_untracked(Option::is_some);
-        let is_needed = is_replaying
-            || world.spotlight.cast.with_untracked(|cast| cast.as_ref().is_some_and(|it| !it.targets.is_empty()));
-
-        match control.press(&scene, world.selected.get_untracked().as_ref(), is_needed) {
+        match control.press(&world.kubernetes.get_untracked()) {
             press::Effect::Switch(node, fault) => {
                 world.end_story();
                 world.fault(&node, fault);
@@ -129,17 +120,10 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 Some(at) => drop(all.remove(at)),
                 None => all.push(fold),
             }),
-            press::Effect::OpenInside(target) if layout.explains_parts() => layout.picked.set(Some(target)),
-            press::Effect::OpenInside(target) => layout.open_inside_from(target, &event_target(event)),
-            press::Effect::Select(part) => world.selected.set(part),
-            press::Effect::Explain => {
-                let target: Element = event_target(event);
-                arrow.set(surface.arrows().iter().position(|(_, arrow)| arrow.contains(Some(&target))));
-            }
+            press::Effect::Select(selection) => world.shown.send(ShownEvent::Clicked(selection)),
         }
     };
     let click = move |event: MouseEvent| {
-        arrow.set(None);
         // The learner now wants to see the whole cluster react.
         point_at(None);
         press(&event);
@@ -183,13 +167,8 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
             </div>
         </div>
         <p id="diagram-subject" hidden>{move || operator.description.get().map(|it| format!("Subject: {it}"))}</p>
-        <Tools picture=root arrow />
-        <div class="arrow-loading">
-            <Show when=move || explains.get()>
-                <Lazy view=move || lazy_arrow_card(arrow) />
-            </Show>
-        </div>
-        <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
+        <Tools picture=root has_arrows />
+        <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter selects one."</p>
         <Workloads />
     }
 }
@@ -205,7 +184,7 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
         let is_essay = world.prepared_for().is_some_and(|name| name == lesson::site::ESSAY);
         let beginning = Beginning { nodes: world.nodes()?, member_count: world.members_at_first(), is_essay };
         let ground = Ground::new(size, beginning, &world.members.read(), &world.kubernetes.read());
-        Some(Ground { cast: world.spotlight.cast.get(), ..ground })
+        Some(Ground { cast: world.shown.cast.get(), ..ground })
     });
     Effect::new(move |_| {
         if let (Some(root), Some(motion), Some(ground)) = (root.get(), motion.get(), ground.get()) {
@@ -223,9 +202,9 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
     Effect::new(move |_| {
         marked.unfolded.track();
         marked.pointed.track();
-        world.selected.track();
+        world.shown.part.track();
         world.highlighted.track();
-        world.spotlight.shown.track();
+        world.shown.subject.track();
         marked.redraw();
     });
     let powers = Memo::new(move |_| {
@@ -288,20 +267,6 @@ fn follow_traffic(world: DiagramFacet, stage: &Stage) {
     });
 }
 
-/// An open panel takes space; its component stays visible.
-fn keep_selection_in_sight(world: DiagramFacet, root: Root) {
-    Effect::new(move |_| {
-        let Some(name) = world.selected.get() else { return };
-        in_next_frame(move || {
-            let group =
-                root.get_untracked().and_then(|root| dom::query(&root, &format!("[data-component=\"{name}\"]")));
-            if let Some(group) = group {
-                dom::keep_in_sight(&group);
-            }
-        });
-    });
-}
-
 /// The inner size of the container around the diagram's frame; `None` while that is hidden.
 fn room_around(frame: NodeRef<html::Div>) -> RwSignal<Option<Point>> {
     let size = RwSignal::new(None);
@@ -310,11 +275,7 @@ fn room_around(frame: NodeRef<html::Div>) -> RwSignal<Option<Point>> {
         let Some(room) = frame.get().and_then(|frame| frame.parent_element()) else { return };
         use_resize_observer(room.clone(), move |_, _| {
             // Rounding to several pixels avoids a new layout for each step of the separator.
-            // The height includes a panel below the diagram, so that opening one does not change the layout.
-            let height_of = |selector| room.closest(selector).ok().flatten().map_or(0, |it| it.client_height());
-            let margin = height_of(".stage-picture") - room.client_height();
-            let height = height_of(".stage") - margin;
-            let [width, height] = [room.client_width(), height].map(|length| (length / 4 * 4) as f32);
+            let [width, height] = [room.client_width(), room.client_height()].map(|length| (length / 4 * 4) as f32);
 
             let fitting = (width > 0.0 && height > 0.0).then_some((width - 2.0 * PADDING, height - 2.0 * PADDING));
             if size.get_untracked() != fitting {

@@ -1,25 +1,31 @@
 //! The buttons in the corner of the diagram: its arrows, its legend, and saving it as an image.
 
-use super::kinds;
+use super::{Surface, kinds};
 use crate::base::escape::close_on_escape;
+use crate::base::shown::{Selection, ShownEvent};
 use crate::link::world_link::DiagramFacet;
 use crate::views::player::SaveMenu;
 use leptos::prelude::*;
 use protocol::WireKind;
 
-/// The id of the button that explains the arrows.
-pub const ARROWS: &str = "diagram-arrows";
-
 #[component]
-pub fn Tools(picture: NodeRef<leptos::svg::Svg>, arrow: RwSignal<Option<usize>>) -> impl IntoView {
+pub fn Tools(picture: NodeRef<leptos::svg::Svg>, has_arrows: RwSignal<bool>) -> impl IntoView {
+    let shown = DiagramFacet::from_context().shown;
+    let surface: Surface = expect_context();
+    let explain = move |_| {
+        if let Some((first, _)) = surface.arrows().into_iter().next() {
+            shown.send(ShownEvent::Clicked(Selection::Arrow(first)));
+        }
+    };
+
     view! {
         <div class="diagram-tools">
             <button
                 type="button"
-                id=ARROWS
                 aria-label="Explain the arrows"
                 title="Explain the arrows"
-                on:click=move |_| arrow.update(|arrow| *arrow = arrow.xor(Some(0)))
+                hidden=move || !has_arrows.get()
+                on:click=explain
             >
                 {icon("M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3")}
             </button>

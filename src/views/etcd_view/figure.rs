@@ -21,8 +21,8 @@ pub(super) fn EtcdFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView
     let world = EtcdFacet::from_context();
     let layout: Layout = expect_context();
     // The messages that you follow run between the members.
-    let is_following = move || world.playback.story.read().is_some();
-    let has_store = move || layout.view.get() == ClusterView::Keys && !is_following();
+    let is_following = move || world.shown.followed.read().is_some();
+    let has_store = move || layout.shown.view.get() == ClusterView::Keys && !is_following();
 
     view! {
         <div class="etcd-figure" class:is-following=is_following>
@@ -61,7 +61,7 @@ fn StoreFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
     let painted = use_painter(label, move || Some(figure::label(report.read().as_ref()?, &query.read().prefix)));
     let select = move |event: MouseEvent| {
         if let Some(member) = painted.pressed(&event) {
-            world.selected.set(Some(member));
+            world.shown.select(member);
         }
     };
     let settings = move || if let Topic::Settings(chain) = topic.get() { Some(chain) } else { None };

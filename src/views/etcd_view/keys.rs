@@ -15,17 +15,19 @@ use web_sys::{Element, MouseEvent};
 /// How often the time of a lease is drawn, in microseconds of world time.
 const LEASE_STEP: u64 = SECOND / 4;
 
+/// How much of the store a picture has.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub enum Extent {
+    /// Only what the last command was about.
+    Brief,
+    #[default]
+    AroundCommand,
+    AllKeys,
+}
+
 /// The store of the open cluster. The world has to report on `keys_query` while it is `shown`.
 #[component]
-pub fn LiveStore(
-    shown: Signal<bool>,
-    /// Whether to leave out what the last command was not about.
-    #[prop(optional)]
-    is_brief: bool,
-    /// More buttons beside the title.
-    #[prop(optional)]
-    children: Option<Children>,
-) -> impl IntoView {
+pub fn LiveStore(shown: Signal<bool>, #[prop(optional)] extent: Extent) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let query = world.inside.keys_query;
     let report = Memo::new(move |_| world.inside.keys.read().open());
@@ -34,7 +36,11 @@ pub fn LiveStore(
     let now = use_lease_time(keys, shown);
     let restore = super::restore::use_restore();
     let scene = Memo::new(move |_| match &*report.read() {
-        Some(view) if is_brief => Scene::new(view, &query.read().prefix, now.get()).without_bystanders(),
+        Some(view) if extent == Extent::AllKeys => {
+            let view = KeysView { command: None, object_writes: Vec::new(), ..view.clone() };
+            Scene::new(&view, &query.read().prefix, now.get())
+        }
+        Some(view) if extent == Extent::Brief => Scene::new(view, &query.read().prefix, now.get()).without_bystanders(),
         Some(view) if restore.read().is_some() => {
             Scene::new(view, &query.read().prefix, now.get()).without_restore(view)
         }
@@ -50,7 +56,7 @@ pub fn LiveStore(
         (keys.command.as_ref().map(|command| command.id), keys.object_writes.last().map(|write| write.command))
     });
     let step_revision = Memo::new(move |_| {
-        let story = world.playback.story.read();
+        let story = world.shown.followed.read();
         page::follow::revision(story.as_ref()?.steps.get(world.playback.at.get())?)
     });
     Effect::new(move || {
@@ -83,7 +89,6 @@ pub fn LiveStore(
                 >
                     <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M3 5h14M6 10h8M8.5 15h3" /></svg>
                 </button>
-                {children.map(|children| children())}
             </div>
             <Tables scene keys query shown />
             <Show when=move || !keys.read().member.is_empty()>
@@ -107,7 +112,7 @@ pub(super) fn use_lease_time(keys: Memo<KeysView>, shown: Signal<bool>) -> Memo<
 fn Tables(scene: Memo<Scene>, keys: Memo<KeysView>, query: RwSignal<KeysQuery>, shown: Signal<bool>) -> impl IntoView {
     let host = NodeRef::<Div>::new();
     let painter = StoredValue::new_local(Painter::<Press>::default());
-    let followed = EtcdFacet::from_context().playback.story;
+    let followed = EtcdFacet::from_context().shown.followed;
     let paint = move |tables: &Element, mut folding: Option<Folding>| {
         let scene = scene.read();
         // Follow leaves out the keys that its step is not about.

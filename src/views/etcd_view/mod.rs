@@ -4,15 +4,16 @@
 mod figure;
 mod fit;
 mod keys;
+mod panels;
 mod raft;
 mod restore;
-mod side;
 
 pub use keys::{LiveStore, StillStore};
-pub(crate) use raft::lazy_members_diagram;
+pub(crate) use panels::{lazy_all_keys, lazy_key_panel, lazy_store_panel};
+pub(crate) use raft::{lazy_members_diagram, lazy_raft_tables};
 pub use restore::RestoreFigure;
-pub(crate) use side::lazy_side_store;
 
+use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{
     dom,
     layout::{ClusterView, Layout},
@@ -32,8 +33,8 @@ const MEMBERS: (&str, &str) = ("etcd-members", "Members");
 const KEYS: (&str, &str) = ("etcd-keys", "Keys");
 const LOG: (&str, &str) = ("etcd-log", "Raft log");
 
-/// Whether an inside shows the store too. With a focus, it is a step of a story, which is about an earlier moment.
-pub fn has_store(inside: &Target) -> bool {
+/// Whether an inside shows a restore too. With a focus, it is a step of a story, which is about an earlier moment.
+pub fn has_restore(inside: &Target) -> bool {
     inside.component == Component::Etcd && inside.focus.is_none()
 }
 
@@ -49,9 +50,9 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     let shown = Signal::derive(move || is_visible.get());
 
     // A command that you follow beside a lesson plays in its figure.
-    let chosen = Memo::new(move |previous: Option<&Option<Cast>>| match world.playback.story.with(Option::is_some) {
+    let chosen = Memo::new(move |previous: Option<&Option<Cast>>| match world.shown.followed.with(Option::is_some) {
         true => previous.cloned().flatten(),
-        false => world.spotlight.cast.get(),
+        false => world.shown.cast.get(),
     });
     let is_figure = move || chosen.read().is_some();
     let cast = Memo::new(move |_| chosen.get().unwrap_or_default());
@@ -85,8 +86,8 @@ fn Sections(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
         None => {}
     }
     // A page can ask for a section.
-    let wanted = Memo::new(move |_| layout.view.get());
-    let is_following = Memo::new(move |_| world.playback.story.with(Option::is_some));
+    let wanted = Memo::new(move |_| layout.shown.view.get());
+    let is_following = Memo::new(move |_| world.shown.followed.with(Option::is_some));
     let restore = use_restore();
     Effect::new(move |_| {
         // Another arrangement of the panes brings the section back.
@@ -102,7 +103,7 @@ fn Sections(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     });
     // The front page has no tabs.
     let leave = move |_| {
-        layout.view.set(ClusterView::Diagram);
+        layout.shown.send(ShownEvent::ViewChosen(ClusterView::Diagram));
         request_animation_frame(|| dom::focus_first(".diagram [tabindex='0']"));
     };
     let jump = |(id, name): (&'static str, &'static str)| {
@@ -115,7 +116,7 @@ fn Sections(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     EitherOf3::C(view! {
         <div class="etcd-sections" role="group" aria-label="Go to" hidden=move || world.members.with(Vec::is_empty)>
             <button type="button" class="etcd-back" on:click=leave>"← Diagram"</button>
-            <button type="button" on:click=move |_| layout.inside.set(Some(Target::new(Component::Etcd)))>
+            <button type="button" on:click=move |_| layout.shown.open(Closeup::Inside(Target::new(Component::Etcd)))>
                 "Writes"
             </button>
             {[MEMBERS, KEYS, LOG].map(jump).collect_view()}

@@ -51,7 +51,7 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
     let is_visible = move || shown.get() && hub.world.phase.get() == Phase::Ready;
 
     // The file that a note or a step is about opens as soon as it exists.
-    let spotlight = hub.world.spotlight.shown;
+    let spotlight = hub.world.shown.subject;
     let is_in_lesson = Memo::new(move |_| spotlight.read().view == Some(View::Files));
     let subject = Memo::new(move |_| spotlight.read().file().filter(|_| is_in_lesson.get()).map(str::to_owned));
     let is_only_file =

@@ -26,7 +26,7 @@ pub struct Tree {
 
 impl Tree {
     pub fn new(hub: Hub) -> Self {
-        let roots = Memo::new(move |_| hub.world.spotlight.shown.read().shown_files().map(str::to_owned).collect());
+        let roots = Memo::new(move |_| hub.world.shown.subject.read().shown_files().map(str::to_owned).collect());
         Self { hub, roots, open: RwSignal::new(vec![HOME.to_owned()]), listed: RwSignal::default() }
     }
 

@@ -1,4 +1,4 @@
-//! What moves in an inside: the box that grows into it, and what travels through its stages.
+//! What moves in an inside: what travels through its stages.
 
 use crate::base::dom;
 use crate::views::hooks::after;
@@ -10,16 +10,6 @@ use web_sys::{DomRect, Element, HtmlElement};
 /// How long a stage stands while a new decision passes through all of them, in milliseconds.
 const STAGE_TIME: u64 = 450;
 const TRAVELER: &str = ".in-traveler";
-
-/// Lets an inside grow out of a box, which has the left, top, right and bottom edges of `origin` in the window.
-pub fn grow(inside: &HtmlElement, [left, top, right, bottom]: [f64; 4]) {
-    let own = inside.get_bounding_client_rect();
-    let insets = [top - own.top(), own.right() - right, own.bottom() - bottom, left - own.left()];
-    let insets = insets.map(|inset| format!("{:.0}px", inset.max(0.0))).join(" ");
-
-    let _ = inside.style().set_property("--origin", &insets);
-    let _ = inside.class_list().add_1("is-growing");
-}
 
 /// Call it before a picture changes its stage. The traveler then glides to its new place.
 pub fn glide(picture: Element) {

@@ -2,6 +2,7 @@
 
 use super::motion::{Pace, glide};
 use super::state::Inside;
+use crate::base::shown::{Selection, ShownEvent};
 use crate::base::{
     flow::FlowLink,
     layout::{Layout, Pane},
@@ -37,6 +38,7 @@ pub fn Slide(
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {
+    let shown = InsidesFacet::from_context().shown;
     let root = NodeRef::<html::Div>::new();
     let slide = Memo::new(move |_| inside.slide(LAST_STAGE));
     let player = PlayerLink::new(Memo::new(move |_| slide.read().script(component.get())));
@@ -52,7 +54,7 @@ pub fn Slide(
 
     let has_player = move || setting.get() == Setting::Alone && sentence.read().is_some();
     // A followed command has its own captions.
-    let followed = InsidesFacet::from_context().playback.story;
+    let followed = InsidesFacet::from_context().shown.followed;
     let is_followed = move || setting.get() == Setting::InStory && followed.with(Option::is_some);
     let is_trouble =
         move || sentence.read().as_ref().is_some_and(|it| it.is_trouble) && player.flow().read().is_at_end();
@@ -67,7 +69,9 @@ pub fn Slide(
             <div class="in-head">
                 {children.map(|children| children())}
                 <p class="in-title">
-                    <strong translate="no">{move || profile(component.get()).name}</strong>
+                    <button type="button" translate="no" on:click=move |_| shown.click(inside.part(component.get_untracked()))>
+                        <strong>{move || profile(component.get()).name}</strong>
+                    </button>
                     <span>{move || format!(" {}", profile(component.get()).job)}</span>
                 </p>
                 <ExampleLabel inside slide />
@@ -182,7 +186,10 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
 
     let press = move |event: MouseEvent| match painted.pressed(&event) {
         Some(Action::Select(id)) => inside.selection.set(Some(id)),
-        Some(Action::ChooseController(name)) => inside.choose_controller(name),
+        Some(Action::ChooseController(name)) => {
+            world.shown.send(ShownEvent::Selected(Selection::Controller(name.clone())));
+            inside.choose_controller(name);
+        }
         Some(Action::Run(command)) => {
             layout.reveal(Pane::Console);
             world.run(command);

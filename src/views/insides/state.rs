@@ -1,13 +1,15 @@
 //! The state of one inside on the page: its subscription, its report, and the decision that you have selected.
 
 use crate::base::layout::{Layout, Pane};
+use crate::base::shown::Closeup;
 use crate::link::world_link::InsidesFacet;
 use crate::views::hooks::Overridable;
 use leptos::prelude::*;
+use page::reading::overview::part_of;
 use picture::insides::slide::{Choice, Slide, shown_report};
-use protocol::ToWorld;
-use protocol::decisions::{Report, Target};
+use protocol::decisions::{Component, Report, Target};
 use protocol::objects::Packed;
+use protocol::{Part, ToWorld};
 
 /// A handle that can be copied.
 #[derive(Clone, Copy)]
@@ -22,12 +24,24 @@ pub struct Inside {
     pub selection: Overridable<Option<String>>,
     /// The name of the controller that you have chosen, which stays while others act.
     pub controller: Overridable<Option<String>>,
-    pub target: RwSignal<Option<Target>>,
+    pub target: Signal<Option<Target>>,
+    on_target: Callback<Target>,
 }
 
 impl Inside {
+    /// The inside that has the place of the picture.
+    pub fn of_closeup() -> Self {
+        let shown = InsidesFacet::from_context().shown;
+        Self::new(shown.inside.into(), Callback::new(move |target| shown.open(Closeup::Inside(target))), Pane::Cluster)
+    }
+
+    pub fn of_figure(target: Target, pane: Pane) -> Self {
+        let own = RwSignal::new(Some(target));
+        Self::new(own.into(), Callback::new(move |target| own.set(Some(target))), pane)
+    }
+
     /// The world reports on `target` while `pane` is visible.
-    pub fn new(target: RwSignal<Option<Target>>, pane: Pane) -> Self {
+    fn new(target: Signal<Option<Target>>, on_target: Callback<Target>, pane: Pane) -> Self {
         let world = InsidesFacet::from_context();
         let layout: Layout = expect_context();
 
@@ -65,7 +79,7 @@ impl Inside {
         let selection = Overridable::until(move || latest.get());
         let controller = Overridable::until(move || target.get());
 
-        Self { report, shown, allows_example, selection, controller, target }
+        Self { report, shown, allows_example, selection, controller, target, on_target }
     }
 
     /// An example is a moment of the past, at which most controllers had nothing to do.
@@ -83,7 +97,15 @@ impl Inside {
 
     /// Turns to the process on another node, or to another member.
     pub fn choose_instance(self, instance: String) {
-        self.target.set(self.target.get_untracked().map(|target| Target { instance: Some(instance), ..target }));
+        if let Some(target) = self.target.get_untracked() {
+            self.on_target.run(Target { instance: Some(instance), ..target });
+        }
+    }
+
+    /// The process that you see, or else all those of the component.
+    pub fn part(self, component: Component) -> Part {
+        let process = self.shown.get_untracked().and_then(|report| report.process);
+        process.map_or_else(|| part_of(component), |process| process.part)
     }
 }
 

@@ -12,6 +12,7 @@ mod subject;
 pub use command::Command;
 pub(crate) use figure::lazy_figures;
 
+use crate::base::shown::{Selection, ShownEvent};
 use crate::base::{
     layout::Layout,
     lazy::{LazyView, wasm_split},
@@ -36,7 +37,7 @@ pub(crate) fn lazy_objects(shown: Signal<bool>) -> LazyView {
 pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     let world = ObjectsFacet::from_context();
     let layout: Layout = expect_context();
-    let controls = Controls { world, opened: Memo::new(move |_| world.selected.read().as_ref()?.subject()) };
+    let controls = Controls { world, opened: Memo::new(move |_| world.shown.part.read().as_ref()?.subject()) };
 
     let named = only.first().cloned();
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
@@ -132,15 +133,12 @@ impl Controls {
 
     /// Opens the panel of an object, or closes it if it is open.
     fn toggle(self, subject: &Subject) {
-        let part = Some(Part::of(subject));
-        self.world.inside.asks_why.set(false);
-        self.world.selected.update(|selected| *selected = if *selected == part { None } else { part });
+        self.world.shown.click(Part::of(subject));
     }
 
     /// Opens the panel of an object with its causes.
     fn ask_why(self, subject: &Subject) {
-        self.world.inside.asks_why.set(true);
-        self.world.selected.set(Some(Part::of(subject)));
+        self.world.shown.send(ShownEvent::Selected(Selection::Causes(Part::of(subject))));
     }
 
     /// Starts or stops the traffic to a Service.

@@ -16,7 +16,7 @@ const PANE: &str = ".object-pane";
 
 /// Follows the subject for as long as the calling component exists.
 pub(super) fn follow(host: NodeRef<html::Div>, objects: Memo<Option<ObjectsView>>, is_visible: Memo<bool>) {
-    let spotlight = ObjectsFacet::from_context().spotlight;
+    let page = ObjectsFacet::from_context().shown;
     // The reader may scroll away, until the subject or its place changes.
     let shown = StoredValue::new(None);
     let resized = Trigger::new();
@@ -28,8 +28,8 @@ pub(super) fn follow(host: NodeRef<html::Div>, objects: Memo<Option<ObjectsView>
         }
     });
     Effect::new(move || {
-        let is_lit = matches!(spotlight.narrator.get(), Some(Narrator::Step | Narrator::Tip));
-        let subject = if is_lit { spotlight.shown.get() } else { Spotlight::default() };
+        let is_lit = matches!(page.narrator.get(), Some(Narrator::Step | Narrator::Tip));
+        let subject = if is_lit { page.subject.get() } else { Spotlight::default() };
         objects.track();
         resized.track();
         if !is_visible.get() {

@@ -1,13 +1,15 @@
 //! The buttons for the faults of a component.
 
+use crate::base::component::target_of;
+use crate::base::shown::Closeup;
 use crate::link::world_link::PanelFacet;
-use crate::views::{hooks::keep_focus, rows::Rows};
-use leptos::{html, prelude::*};
-use picture::panel::faults::{self, Switch, words};
-use protocol::Part;
+use crate::views::{closeup::CloseupButton, rows::Rows};
+use leptos::prelude::*;
+use picture::panel::faults::{self, Switch, label, words};
+use protocol::{Fault, Part};
 
 /// Whether a part is a node whose power can be switched.
-pub fn has_power_switch(world: PanelFacet, part: &Part) -> bool {
+fn has_power_switch(world: PanelFacet, part: &Part) -> bool {
     let (Part::Node(name), Some(nodes)) = (part, world.nodes()) else { return false };
     nodes.index(name).is_some()
 }
@@ -24,60 +26,100 @@ fn switches(world: PanelFacet, part: &Part) -> Vec<Switch> {
     }
 }
 
-/// The repairs come first: the rows are at the bottom of the panel, so the last one stays in its place.
+/// The faults of a part; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Faults {
+    part: StoredValue<Part>,
+    switches: Memo<Vec<Switch>>,
+}
+
+impl Faults {
+    pub fn of(part: Part) -> Self {
+        let world = PanelFacet::from_context();
+        let part = StoredValue::new(part);
+        Self { part, switches: Memo::new(move |_| switches(world, &part.read_value())) }
+    }
+
+    fn those(self, is_wanted: fn(&Switch) -> bool) -> Vec<Switch> {
+        self.switches.get().into_iter().filter(is_wanted).collect()
+    }
+}
+
+/// The common faults, each of which turns into its repair; the repairs of the rare ones; and the way to those.
 #[component]
-pub fn Actions(name: Part) -> impl IntoView {
-    let world = PanelFacet::from_context();
-    let part = StoredValue::new(name);
-    let switches = Memo::new(move |_| switches(world, &part.read_value()));
-    let repairs = move || switches.read().iter().filter_map(|switch| switch.repair).collect::<Vec<_>>();
-
-    let host = NodeRef::<html::Div>::new();
-    keep_focus(host, move || switches.track());
-
-    let impose = move |fault| world.press_fault(&part.get_value(), fault);
-    let fault_button = move |switch: Memo<Switch>| {
-        let fault = switch.get_untracked().fault;
-        let (label, effect) = words(fault);
-        let press = move |_| {
-            if switch.get_untracked().is_possible {
-                impose(fault);
-            }
-        };
+pub fn MainFaults(faults: Faults, shows_more: RwSignal<bool>) -> impl IntoView {
+    let buttons = move |is_wanted: fn(&Switch) -> bool| {
         view! {
-            <button
-                type="button"
-                class="button danger"
-                title=effect
-                aria-disabled=move || (!switch.get().is_possible).to_string()
-                on:click=press
-            >
-                {label}
-            </button>
+            <Rows each=move || faults.those(is_wanted) key=|switch: &Switch| switch.fault as u8 let:switch>
+                <FaultButton faults switch=switch.into() />
+            </Rows>
         }
     };
 
     view! {
-        <div class="panel-faults" role="group" aria-label="What to do to it" tabindex="-1" node_ref=host>
-            <Show when=move || !repairs().is_empty()>
-                <div class="actions">
-                    <h4>"Repair it"</h4>
-                    <For each=repairs key=|fault| *fault as u8 let:fault>
-                        <button
-                            type="button"
-                            class="button primary"
-                            title=words(fault).1
-                            on:click=move |_| impose(fault)
-                        >
-                            {words(fault).0}
-                        </button>
-                    </For>
-                </div>
-            </Show>
-            <div class="actions">
-                <h4>"Break it"</h4>
-                <Rows each=move || switches.get() key=|switch: &Switch| switch.fault as u8 children=fault_button />
-            </div>
-        </div>
+        {buttons(|switch| switch.is_common)}
+        <Show when=move || !faults.those(|switch| !switch.is_common).is_empty()>
+            <button
+                type="button"
+                class="button panel-more"
+                aria-expanded=move || shows_more.get().to_string()
+                on:click=move |_| shows_more.update(|shows| *shows = !*shows)
+            >
+                "More"
+            </button>
+        </Show>
+        {buttons(|switch| !switch.is_common && switch.repair.is_some())}
     }
+}
+
+/// The log, and the other faults with what they do.
+#[component]
+pub fn RareFaults(faults: Faults) -> impl IntoView {
+    view! {
+        <ul class="rare-faults">
+            <li><CloseupButton closeup=Closeup::Log label="Log and flags" /> "Read what the process has written"</li>
+            <Rows each=move || faults.those(|switch| !switch.is_common) key=|switch: &Switch| switch.fault as u8 let:switch>
+                <li>
+                    <FaultButton faults switch=Signal::derive(move || Switch { repair: None, ..switch.get() }) />
+                    {words(switch.get_untracked().fault).1}
+                </li>
+            </Rows>
+        </ul>
+    }
+}
+
+#[component]
+fn FaultButton(faults: Faults, switch: Signal<Switch>) -> impl IntoView {
+    let world = PanelFacet::from_context();
+    let fault = move || switch.with(|switch| switch.repair.unwrap_or(switch.fault));
+    let is_possible = move || switch.with(|switch| switch.is_possible || switch.repair.is_some());
+    let press = move |event: web_sys::MouseEvent| {
+        // The second half of a double click would repair what the first has broken.
+        if is_possible() && event.detail() < 2 {
+            impose(world, &faults.part.get_value(), fault());
+        }
+    };
+
+    view! {
+        <button
+            type="button"
+            class="button"
+            class:danger=move || switch.get().repair.is_none()
+            title=move || words(fault()).1
+            aria-disabled=move || (!is_possible()).to_string()
+            on:click=press
+        >
+            {move || label(fault(), &faults.part.read_value())}
+        </button>
+    }
+}
+
+fn impose(world: PanelFacet, part: &Part, fault: Fault) {
+    // Left to itself, its inside would turn to a process that still runs.
+    if let Some((open, own)) = world.shown.inside.get_untracked().zip(target_of(part))
+        && open.component == own.component
+    {
+        world.shown.open(Closeup::Inside(own));
+    }
+    world.press_fault(part, fault);
 }

@@ -1,7 +1,14 @@
 //! The details of an object. Each section has the command that shows the same.
 
+use crate::base::lazy::{LazyView, wasm_split};
+use crate::base::shown::Closeup;
 use crate::link::world_link::PanelFacet;
-use crate::views::{causes::AfterCauses, hooks::keep_focus, objects::Command};
+use crate::views::{
+    causes::AfterCauses,
+    closeup::{CloseupButton, CloseupFrame},
+    hooks::keep_focus,
+    objects::Command,
+};
 use leptos::{
     either::{Either, EitherOf3},
     html,
@@ -18,7 +25,7 @@ pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
         view! {
             <button
                 type="button"
-                class="button small"
+                class="button"
                 class:object-why=section == Section::Why
                 aria-pressed=move || (chosen.get() == section).to_string()
                 on:click=move |_| chosen.set(section)
@@ -28,7 +35,19 @@ pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
         }
     };
 
-    view! { <div class="object-sections" role="group" aria-label="Sections">{Section::ALL.map(tab)}</div> }
+    view! {
+        {[Section::Status, Section::Events, Section::Key, Section::Why].map(tab)}
+        <CloseupButton closeup=Closeup::Yaml label=Section::Yaml.label() />
+    }
+}
+
+#[wasm_split(views, fallible)]
+pub(crate) fn lazy_yaml() -> LazyView {
+    Ok(ViewFn::from(|| {
+        let subject = PanelFacet::from_context().shown.part.get_untracked()?.subject()?;
+        let title = format!("The YAML of {} {}", subject.kind, subject.name);
+        Some(view! { <CloseupFrame title><Details subject section=Section::Yaml /></CloseupFrame> })
+    }))
 }
 
 /// What the page knows of an object.

@@ -8,7 +8,7 @@ use protocol::{Nodes, Part, Program};
 
 /// Empty for objects. Each partner is a button that opens its panel.
 #[component]
-pub fn Partners(name: Part) -> impl IntoView {
+pub fn Partners(name: Part, has_kubernetes: bool) -> impl IntoView {
     let world = PanelFacet::from_context();
     // A member does not call the servers of another cluster.
     let members: Vec<String> = world.members.with_untracked(|all| {
@@ -34,11 +34,11 @@ pub fn Partners(name: Part) -> impl IntoView {
             found.is_some() || partner.member().is_some()
         });
     }
-    let callers = callers(&name, world.has_kubernetes());
+    let callers = callers(&name, has_kubernetes);
     let line = move |(partner, why): (Part, &'static str)| {
         let (class, shown) = (format!("partner of {}", Family::of(&partner).class()), title(&partner));
         let label = format!("Show {shown}");
-        let open = move |_| world.selected.set(Some(partner.clone()));
+        let open = move |_| world.shown.select(partner.clone());
         view! {
             <li>
                 <span aria-hidden="true">"→ "</span>
@@ -50,7 +50,7 @@ pub fn Partners(name: Part) -> impl IntoView {
     };
     (!called.is_empty() || callers.is_some()).then(|| {
         view! {
-            <h4>"Talks to"</h4>
+            <h3>"Talks to"</h3>
             <ul class="partners">
                 {called.into_iter().map(line).collect_view()}
                 {callers.map(|callers| {

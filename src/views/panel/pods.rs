@@ -23,7 +23,7 @@ pub fn Pods(node: String) -> impl IntoView {
     view! {
         <div>
             <Show when=move || !pods.read().is_empty()>
-                <h4>"Pods"</h4>
+                <h3>"Pods"</h3>
                 <ul class="watch-list" aria-label="Pods">
                     <Rows each=move || pods.get() key=|pod| pod.part().to_string() let:pod>
                         <li>
@@ -34,7 +34,7 @@ pub fn Pods(node: String) -> impl IntoView {
                 </ul>
             </Show>
             <Show when=move || !components.read().is_empty()>
-                <h4>"Runs on every node"</h4>
+                <h3>"Runs on every node"</h3>
                 <ul class="watch-list" aria-label="Components">
                     <For each=move || components.get() key=Part::to_string let:part>
                         <li><PartButton part /></li>
@@ -52,7 +52,7 @@ fn PartButton(part: Part) -> impl IntoView {
     let name = part.to_string();
 
     view! {
-        <button type="button" class="button small" on:click=move |_| world.selected.set(Some(part.clone()))>
+        <button type="button" class="button small" on:click=move |_| world.shown.select(part.clone())>
             {name}
         </button>
     }

@@ -31,7 +31,7 @@ pub fn Watches(name: Part) -> impl IntoView {
     view! {
         <div>
             <Show when=move || !watches.read().is_empty()>
-                <h4>"Watch streams"</h4>
+                <h3>"Watch streams"</h3>
                 <ul class="watch-list" aria-label="Watch streams">
                     {move || watches.get().into_iter().map(line).collect_view()}
                 </ul>

@@ -9,10 +9,11 @@ pub use bar::{PlayerBar, PresentButton};
 pub(crate) use presenter::lazy_presenter;
 pub use save::SaveMenu;
 
-use crate::base::{dom, flow::FlowLink, layout::Layout};
+use crate::base::shown::Panel;
+use crate::base::{dom, flow::FlowLink};
 use crate::link::world_link::{Playback, PlayerFacet};
-use crate::views::hooks::after;
-use leptos::{either::Either, html, portal::Portal, prelude::*};
+use crate::views::{hooks::after, panel::InPanel};
+use leptos::prelude::*;
 use page::player::{Direction, Effect as PlayerEffect, Event, Player, Script};
 
 /// A player and its script; a handle that can be copied.
@@ -102,10 +103,6 @@ pub struct Players {
     count: StoredValue<usize>,
     /// Set whenever a remote has found no step to go to.
     left: RwSignal<Option<Direction>>,
-    /// The front page's place for a player.
-    pub seat: NodeRef<html::Div>,
-    /// The place beside the console.
-    pub console_seat: NodeRef<html::Div>,
 }
 
 impl Players {
@@ -138,30 +135,13 @@ impl Players {
     }
 }
 
-/// Puts a bar where it takes no room from the picture. In a layout without such a place, it stays below the picture.
+/// Puts a bar into the panel. It stays behind what you select meanwhile, so that a remote and a link still find it.
 #[component]
-pub fn Seat(children: ChildrenFn) -> impl IntoView {
-    let layout: Layout = expect_context();
-    let is_presented = PlayerFacet::from_context().playback.is_presented;
-    let players = Players::from_context();
-    let children = StoredValue::new(children);
+pub fn Seat(panel: Panel, children: ChildrenFn) -> impl IntoView {
+    let shown = PlayerFacet::from_context().shown;
+    let is_covered = Memo::new(move |_| shown.panel.read().as_ref() != Some(&panel));
 
-    let is_on_front = Memo::new(move |_| layout.is_front() && !is_presented.get());
-    let is_beside_console = Memo::new(move |_| layout.is_split() && !layout.is_practice() && !is_presented.get());
-    let seat = move || {
-        if is_on_front.get() {
-            players.seat.get()
-        } else {
-            players.console_seat.get().filter(|_| is_beside_console.get())
-        }
-    };
-
-    move || match seat() {
-        Some(seat) => {
-            Either::Left(view! { <Portal mount=web_sys::Element::from(seat)>{children.read_value()()}</Portal> })
-        }
-        None => Either::Right(children.read_value()()),
-    }
+    view! { <InPanel><div class="player-seat" hidden=is_covered>{children()}</div></InPanel> }
 }
 
 /// Gives the picture and the player the whole page, and the whole screen if the browser allows it; or ends that.

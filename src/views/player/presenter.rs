@@ -87,7 +87,7 @@ impl Remote {
         let setting = match () {
             () if self.world.playback.is_presented.get() => Setting::Presentation,
             () if is_on_slide || self.layout.purpose.get() == Purpose::Teach => Setting::Classroom,
-            () if is_in(".player, .insides, .follow-map") => Setting::InPlayer,
+            () if is_in(".player, .insides") => Setting::InPlayer,
             () => Setting::Elsewhere,
         };
 
@@ -130,12 +130,12 @@ impl Remote {
             return;
         }
 
-        let is_following = playback.story.with_untracked(Option::is_some);
+        let is_following = self.world.shown.followed.with_untracked(Option::is_some);
         if is_following && !is_presented {
             self.world.end_story();
             dom::focus(PROMPT);
         } else if !is_following
-            && self.layout.pressed.get_untracked().is_none()
+            && self.layout.shown.story.get_untracked().is_none()
             && let Some((command, _)) = playback.latest.get_untracked()
         {
             self.world.replay(command);

@@ -1,10 +1,11 @@
 //! Reads how you look at the cluster for a link, and restores it from one.
 
 use super::{PlayerLink, Players};
+use crate::base::shown::ShownEvent;
 use crate::base::{
     dom,
     flow::FlowLink,
-    layout::{ClusterView, Layout, Pane, Purpose},
+    layout::{Layout, Pane, Purpose},
     route::Route,
     router::{HistoryEntry, Router},
 };
@@ -12,7 +13,7 @@ use crate::link::world_link::{Phase, PlayerFacet};
 use crate::views::hooks::in_next_frame;
 use leptos::{ev, prelude::*};
 use page::player::Event;
-use page::viewpoint::{DIAGRAM, Playing, Viewpoint};
+use page::viewpoint::{Playing, Viewpoint};
 use protocol::ClockControl;
 
 /// The player whose step is in a link. An inside can be open over a story.
@@ -28,14 +29,14 @@ pub fn reader() -> impl Fn() -> Viewpoint + Copy + Send + Sync + use<> {
     let is_paused = Memo::new(move |_| !world.clock.get().playing);
 
     move || {
-        let followed = world.playback.story.with(|story| story.as_ref().map(|story| Playing::Command(story.command)));
-        let playing = followed.or(layout.pressed.get().map(Playing::Story));
-        let inside = layout.inside.get().filter(|target| target.focus.is_none());
+        let followed = world.shown.followed.with(|story| story.as_ref().map(|story| Playing::Command(story.command)));
+        let playing = followed.or(layout.shown.story.get().map(Playing::Story));
+        let inside = layout.shown.inside.get().filter(|target| target.focus.is_none());
 
         let view = match playing {
-            Some(Playing::Command(_)) => (!world.playback.shows_insides.get()).then_some(DIAGRAM),
-            _ if layout.view.get() == layout.usual_view() => None,
-            _ => Some(layout.view.get().name()),
+            Some(Playing::Command(_)) => None,
+            _ if layout.shown.view.get() == layout.usual_view() => None,
+            _ => Some(layout.shown.view.get().name()),
         };
         let purpose = Some(layout.purpose.get()).filter(|purpose| *purpose != Purpose::Read && layout.has_panes());
 
@@ -84,7 +85,7 @@ pub(super) fn follow_address() {
         is_restored.set(false);
         request_animation_frame(move || {
             // Back also closes an inside over a story that goes on.
-            let goes_on = returned_to.playing == layout.pressed.get_untracked().map(Playing::Story);
+            let goes_on = returned_to.playing == layout.shown.story.get_untracked().map(Playing::Story);
             is_restored.set(goes_on);
             linked.set(Some(returned_to).filter(|_| !goes_on));
         });
@@ -163,13 +164,10 @@ fn take_up(linked: &Viewpoint, world: PlayerFacet, layout: Layout) {
         world.notify(None);
     }
 
-    match (linked.playing, linked.view.as_deref()) {
-        (Some(Playing::Story(story)), _) => layout.pressed.set(Some(story)),
-        (Some(Playing::Command(command)), view) => {
-            world.playback.shows_insides.set(view != Some(DIAGRAM));
-            world.replay(command);
-        }
-        (None, view) => view.and_then(ClusterView::named).into_iter().for_each(|view| layout.view.set(view)),
+    match linked.playing {
+        Some(Playing::Story(story)) => layout.shown.send(ShownEvent::StoryBegun(story)),
+        Some(Playing::Command(command)) => world.replay(command),
+        None => {}
     }
 
     if linked.playing.is_some() {

@@ -134,7 +134,17 @@ impl Card {
     fn observe(self, root: Element) {
         let Some((text, answer)) = text_around(&root).zip(dom::query(&root, ANSWER)) else { return };
         dom::listen(text.clone(), ev::scroll, move |_| self.look());
-        use_resize_observer(text, move |_, _| self.look());
+        // The panel takes its room from the text, and a card that was in view stays above it.
+        let room = StoredValue::new(0.0);
+        use_resize_observer(text, move |_, _| {
+            self.scroll(|bounds, _| {
+                let before = Bounds { height: room.try_get_value().unwrap_or(0.0), ..bounds };
+                room.try_set_value(bounds.height);
+                let is_cut = before.height > bounds.height && before.sight() == Sight::InView;
+                if is_cut { (bounds.bottom - bounds.height).max(0.0).ceil() } else { 0.0 }
+            });
+            self.look();
+        });
 
         // A hint or an explanation must not push the buttons out of view.
         let height = StoredValue::new(0.0);

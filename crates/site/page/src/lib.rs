@@ -39,6 +39,7 @@ pub mod scene;
 pub mod separator;
 pub mod session;
 pub mod shelf;
+pub mod shown;
 pub mod store;
 pub mod task_bar;
 pub mod theme;

@@ -7,7 +7,6 @@
 
 pub mod arrows;
 mod beats;
-pub mod bubble;
 pub mod camera;
 pub mod component;
 pub mod diagram;

@@ -2,6 +2,7 @@
 
 use crate::base::island::{Mount, Place};
 use crate::base::layout::{Layout, Pane, Purpose};
+use crate::base::shown::ShownEvent;
 use crate::base::{dom, router::Router};
 use crate::link::world_link::{Phase, ReadingFacet};
 use crate::link::{reading::FlowHandle, store};
@@ -73,6 +74,7 @@ impl Chapters {
             }
         });
         let open = Memo::new(move |_| state.get().1);
+        Effect::watch(move || open.get(), move |_, _, _| world.shown.send(ShownEvent::Resumed), false);
 
         let sequence: Sequence = expect_context();
         let is_one_page = Memo::new(move |_| open.get().is_none());

@@ -1,9 +1,10 @@
 //! Keeps the text of an overview and the picture together.
 
+use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{
     dom,
     island::{Mount, Place, Text},
-    layout::{Breakage, HIGH, Layout, Pane, mark_page},
+    layout::{Breakage, Layout, Pane},
     router::{Router, TEXT},
 };
 use crate::link::world_link::{Narrator, NoteFacet};
@@ -11,7 +12,7 @@ use crate::views::hooks::{closest, in_next_frame};
 use leptos::{ev, prelude::*};
 use lesson::data::{Island, SectionData};
 use page::reading::overview::{component_of, is_main_subject, part_of, section_about, section_in_view, subject_of};
-use picture::component::content_ids;
+use picture::component::{content_ids, target_of};
 use protocol::Part;
 use protocol::decisions::{Component, Target};
 use web_sys::{Element, Event};
@@ -43,14 +44,13 @@ pub fn Overview(text: Text) -> impl IntoView {
 
     sections.follow_text();
     sections.follow_picture();
-    sections.follow_picks(text.root());
 
-    let spotlight = sections.world.spotlight;
+    let shown = sections.world.shown;
     Effect::new(move || {
         let subject = subject_of(&sections.data.read_value()[sections.current.get()]);
-        spotlight.set(Narrator::Section, Some(subject));
+        shown.narrate(Narrator::Section, Some(subject));
     });
-    on_cleanup(move || spotlight.set(Narrator::Section, None));
+    on_cleanup(move || shown.narrate(Narrator::Section, None));
 
     let places = text.root().all(".overview-section").into_iter().enumerate();
     let bodies = places.map(|(index, place)| view! { <Section sections index place /> }).collect_view();
@@ -79,21 +79,19 @@ fn Actions(sections: Sections, index: usize, component: Component) -> impl IntoV
     let heading = sections.headings.read_value()[index].element().id();
 
     let look_inside = move |_| {
-        world.end_story();
-        layout.pressed.set(None);
-        sections.turn_to(index);
+        // A click in the diagram has also chosen the node.
+        let is_its_process = |part: &Part| target_of(part).is_some_and(|target| target.component == component);
+        let part = world.shown.part.get_untracked().filter(is_its_process).unwrap_or(part_of(component));
 
-        // A click in the diagram has also chosen the node. A story that ends closes its own insides first.
-        let picked = layout.picked.get_untracked().filter(|target| target.component == component);
-        request_animation_frame(move || layout.inside.set(Some(picked.unwrap_or(Target::new(component)))));
+        sections.turn_to(index);
+        world.shown.send(ShownEvent::Resumed);
+        world.shown.open(Closeup::Inside(target_of(&part).unwrap_or(Target::new(component))));
+        world.shown.select(part);
     };
     let take_down = move |_| {
-        world.end_story();
-        world.selected.set(None);
         sections.turn_to(index);
-
         layout.reveal(Pane::Cluster);
-        layout.pressed.set(Some(Breakage::Without(component)));
+        layout.shown.send(ShownEvent::StoryBegun(Breakage::Without(component)));
     };
 
     view! {
@@ -109,13 +107,13 @@ fn Actions(sections: Sections, index: usize, component: Component) -> impl IntoV
 impl Sections {
     /// The part whose inside or panel is open.
     fn open_part(self) -> Option<Part> {
-        let inside = self.layout.inside.get().map(|target| part_of(target.component));
-        self.world.selected.get().or(inside)
+        let inside = self.layout.shown.inside.get().map(|target| part_of(target.component));
+        self.world.shown.part.get().or(inside)
     }
 
     /// Whether a followed command has the picture, and opens its insides.
     fn is_replaying(self) -> bool {
-        self.world.spotlight.narrator.get_untracked() == Some(Narrator::Player)
+        self.world.shown.narrator.get_untracked() == Some(Narrator::Player)
     }
 
     /// The distance of each heading from the top of an element.
@@ -141,10 +139,7 @@ impl Sections {
         dom::listen(pane.element(), ev::click, move |event| {
             if let Some(button) = closest(&event, ".run-button, .clean-button") {
                 // The store is about an earlier command. It opens again if this one calls etcd.
-                self.layout.is_store_open.set(false);
-                // The output needs the room that a panel has taken, or on a phone, the diagram.
-                self.layout.picked.set(None);
-                self.world.selected.set(None);
+                self.world.shown.send(ShownEvent::StoreClosed);
                 self.turn_to(section_in_view(&self.tops_from(&button), 0.0));
             }
         });
@@ -158,77 +153,36 @@ impl Sections {
 
         let open = untrack(|| self.open_part());
         if !self.is_replaying() && open.is_some_and(|part| !is_main_subject(&self.data.read_value()[index], &part)) {
-            self.layout.inside.set(None);
-            self.world.selected.set(None);
+            self.world.shown.send(ShownEvent::Deselected);
+            self.world.shown.send(ShownEvent::CloseupClosed);
         }
     }
 
-    /// Leads to the section that explains a part.
-    fn explain(self, part: &Part) {
-        if let Some(index) = section_about(&self.data.read_value(), &content_ids(part, true)) {
-            self.current.set(index);
-            self.wanted.set(Some(index));
-        }
-    }
+    /// Leads to the section of a component that the reader selects in the picture, or whose inside the address names.
+    fn follow_picture(self) {
+        let router: Router = expect_context();
+        // A link in the text also selects parts, and must not cost the reader their place.
+        let is_in_picture = StoredValue::new(false);
+        let locate = move |event: &Event| is_in_picture.set_value(closest(event, "#view-diagram").is_some());
+        dom::listen(document(), ev::pointerdown, move |event| locate(&event));
+        dom::listen(document(), ev::keydown, move |event| locate(&event));
 
-    /// Answers a press on a component. A key also takes the focus to its section, and Escape brings it back.
-    fn follow_picks(self, root: Place) {
-        let Self { layout, world, .. } = self;
-        let answer = move |target: &Target| {
-            world.selected.set(None);
-            layout.is_store_open.set(false);
-            self.explain(&part_of(target.component));
-
-            if !layout.shows(Pane::Notes) {
-                layout.reveal(Pane::Notes);
-                layout.below.set(dom::matches_media(HIGH));
-            }
-            if matches!(document().query_selector(".diagram :focus-visible"), Ok(Some(_))) {
-                let heading = self.headings.read_value()[self.current.get()].element();
-                dom::set(&heading, "tabindex", "-1");
-                request_animation_frame(move || dom::focus_element(&heading));
+        let turn = move |index: usize, is_first: bool| {
+            if is_in_picture.get_value() && self.layout.explains_parts() && !self.is_replaying() && !router.embedded {
+                // As after a link, Back returns to where the reader was.
+                self.current.set(index);
+                router.go_to_fragment(&router.route.get(), &self.headings.read_value()[index].element().id());
+            } else if is_in_picture.get_value() || is_first && router.fragment.read().is_empty() {
+                self.current.set(index);
+                self.wanted.set(Some(index));
             }
         };
-        Effect::new(move || {
-            if let Some(target) = layout.picked.get() {
-                mark_page("has-pick");
-                untrack(|| answer(&target));
-            }
-        });
-        on_cleanup(move || layout.picked.set(None));
-
-        dom::listen(root.element(), ev::keydown, |event| {
-            if event.key() == "Escape" && closest(&event, "[data-parts], .section-actions").is_some() {
-                dom::focus_first("#view-diagram [tabindex='0']");
-            }
-        });
-    }
-
-    /// Scrolls to the section of an inside that the reader opens in the picture, or that the address names. A panel
-    /// has its own words, and leaves the text in place.
-    fn follow_picture(self) {
-        // A command or a link in the text also opens parts, and must not cost the reader their place.
-        let is_in_picture = StoredValue::new(false);
-        let locate = move |event: &Event| is_in_picture.set_value(closest(event, ".pane-cluster").is_some());
-        dom::listen(document(), ev::pointerdown, move |event| locate(&event));
-        dom::listen(document(), ev::focusin, move |event| locate(&event));
-
-        let open = Memo::new(move |_| self.layout.inside.get().map(|target| part_of(target.component)));
-        let has_anchor = !expect_context::<Router>().fragment.get_untracked().is_empty();
         Effect::new(move |earlier: Option<()>| {
-            let is_addressed = earlier.is_none() && !has_anchor;
-            if let Some(part) = open.get()
-                && (is_in_picture.get_value() || is_addressed)
-                && !self.is_replaying()
+            if let Some(target) = self.open_part().as_ref().and_then(target_of)
+                && let Some(index) =
+                    section_about(&self.data.get_value(), &content_ids(&part_of(target.component), true))
             {
-                self.explain(&part);
-            }
-        });
-
-        // Below the text on a phone, the picture has no room for a panel.
-        Effect::new(move || {
-            if self.world.selected.read().is_some() {
-                self.layout.reveal(Pane::Cluster);
+                untrack(|| turn(index, earlier.is_none()));
             }
         });
 

@@ -1,6 +1,7 @@
 //! Gives the picture the subject of the step that the reader is at.
 
-use crate::base::{island::Place, layout::Layout};
+use crate::base::island::Place;
+use crate::base::shown::ShownEvent;
 use crate::link::world_link::{Narrator, NoteFacet};
 use leptos::prelude::*;
 use lesson::data::StepData;
@@ -12,7 +13,6 @@ use picture::subject::describe;
 #[component]
 pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus>) -> impl IntoView {
     let world = NoteFacet::from_context();
-    let layout: Layout = expect_context();
 
     let steps = StoredValue::new(steps);
     let shown = Memo::new(move |_| status.with(|status| status.step_with_card().or(status.current.checked_sub(1))));
@@ -36,32 +36,19 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
         Some(subject)
     });
 
-    Effect::new(move |previous: Option<(_, Option<_>, Option<usize>)>| {
-        let (last_cue, last_view, last_step) = previous.unwrap_or_default();
-        let view = subject.read().as_ref().and_then(|subject| subject.view.clone());
-        let was_away = world.spotlight.shows_all.get_untracked();
-        world.spotlight.set(Narrator::Step, subject.get());
-        let has_returned = was_away && !world.spotlight.shows_all.get_untracked();
+    Effect::new(move || world.shown.narrate(Narrator::Step, subject.get()));
+    // What the reader has opened gives way to the result of a step, and to the next step.
+    Effect::new(move |previous: Option<(_, Option<usize>)>| {
+        let (last_cue, last_step) = previous.unwrap_or_default();
+        let (cue, step) = (cue.get(), shown.get().filter(|_| is_ready.get()));
 
-        // What the reader has opened gives way to the result of a step, and to the next step.
-        let step = shown.get().filter(|_| is_ready.get());
         let has_gone_on = last_step.is_some_and(|last| step == Some(last + 1));
-        let is_needed = has_gone_on || cue.get().is_some() && cue.get() != last_cue;
-        let left_open = last_view.or_else(|| world.spotlight.view_of_text());
-        if is_needed {
-            world.end_story();
-            layout.pressed.set(None);
-            world.selected.set(None);
-            world.spotlight.shows_all.set(false);
+        if has_gone_on || cue.is_some() && cue != last_cue {
+            world.shown.send(ShownEvent::Resumed);
         }
-        let is_untouched = (has_returned || left_open.is_some_and(|view| layout.is_showing(&view)))
-            && world.spotlight.narrator.get_untracked() != Some(Narrator::Player);
-        if let Some(view) = view.as_ref().filter(|_| is_needed || is_untouched) {
-            layout.show(view);
-        }
-        (cue.get(), view, step)
+        (cue, step)
     });
-    on_cleanup(move || world.spotlight.set(Narrator::Step, None));
+    on_cleanup(move || world.shown.narrate(Narrator::Step, None));
 
     let sentence = move || {
         let subject =

@@ -1,6 +1,7 @@
 //! The bar above every page while the cluster of a task is open. During the exam, it replaces the site's header.
 
 use super::link::DeskLink;
+use crate::base::shown::ShownEvent;
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     flow::FlowLink,
@@ -8,7 +9,7 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
     route::Route,
 };
-use crate::link::{store::kinds::exams::Sheet, world_link::PracticeFacet};
+use crate::link::store::kinds::exams::Sheet;
 use crate::views::task_bar::TaskPlace;
 use leptos::prelude::*;
 use page::exam::{Assignment, Desk, Event, Scorer};
@@ -61,7 +62,6 @@ fn AfterExam() -> impl IntoView {
 pub fn keep_to_the_console() {
     crate::base::layout::mark_page("in-exam");
     let layout: Layout = expect_context();
-    let selected = PracticeFacet::from_context().selected;
     Effect::new(move |_| {
         if layout.purpose.get() != Purpose::Practice {
             layout.purpose.set(Purpose::Practice);
@@ -69,8 +69,8 @@ pub fn keep_to_the_console() {
         if layout.tab.get() == Pane::Cluster {
             layout.tab.set(Pane::Console);
         }
-        if selected.with(Option::is_some) {
-            selected.set(None);
+        if layout.shown.part.with(Option::is_some) {
+            layout.shown.send(ShownEvent::Deselected);
         }
     });
 }

@@ -99,9 +99,9 @@ impl LabLink {
     fn show_subject(self) {
         Effect::new(move || {
             let subject = self.data.read_value().spotlight.clone().filled(&self.version.read().values);
-            self.world.spotlight.set(Narrator::Lab, Some(subject));
+            self.world.shown.narrate(Narrator::Lab, Some(subject));
         });
-        on_cleanup(move || self.world.spotlight.set(Narrator::Lab, None));
+        on_cleanup(move || self.world.shown.narrate(Narrator::Lab, None));
     }
 
     pub fn slug(self) -> String {

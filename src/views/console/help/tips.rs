@@ -1,10 +1,11 @@
 //! Puts tips into the log, each below the output of its line.
 
 use super::{ask, cards::Cards, is_exam_running, on_page};
+use crate::base::shown::Closeup;
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     dom,
-    layout::{ClusterView, Layout, Pane},
+    layout::{Layout, Pane},
     paint::{Create, el},
 };
 use crate::link::world_link::{ConsoleFacet, Narrator, PlayerFacet};
@@ -13,9 +14,9 @@ use crate::views::console::{
     Output,
     log::{TypedRow, add_words},
 };
-use crate::views::{help::TipCard, mechanism, task_bar::TaskPlace};
+use crate::views::{help::TipCard, task_bar::TaskPlace};
 use leptos::{either::Either, prelude::*};
-use lesson::spotlight::{Spotlight, View};
+use lesson::spotlight::Spotlight;
 use page::help::{ShownTips, WantsTips, place, subject_of, subscription};
 use page::reading::{Discretion, Fold};
 use protocol::Part;
@@ -61,7 +62,7 @@ impl Tips {
 
         // The picture shows the subject of a tip until your next command has ended.
         let ended = Memo::new(move |_| world.prompt.read().as_ref().map(|prompt| prompt.ended));
-        Effect::new(move |_| ended.with(|_| world.spotlight.set(Narrator::Tip, None)));
+        Effect::new(move |_| ended.with(|_| world.shown.narrate(Narrator::Tip, None)));
 
         let shown = StoredValue::new(ShownTips::default());
         world.on_reset(move || shown.update_value(|shown| *shown = ShownTips::default()));
@@ -221,14 +222,10 @@ fn ShowSubject(world: ConsoleFacet, part: Part, note: Option<String>) -> impl In
     let layout: Layout = expect_context();
     let show = move |_| {
         if let Some(drawing) = note.as_ref().and_then(|note| page::mechanism::of_cause(&part, note)) {
-            return mechanism::show(*world, layout, part.clone(), drawing);
+            return world.shown.open(Closeup::Drawing(part.clone(), drawing));
         }
 
-        world.spotlight.set(Narrator::Tip, Some(Spotlight::on([part.clone()])));
-        world.spotlight.shows_all.set(false);
-        if layout.view.get_untracked() != ClusterView::Objects {
-            layout.show(&View::Diagram);
-        }
+        world.shown.narrate(Narrator::Tip, Some(Spotlight::on([part.clone()])));
         layout.reveal(Pane::Cluster);
     };
 

@@ -25,7 +25,7 @@ fn MembersDiagram() -> impl IntoView {
         use_painter(below, move || Some(surroundings::draw(&world.inside.watches.read(), &world.highlighted.read())));
     let select = move |event: MouseEvent| {
         if let Some(part) = painted.pressed(&event) {
-            world.selected.set(Some(part));
+            world.shown.select(part);
         }
     };
 

@@ -25,24 +25,23 @@ pub(super) const IN_DIAGRAM: &str = "diagram-members";
 #[component]
 pub(super) fn Members(
     shared: Shared,
-    /// In the diagram, a member opens its inside, as every component does.
+    /// Whether it stands for the whole cluster, without the store beside it.
     #[prop(optional)]
     is_diagram: bool,
     /// Makes it the figure of a lesson.
     #[prop(optional)]
     cast: Option<Memo<Cast>>,
 ) -> impl IntoView {
-    let layout: Layout = expect_context();
     let id = if is_diagram { IN_DIAGRAM } else { super::super::MEMBERS.0 };
     let Shared { world, shown, members, raft, is_slow, chosen } = shared;
     let followed = Memo::new(move |_| {
-        world.playback.story.with(|story| story.as_ref()?.steps.get(world.playback.at.get()).cloned())
+        world.shown.followed.with(|story| story.as_ref()?.steps.get(world.playback.at.get()).cloned())
     });
     let replay = use_replay(shared, followed);
 
     let highlighted = Memo::new(move |_| {
-        let is_told = is_diagram || world.spotlight.narrator.get() == Some(Narrator::Player);
-        let is_subject = |part: &Part| is_told && world.spotlight.shown.read().contains(part);
+        let is_told = is_diagram || world.shown.narrator.get() == Some(Narrator::Player);
+        let is_subject = |part: &Part| is_told && world.shown.subject.read().contains(part);
         let parts: Vec<Part> = members.read().iter().map(MemberView::part).collect();
         parts.into_iter().filter(|part| is_subject(part) || world.highlighted.read().contains(part)).collect::<Vec<_>>()
     });
@@ -62,7 +61,7 @@ pub(super) fn Members(
         }
 
         let (members, raft, replay, step) = (members.read(), raft.read(), replay.read(), followed.read());
-        let (selected, highlighted) = (world.selected.read(), highlighted.read());
+        let (selected, highlighted) = (world.shown.part.read(), highlighted.read());
         // The diagram stays open beside a text for long, and running timers would keep the browser busy.
         let has_timers = !is_diagram || is_slow.get();
         let clock = if has_timers { world.clock.get() } else { world.clock.get_untracked() };
@@ -105,18 +104,7 @@ pub(super) fn Members(
         }
     });
 
-    let act = move |action: Action, event: &web_sys::Event| {
-        if is_diagram
-            && followed.with_untracked(Option::is_none)
-            && let Action::Member(name) = &action
-            && let Some(target) = target_of(&Part::Member(name.clone()))
-        {
-            layout.open_inside_from(target, &event_target(event));
-        } else {
-            shared.act(action);
-        }
-    };
-    let click = move |event: MouseEvent| painted.pressed(&event).into_iter().for_each(|action| act(action, &event));
+    let click = move |event: MouseEvent| painted.pressed(&event).into_iter().for_each(|action| shared.act(action));
     let key = move |event: KeyboardEvent| {
         // Buttons handle these keys themselves, but drawn elements do not.
         let is_drawn = event_target::<web_sys::Element>(&event).tag_name() != "BUTTON";
@@ -124,7 +112,7 @@ pub(super) fn Members(
             && let Some(action) = painted.pressed(&event).filter(|_| is_drawn)
         {
             event.prevent_default();
-            act(action, &event);
+            shared.act(action);
         }
     };
 

@@ -6,11 +6,16 @@ mod told;
 
 pub(crate) use diagram::lazy_members_diagram;
 
-use crate::base::dom;
 use crate::base::layout::{ClusterView, Layout};
+use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::{el, use_painter};
+use crate::base::shown::Closeup;
 use crate::link::world_link::EtcdFacet;
-use crate::views::{hooks::Overridable, player::SaveMenu};
+use crate::views::{
+    closeup::{CloseupButton, CloseupFrame},
+    hooks::Overridable,
+    player::SaveMenu,
+};
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
 use lesson::spotlight::Cast;
@@ -19,7 +24,6 @@ use picture::raft::{Action, Node, flights, members::Clusters, table};
 use protocol::{ClockControl, Input, MemberView, Part, SLOW, ToWorld};
 use web_sys::MouseEvent;
 
-const DETAILS: &str = "etcd-details";
 /// The shortest pause between two drawings, in milliseconds.
 const PAUSE: f64 = 80.0;
 
@@ -74,10 +78,7 @@ impl Shared {
     fn act(self, action: Action) {
         let world = self.world;
         match action {
-            Action::Member(name) => {
-                let part = Some(Part::Member(name));
-                world.selected.update(|selected| *selected = if *selected == part { None } else { part });
-            }
+            Action::Member(name) => world.shown.click(Part::Member(name)),
             Action::Link { one, other, is_cut } => world.send(&ToWorld::Input(Input::Link { one, other, is_cut })),
             Action::Choose(message) => {
                 // To select a message, it has to stay where it is.
@@ -107,7 +108,7 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
 
     // A narrow /etcd has room for one picture. Stories are about the members, and your own commands about the keys.
     let is_told =
-        Memo::new(move |_| layout.pressed.with(Option::is_some) || world.playback.story.with(Option::is_some));
+        Memo::new(move |_| layout.shown.story.with(Option::is_some) || world.shown.followed.with(Option::is_some));
     let prefers_members = Overridable::new(move || is_told.get());
     let choice = move |label: &'static str, is_members: bool| {
         let is_pressed = move || (prefers_members.get() == is_members).to_string();
@@ -117,23 +118,9 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
     };
 
     let has_keys = children.is_some();
-    let prefers_keys = move || layout.view.get() == ClusterView::Keys && !is_told.get();
+    let prefers_keys = move || layout.shown.view.get() == ClusterView::Keys && !is_told.get();
 
-    // On /etcd, the tables are folded, or else the Tab key would lead through them and scroll the pictures away.
     let pictures = NodeRef::<html::Div>::new();
-    let wants_details = RwSignal::new(false);
-    let has_details = move || wants_details.get() || shared.chosen.read().is_some();
-    let toggle_details = move |_| {
-        wants_details.set(!has_details());
-        shared.chosen.set(None);
-        request_animation_frame(|| {
-            if let Some(details) = document().get_element_by_id(DETAILS) {
-                // The focus alone would scroll to the middle of the tables.
-                dom::keep_in_sight(&details);
-                dom::focus_element(&details);
-            }
-        });
-    };
 
     view! {
         <div
@@ -151,22 +138,29 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
             {children.map(|children| children())}
             <Show when=move || layout.is_etcd()>
                 <div class="etcd-tools">
-                    <button
-                        type="button"
-                        class="etcd-more"
-                        aria-expanded=move || has_details().to_string()
-                        on:click=toggle_details
-                    >
-                        "Details"
-                    </button>
+                    <CloseupButton closeup=Closeup::Raft label="Details" class="etcd-more" />
                     <SaveMenu picture=move || pictures.get_untracked().map(Into::into) subject="etcd".to_owned() />
                 </div>
             </Show>
         </div>
-        <Show when=move || !layout.is_etcd() || has_details()>
+        <Show when=move || !layout.is_etcd() && shown.get()>
             <Details shared />
         </Show>
     }
+}
+
+#[wasm_split(stories, fallible)]
+pub(crate) fn lazy_raft_tables() -> LazyView {
+    Ok(ViewFn::from(|| {
+        let world = EtcdFacet::from_context();
+        let shared = Shared::new(world, Signal::derive(move || !world.inside.is_page_hidden.get()));
+        view! {
+            <CloseupFrame title="Members and Raft".into()>
+                <Details shared />
+                <Members shared is_diagram=true />
+            </CloseupFrame>
+        }
+    }))
 }
 
 /// The logs and the members as tables, the latest events, and the messages in flight.
@@ -209,7 +203,7 @@ fn Details(shared: Shared) -> impl IntoView {
     };
 
     view! {
-        <div class="raft-details" id=DETAILS tabindex="-1">
+        <div class="raft-details">
             <div hidden=move || !has_peers.get()>
                 <p class="raft-outcome" role="status">{move || world.inside.outcome.get()}</p>
                 <p class="visually-hidden" role="status">{latest}</p>

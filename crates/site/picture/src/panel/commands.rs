@@ -18,8 +18,6 @@ pub enum Section {
 }
 
 impl Section {
-    pub const ALL: [Self; 5] = [Self::Status, Self::Events, Self::Yaml, Self::Key, Self::Why];
-
     pub fn label(self) -> &'static str {
         match self {
             Self::Status => "Status",

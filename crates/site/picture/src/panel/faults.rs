@@ -1,8 +1,9 @@
 //! The faults that a component offers, and their repairs.
 
-use protocol::{Fault, MemberView, Power};
+use crate::component::short_title;
+use protocol::{Fault, MemberView, Nodes, Part, Power, Program};
 
-/// The button for a fault. It keeps its place whatever the state, so that none appears under the pointer.
+/// The button for a fault. It keeps its place whatever the state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Switch {
     pub fault: Fault,
@@ -10,16 +11,22 @@ pub struct Switch {
     pub is_possible: bool,
     /// What ends it, while it is in effect.
     pub repair: Option<Fault>,
+    /// Whether the panel offers it at once, and not under More.
+    pub is_common: bool,
 }
 
 impl Switch {
     fn new(fault: Fault, is_imposed: bool, repair: Fault) -> Self {
-        Self { fault, is_possible: !is_imposed, repair: is_imposed.then_some(repair) }
+        Self { fault, is_possible: !is_imposed, repair: is_imposed.then_some(repair), is_common: false }
+    }
+
+    fn common(self) -> Self {
+        Self { is_common: true, ..self }
     }
 
     /// A fault that shares its repair with another one.
     fn without_repair(fault: Fault, is_possible: bool) -> Self {
-        Self { fault, is_possible, repair: None }
+        Self { fault, is_possible, repair: None, is_common: false }
     }
 }
 
@@ -27,18 +34,25 @@ impl Switch {
 pub fn of_process(power: Power, is_cut_off: bool, is_supervised: bool) -> Vec<Switch> {
     let is_down = power == Power::Stopped;
     let pause = Switch::new(Fault::Pause, power == Power::Paused, Fault::Resume);
+    let pause = Switch { is_possible: power == Power::Running, ..pause };
+    let cut = Switch::new(Fault::CutOff, is_cut_off, Fault::Reconnect);
 
-    let mut all = vec![Switch::new(Fault::Kill, is_down, Fault::Restart)];
-    all.extend(is_supervised.then_some(Switch::without_repair(Fault::Stop, !is_down)));
-    all.push(Switch { is_possible: power == Power::Running, ..pause });
-    all.push(Switch::new(Fault::CutOff, is_cut_off, Fault::Reconnect));
-    all
+    if is_supervised {
+        let stop = Switch::new(Fault::Stop, is_down, Fault::Restart);
+        vec![stop.common(), Switch::without_repair(Fault::Kill, !is_down), pause, cut]
+    } else {
+        vec![Switch::new(Fault::Kill, is_down, Fault::Restart).common(), pause, cut]
+    }
 }
 
 pub fn of_member(member: &MemberView, is_supervised: bool) -> Vec<Switch> {
     let is_cut = member.cut_outgoing || member.cut_incoming;
 
     let mut all = of_process(member.power, is_cut, is_supervised);
+    // Outside of a control plane, a member is there to show what a divided network does.
+    for switch in &mut all {
+        switch.is_common |= switch.fault == Fault::CutOff && !Nodes::is_name(&member.name);
+    }
     all.extend([
         Switch::without_repair(Fault::CutOutgoing, !is_cut),
         Switch::without_repair(Fault::CutIncoming, !is_cut),
@@ -49,10 +63,21 @@ pub fn of_member(member: &MemberView, is_supervised: bool) -> Vec<Switch> {
 }
 
 pub fn of_node(is_off: bool) -> Vec<Switch> {
-    vec![Switch::new(Fault::Stop, is_off, Fault::Restart)]
+    vec![Switch::new(Fault::Stop, is_off, Fault::Restart).common()]
 }
 
-/// The label of a button, and its explanation.
+/// The label of a button, which names what it stops or starts.
+pub fn label(fault: Fault, part: &Part) -> String {
+    let (verb, _) = words(fault);
+    if !matches!(fault, Fault::Kill | Fault::Stop | Fault::Restart) {
+        return verb.to_owned();
+    }
+
+    let has_article = *part == Part::Balancer || part.program().is_some_and(|program| program != Program::KubeProxy);
+    format!("{verb} {}{}", if has_article { "the " } else { "" }, short_title(part))
+}
+
+/// The name of a fault, and its explanation.
 pub fn words(fault: Fault) -> (&'static str, &'static str) {
     match fault {
         Fault::Kill => ("Kill", "End the process. In Kubernetes, its supervisor starts it again"),
@@ -85,7 +110,7 @@ mod tests {
             let switches = of_process(power, is_cut_off, true);
             let labels: Vec<_> = switches.iter().map(|switch| words(switch.fault).0).collect();
 
-            assert_eq!(labels, ["Kill", "Stop", "Pause", "Cut off"]);
+            assert_eq!(labels, ["Stop", "Kill", "Pause", "Cut off"]);
             assert_eq!(switches.iter().filter_map(|switch| switch.repair).collect::<Vec<_>>(), repairs);
         }
     }

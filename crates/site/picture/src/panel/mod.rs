@@ -3,6 +3,7 @@
 pub mod commands;
 pub mod faults;
 pub mod partners;
+pub mod summary;
 
 use crate::component::{Family, is_meant};
 use crate::{objects::summary::name_server_part, state::State};

@@ -9,7 +9,7 @@ use protocol::store::{History, KeysView, VersionView};
 const CUT_FROM: u64 = 16 << 10;
 
 /// The history of the selected key.
-pub(super) fn draw(view: &KeysView) -> Vec<Node> {
+pub fn draw(view: &KeysView) -> Vec<Node> {
     let Some(history) = &view.history else { return Vec::new() };
     if history.versions.is_empty() {
         return vec![

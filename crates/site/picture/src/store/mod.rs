@@ -8,7 +8,7 @@ mod diff;
 pub mod draw;
 pub mod figure;
 mod fold;
-mod history;
+pub mod history;
 mod json;
 mod keys;
 mod leases;

@@ -1,0 +1,121 @@
+//! What can be shown, and what changes it.
+
+use super::ClusterView;
+use crate::breakage::Breakage;
+use lesson::spotlight::Spotlight;
+use protocol::{Part, Story, decisions::Target, mechanisms::Mechanism};
+use std::sync::Arc;
+
+/// A line of the diagram that explains itself.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Arrow {
+    Call { from: Part, to: Part },
+    Visitors,
+}
+
+/// What you have asked the panel about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Selection {
+    Part(Part),
+    /// An object, beginning with the causes of its state.
+    Causes(Part),
+    /// By its name in `--controllers`.
+    Controller(String),
+    Arrow(Arrow),
+    Key(Vec<u8>),
+    /// Every message of a command.
+    Messages,
+    /// Something in the cluster of a scene, which is named by its spot in [`crate::lending`].
+    InScene {
+        spot: usize,
+        side: usize,
+        selection: Box<Selection>,
+    },
+}
+
+/// What the panel has.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Panel {
+    Selection(Selection),
+    /// What your latest `etcdctl` has done.
+    Store,
+    Follow,
+    Story,
+}
+
+/// What takes the place of the picture until you go back.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Closeup {
+    Inside(Target),
+    Drawing(Part, Mechanism),
+    /// The log and the flags of the selected process.
+    Log,
+    /// The YAML of the selected object.
+    Yaml,
+    /// All keys of etcd.
+    Keys,
+    /// Its members, logs and messages as tables.
+    Raft,
+}
+
+/// Who chooses the subject of the picture. Each goes before those above it, for as long as it has one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Narrator {
+    /// A note or a lab as a whole.
+    Text,
+    /// A lab, with the values of its session.
+    Lab,
+    /// The section of an overview that the reader is at.
+    Section,
+    Step,
+    /// A tip in the console, on request.
+    Tip,
+    /// A story or a followed command.
+    Player,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Event {
+    /// Another page has opened, with its usual view and the one that its address asks for.
+    Navigated {
+        usual: ClusterView,
+        asked: Option<ClusterView>,
+    },
+    /// The text needs its picture: for another chapter, the next step or a result, or because you ask for it.
+    Resumed,
+    /// A narrator has a new subject, or none.
+    Narrated(Narrator, Option<Spotlight>),
+    /// You want the whole cluster in this view.
+    ViewChosen(ClusterView),
+
+    /// A click in a picture, which selects something, or deselects it again.
+    Clicked(Selection),
+    Selected(Selection),
+    Deselected,
+    /// Your command has called etcd directly.
+    EtcdCalled,
+    StoreClosed,
+
+    CloseupOpened(Closeup),
+    CloseupClosed,
+
+    /// Also for the story that is playing, which then starts over.
+    StoryBegun(Breakage),
+    StoryEnded,
+    /// You follow a command. Without Kubernetes, its steps are about the members.
+    FollowBegun {
+        story: Arc<Story>,
+        has_kubernetes: bool,
+    },
+    FollowEnded,
+    /// A story or a followed command has gone to another step.
+    Stepped,
+
+    /// The scene or question in this spot takes the picture and the console, or gives them back.
+    Borrowed(usize),
+    GivenBack(usize),
+    /// The cluster starts again, and forgets your commands.
+    ClusterReset,
+    /// Another cluster opens.
+    ClusterReplaced,
+}

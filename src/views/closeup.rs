@@ -1,0 +1,71 @@
+//! What all closeups share. A closeup has the place of the picture, and one way back.
+
+use crate::base::shown::{Closeup, ShownEvent};
+use crate::base::{dom, escape::close_on_escape};
+use crate::link::world_link::PanelFacet;
+use leptos::prelude::*;
+
+/// The button that closes the visible closeup. Escape does the same.
+#[component]
+pub fn WayBack() -> impl IntoView {
+    let world = PanelFacet::from_context();
+    let opener = StoredValue::new_local(document().active_element());
+
+    let close = move || {
+        let opener = opener.get_value();
+        world.shown.send(ShownEvent::CloseupClosed);
+        request_animation_frame(move || {
+            dom::focus_first("#view-diagram [tabindex='0']");
+            opener.iter().for_each(dom::focus_element);
+        });
+    };
+    // In a presentation, the key ends that first.
+    Effect::new(move || {
+        if !world.playback.is_presented.get() {
+            close_on_escape(close);
+        }
+    });
+
+    view! {
+        <button type="button" class="button small way-back" aria-label="Back to the picture" title="Back to the picture (Escape)" on:click=move |_| close()>
+            <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M16 10H4M9 5l-5 5 5 5" /></svg>
+            "Back"
+        </button>
+    }
+}
+
+/// A closeup that is a long text or table.
+#[component]
+pub fn CloseupFrame(title: String, children: Children) -> impl IntoView {
+    let body = NodeRef::<leptos::html::Div>::new();
+    body.on_load(|body| dom::focus_element(&body));
+
+    view! {
+        <section class="closeup" aria-label=title.clone()>
+            <div class="closeup-head"><WayBack /><h2>{title.clone()}</h2></div>
+            <div class="inside" tabindex="0" role="group" aria-label="Content" node_ref=body>{children()}</div>
+        </section>
+    }
+}
+
+/// Opens a closeup, and is pressed while that is visible.
+#[component]
+pub fn CloseupButton(
+    closeup: Closeup,
+    label: &'static str,
+    #[prop(default = "button")] class: &'static str,
+) -> impl IntoView {
+    let shown = PanelFacet::from_context().shown;
+    let closeup = StoredValue::new(closeup);
+    let is_open = move || match (shown.closeup.get(), closeup.get_value()) {
+        // Without a node in its address, an inside chooses one itself.
+        (Some(Closeup::Inside(open)), Closeup::Inside(own)) if open.instance.is_none() => {
+            open.component == own.component
+        }
+        (open, own) => open == Some(own),
+    };
+    let toggle =
+        move |_| if is_open() { shown.send(ShownEvent::CloseupClosed) } else { shown.open(closeup.get_value()) };
+
+    view! { <button type="button" class=class aria-pressed=move || is_open().to_string() on:click=toggle>{label}</button> }
+}

@@ -1,0 +1,175 @@
+//! The panel of a component or an object: what it is, what it is doing, and what you can do with it.
+
+use super::actions::{Faults, MainFaults, RareFaults};
+use super::object::{Causes, Details, Sections};
+use super::{PanelFrame, commands::Commands, now::Now, partners::Partners, pods::Pods, watches::Watches};
+use crate::base::shown::{Closeup, ShownEvent};
+use crate::base::{
+    component::{Family, is_meant, target_of, title},
+    layout::{Breakage, Layout},
+    lazy::{Lazy, LazyView, wasm_split},
+};
+use crate::link::world_link::{Narrator, PanelFacet, Scene};
+use crate::views::{about::About, closeup::CloseupButton, insides::lazy_latest_decision, mechanism::Offers};
+use leptos::{either::EitherOf4, prelude::*};
+use picture::insides::suggestions::Situation;
+use picture::panel::{away, commands::Section, is_group, summary};
+use protocol::{Part, Program, decisions::Component};
+
+#[wasm_split(views, fallible)]
+pub(crate) fn lazy_part_panel(name: Part, section: Section) -> LazyView {
+    Ok(ViewFn::from(move || view! { <PartPanel name=name.clone() section /> }))
+}
+
+#[wasm_split(views, fallible)]
+pub(crate) fn lazy_controller_panel(name: String) -> LazyView {
+    Ok(ViewFn::from(move || {
+        let controller = Signal::stored(Some(name.clone()));
+        view! {
+            <PanelFrame title=name.clone() family=Family::ControllerManager>
+                <About part=Program::ControllerManager.all() has_kubernetes=true controller />
+            </PanelFrame>
+        }
+    }))
+}
+
+#[component]
+fn PartPanel(name: Part, section: Section) -> impl IntoView {
+    let world = PanelFacet::from_context();
+    let part = StoredValue::new(name.clone());
+    let faults = Faults::of(name.clone());
+    let section = RwSignal::new(section);
+    let shows_more = RwSignal::new(false);
+
+    let is_member = move || world.members.read().iter().any(|member| member.part() == *part.read_value());
+    let is_known = Memo::new(move |_| is_member() || world.kubernetes.read().knows(&part.read_value()));
+    let is_present = Memo::new(move |_| is_known.get() || is_group(&part.read_value(), &scene(world)));
+    let state = Memo::new(move |_| summary::state(&part.read_value(), &scene(world)));
+
+    let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));
+    let is_object = subject.is_some();
+    let content = move || match (subject.clone(), section.get()) {
+        _ if shows_more.get() => EitherOf4::A(view! { <RareFaults faults /> }),
+        (None, _) | (_, Section::Status) => {
+            EitherOf4::B(view! { <Status name=part.get_value() is_known is_present /> })
+        }
+        (Some(subject), Section::Why) => EitherOf4::C(view! { <Causes subject /> }),
+        (Some(subject), section) => EitherOf4::D(view! { <Details subject section /> }),
+    };
+
+    let look_inside = move || {
+        let closeup = Closeup::Inside(target_of(&part.read_value()).filter(|_| is_present.get())?);
+        Some(view! { <CloseupButton closeup label="Look inside" class="button primary look-inside" /> })
+    };
+    let buttons = move || {
+        view! {
+            {look_inside}
+            {is_object.then(|| view! { <Sections chosen=section /> })}
+            <MainFaults faults shows_more />
+        }
+    };
+
+    view! { <PanelFrame title=title(&name) state family=Family::of(&name) buttons>{content}</PanelFrame> }
+}
+
+/// What a part is and does.
+#[component]
+fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>) -> impl IntoView {
+    let world = PanelFacet::from_context();
+    let part = StoredValue::new(name.clone());
+
+    // The words about etcd's job in Kubernetes would be false for any other.
+    let is_plain_member = Memo::new(move |_| summary::is_plain_member(&part.read_value(), &world.kubernetes.read()));
+    let has_kubernetes = Signal::derive(move || !is_plain_member.get() && world.has_kubernetes());
+    let role = Memo::new(move |_| summary::role(&part.read_value(), &world.members.read()));
+
+    let target = target_of(&name).filter(|_| name.subject().is_none());
+    let layout: Layout = expect_context();
+    // Below its own section of Architecture, a component needs no introduction.
+    let is_explained = move || {
+        let is_beside_section = layout.explains_parts() && world.shown.narrator.get() == Some(Narrator::Section);
+        is_beside_section && world.shown.subject.get().acting.is_some_and(|it| is_meant(&it, &part.read_value()))
+    };
+    let activity = move || {
+        if is_plain_member.get() {
+            return role.get().map(|words| view! { <p class="panel-now">{words}</p> }.into_any());
+        }
+        let target = target.clone().filter(|_| is_present.get())?;
+        let outage = view! { <Outage component=target.component /> };
+        Some(view! { <Lazy view=move || lazy_latest_decision(target.clone()) fallback=|| () /> {outage} }.into_any())
+    };
+    let facts = move || match part.get_value() {
+        Part::Object(subject) => view! { <Details subject=*subject section=Section::Status /> }.into_any(),
+        name if is_known.get() => view! { <Now name /> }.into_any(),
+        name => view! { <Away name /> }.into_any(),
+    };
+    let pods = if let Part::Node(node) = &name { Some(view! { <Pods node=node.clone() /> }) } else { None };
+
+    view! {
+        <Show when=move || !is_explained()><About part=part.get_value() has_kubernetes /></Show>
+        {activity}
+        {facts}
+        <Commands name=name.clone() />
+        {move || view! { <Partners name=part.get_value() has_kubernetes=has_kubernetes.get() /> }}
+        <Watches name=name.clone() />
+        {pods}
+        <Offers part=name />
+    }
+}
+
+/// The way to the story of a component's outage.
+#[component]
+fn Outage(component: Component) -> impl IntoView {
+    let world = PanelFacet::from_context();
+    let layout: Layout = expect_context();
+    let is_offered = move || {
+        let is_exercise = world.lab.read().is_some() || layout.has_task.get();
+        Situation::new(&world.kubernetes.read(), world.nodes(), world.prepared_for().is_some(), is_exercise)
+            .allows_stories
+    };
+    let tell = move |_| world.shown.send(ShownEvent::StoryBegun(Breakage::Without(component)));
+
+    view! {
+        <Show when=is_offered>
+            <button type="button" class="button small" title="Take it down, and watch what follows" on:click=tell>
+                "What happens without it?"
+            </button>
+        </Show>
+    }
+}
+
+fn scene(world: PanelFacet) -> Scene {
+    Scene { members: world.members.get(), known: world.kubernetes.get() }
+}
+
+/// Why there is no data about a component, and the way to a cluster that has it.
+#[component]
+fn Away(name: Part) -> impl IntoView {
+    let world = PanelFacet::from_context();
+    let part = name.clone();
+    let reason = move || away(&part, world.setup(), &scene(world));
+
+    view! {
+        <p class="quiet">{reason}</p>
+        {offers_kubernetes(&name, world).then(|| begin_kubernetes(name.clone(), world))}
+    }
+}
+
+/// Whether a component that is only drawn in this world is simulated in another one.
+fn offers_kubernetes(name: &Part, world: PanelFacet) -> bool {
+    let of_kubernetes =
+        !matches!(Family::of(name), Family::Etcd | Family::Learner) && !matches!(name, Part::Pod { .. });
+    of_kubernetes && !world.has_kubernetes() && world.lab.with(Option::is_none)
+}
+
+/// The button that starts that world and opens the same panel in it.
+fn begin_kubernetes(name: Part, world: PanelFacet) -> impl IntoView {
+    let begin = move |_| {
+        world.start_fresh(crate::link::session::TOUR);
+        world.shown.select(name.clone());
+    };
+    view! {
+        <p><button type="button" class="button primary" on:click=begin>"Begin a Kubernetes cluster"</button></p>
+        <p class="quiet">"If you start one, you can bring your current cluster back later."</p>
+    }
+}
