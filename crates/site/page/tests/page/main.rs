@@ -18,6 +18,7 @@ mod readline;
 mod recovery;
 mod room;
 mod sessions;
+mod shown;
 mod stored;
 mod stories;
 mod tab;

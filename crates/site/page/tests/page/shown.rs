@@ -1,0 +1,199 @@
+//! Random events against what a page shows.
+
+use lesson::spotlight::{Cast, Spotlight, View};
+use page::breakage::Breakage;
+use page::shown::{Arrow, Closeup, ClusterView, Event, Narrator, Panel, Selection, Shown};
+use protocol::decisions::{Component, Target};
+use protocol::{Part, Program, Story, mechanisms::Mechanism};
+use sim::Random;
+
+const SEEDS: u64 = 200;
+const EVENTS: usize = 100;
+
+fn one_of<T: Clone>(random: &mut Random, choices: &[T]) -> T {
+    choices[random.below(choices.len() as u64) as usize].clone()
+}
+
+fn pod() -> Part {
+    Part::pod("default", "web")
+}
+
+fn selections() -> [Selection; 6] {
+    [
+        Selection::Part(Program::Scheduler.all()),
+        Selection::Part(pod()),
+        Selection::Causes(pod()),
+        Selection::Arrow(Arrow::Visitors),
+        Selection::Key(b"color".to_vec()),
+        Selection::Messages,
+    ]
+}
+
+fn closeups() -> [Closeup; 4] {
+    [
+        Closeup::Inside(Target::new(Component::Etcd)),
+        Closeup::Drawing(pod(), Mechanism::Lives),
+        Closeup::Keys,
+        Closeup::Raft,
+    ]
+}
+
+fn follow(has_kubernetes: bool) -> Event {
+    let (text, before, objects, steps) = Default::default();
+    Event::FollowBegun { story: Story { command: 1, text, before, objects, steps }.into(), has_kubernetes }
+}
+
+fn any_event(random: &mut Random) -> Event {
+    let tab = one_of(random, &[ClusterView::Diagram, ClusterView::Objects, ClusterView::Raft, ClusterView::Keys]);
+    let view = one_of(random, &[None, Some(View::Diagram), Some(View::Objects), Some(View::Raft), Some(View::None)]);
+    let subject = Spotlight { cast: view.as_ref().map(|_| Cast::default()), view, ..Spotlight::on([pod()]) };
+    let narrator =
+        one_of(random, &[Narrator::Text, Narrator::Section, Narrator::Step, Narrator::Tip, Narrator::Player]);
+    let spot = one_of(random, &[0, 1]);
+
+    let events = [
+        Event::Navigated { usual: tab, asked: one_of(random, &[None, Some(ClusterView::Files)]) },
+        Event::Resumed,
+        Event::Narrated(narrator, Some(subject)),
+        Event::Narrated(narrator, None),
+        Event::ViewChosen(tab),
+        Event::Clicked(one_of(random, &selections())),
+        Event::Selected(one_of(random, &selections())),
+        Event::Deselected,
+        Event::EtcdCalled,
+        Event::StoreClosed,
+        Event::CloseupOpened(one_of(random, &closeups())),
+        Event::CloseupOpened(one_of(random, &[Closeup::Log, Closeup::Yaml])),
+        Event::CloseupClosed,
+        Event::StoryBegun(Breakage::KillPod),
+        Event::StoryEnded,
+        follow(one_of(random, &[true, false])),
+        Event::FollowEnded,
+        Event::Stepped,
+        Event::Borrowed(spot),
+        Event::GivenBack(0),
+        Event::GivenBack(1),
+        Event::ClusterReset,
+        Event::ClusterReplaced,
+    ];
+    one_of(random, &events)
+}
+
+/// Checks each state that random events reach. The second one has only had the events of the page, and none of yours.
+fn for_all_states(check: impl Fn(&Shown, &Shown)) {
+    for seed in 0..SEEDS {
+        let mut random = Random::new(seed);
+        let (mut shown, mut untouched) = (Shown::default(), Shown::default());
+
+        for _ in 0..EVENTS {
+            let event = any_event(&mut random);
+            let is_of_page = match &event {
+                Event::Narrated(narrator, _) => *narrator <= Narrator::Step,
+                event => matches!(event, Event::Navigated { .. } | Event::Borrowed(_) | Event::GivenBack(_)),
+            };
+            if is_of_page {
+                untouched.handle(event.clone());
+            }
+            shown.handle(event);
+            check(&shown, &untouched);
+        }
+    }
+}
+
+fn after(shown: &Shown, events: impl IntoIterator<Item = Event>) -> Shown {
+    let mut shown = shown.clone();
+    for event in events {
+        shown.handle(event);
+    }
+    shown
+}
+
+type Picture = (ClusterView, Spotlight, Option<Closeup>);
+
+fn picture(shown: &Shown) -> Picture {
+    (shown.view(), shown.subject(), shown.closeup().cloned())
+}
+
+fn screen(shown: &Shown) -> (Picture, Option<Panel>, Option<usize>) {
+    (picture(shown), shown.panel(), shown.borrower())
+}
+
+#[test]
+fn a_click_only_changes_the_panel_and_closing_that_returns_to_what_was_there() {
+    for_all_states(|shown, _| {
+        let before = after(shown, [Event::Deselected]);
+        for selection in selections() {
+            let click = Event::Clicked(selection.clone());
+            let clicked = after(&before, [click.clone()]);
+
+            assert_eq!(screen(&clicked), (picture(&before), Some(Panel::Selection(selection)), before.borrower()));
+            assert_eq!(after(&clicked, [Event::Deselected]), before);
+            assert_eq!(after(&clicked, [click]), before);
+        }
+    });
+}
+
+#[test]
+fn a_closeup_only_changes_the_picture_and_leads_back() {
+    for_all_states(|shown, _| {
+        for closeup in closeups().into_iter().filter(|closeup| Some(closeup) != shown.closeup()) {
+            let opened = after(shown, [Event::CloseupOpened(closeup.clone())]);
+
+            assert_eq!((opened.closeup(), opened.panel()), (Some(&closeup), shown.panel()));
+            assert_eq!(screen(&after(&opened, [Event::CloseupClosed])), screen(shown), "{shown:?}");
+        }
+    });
+}
+
+#[test]
+fn a_log_or_yaml_never_outlives_its_part() {
+    for_all_states(|shown, _| {
+        assert!(shown.part().is_some() || !matches!(shown.closeup(), Some(Closeup::Log | Closeup::Yaml)), "{shown:?}");
+    });
+}
+
+#[test]
+fn a_player_has_the_panel_in_any_view_and_gives_the_picture_back() {
+    for_all_states(|shown, _| {
+        let ends = [Event::GivenBack(0), Event::GivenBack(1), Event::StoryEnded, Event::FollowEnded];
+        let free = after(shown, ends);
+        let players = [
+            (Event::StoryBegun(Breakage::KillPod), Panel::Story, Event::StoryEnded),
+            (follow(true), Panel::Follow, Event::FollowEnded),
+            (follow(false), Panel::Follow, Event::FollowEnded),
+        ];
+
+        for (beginning, panel, end) in players {
+            let begun = after(&free, [beginning]);
+            assert_eq!((begun.panel(), begun.closeup()), (Some(panel.clone()), None));
+
+            let caption = Event::Narrated(Narrator::Player, Some(Spotlight::on([Part::Learner])));
+            let played = after(&begun, [caption, Event::ViewChosen(ClusterView::Files)]);
+            assert_eq!(played.panel(), Some(panel));
+            assert_eq!(screen(&after(&played, [end])), screen(&after(&free, [Event::Stepped])), "{shown:?}");
+        }
+    });
+}
+
+#[test]
+fn the_store_has_the_panel_beside_a_diagram_which_stays() {
+    for_all_states(|shown, _| {
+        let called = after(shown, [Event::EtcdCalled]);
+        assert_eq!(picture(&called), picture(shown));
+        if shown.view() == ClusterView::Diagram && shown.closeup().is_none() && shown.borrower().is_none() {
+            assert_eq!(called.panel(), Some(Panel::Store));
+        }
+    });
+}
+
+#[test]
+fn another_page_or_chapter_inherits_nothing() {
+    for_all_states(|shown, untouched| {
+        for event in [Event::Navigated { usual: ClusterView::Diagram, asked: None }, Event::Resumed] {
+            let next = after(shown, [event.clone()]);
+
+            assert_eq!(screen(&next), screen(&after(untouched, [event])), "{shown:?}");
+            assert!(next.story().is_none() && next.followed().is_none());
+        }
+    });
+}
