@@ -28,6 +28,9 @@ function makeEyes() {
   const REGIONS = `${POPUPS}, section[aria-label], section[aria-labelledby], [role=region]`;
   /** These stay, although they contain a button that closes something. */
   const PANES = '.cluster, .console, .notes, .lent, .scene-box *';
+  /** What a picture names. In a question, a click is the answer instead. */
+  const NAMED = ':is([data-selects], .stage [data-component], .ring [data-component], .object-card):not([aria-pressed=true], [aria-expanded=true])';
+  const COMPONENTS = '.diagram .part [data-component]';
   const LOADING = '.poster, .late, .bone';
   /** A list with more names than this is data, such as the terms in a text. */
   const NAMES_MAX = 9;
@@ -161,6 +164,48 @@ function makeEyes() {
     layers = [...new Set([...layers.filter((layer) => open.includes(layer)), ...open])];
   }
 
+  /** What may give the panes and the diagram other sizes: the page, its section, the window, the layout and the machines. */
+  function arrangement(): string {
+    const bench = document.querySelector('main');
+    const layout = [...(bench?.classList ?? [])].filter((name) => !['has-panel', 'telling'].includes(name));
+    const hasEditor = bench?.dataset.room === 'document';
+    const others = all('.banner, .pane, .presented, .no-picture, .of-lesson, .lent, .poster').map((it) => it.className);
+    const task = all('.task-slot').map((it) => it.textContent);
+    return [location.pathname, location.hash, innerWidth, innerHeight, layout, bench?.style.cssText, hasEditor, others, task].join();
+  }
+
+  /** Rectangles by name, each with what may change it. Scrolling does not count. */
+  function places(): Map<string, { cause: string; edges: number[] }> {
+    const cause = arrangement();
+    const scrolled = document.querySelector('main')?.scrollTop ?? 0;
+    const found = new Map<string, { cause: string; edges: number[] }>();
+
+    // A phone has no room to keep free: its console gives way to the task, a fault or the panel.
+    for (const pane of all(innerWidth < 860 ? '.pane-cluster' : '.pane-cluster, .console')) {
+      const { x, y, width, height } = boxOf(pane);
+      found.set(familyOf(pane), { cause, edges: [x, y + scrolled, width, height] });
+    }
+
+    const parts = all(`.cluster:not(.of-lesson) ${COMPONENTS}`).filter((part) => part instanceof SVGGraphicsElement);
+    const machines = parts.filter((part) => part.closest('.node')).map((part) => part.dataset.component);
+    const unfolded = all('.diagram [aria-expanded=true]').length;
+    for (const part of parts) {
+      const { x, y } = part.getBBox();
+      found.set(`the part ${part.dataset.component}`, { cause: [cause, machines, unfolded].join(), edges: [x, y] });
+    }
+    return found;
+  }
+
+  let placesBefore: ReturnType<typeof places> = new Map();
+  function moved(): string[] {
+    const flaws: string[] = [];
+    for (const [name, { cause, edges }] of places()) {
+      const before = placesBefore.get(name);
+      if (before?.cause === cause && edges.some((edge, at) => Math.abs(edge - before.edges[at]) > 1)) flaws.push(`moved: ${name}`);
+    }
+    return flaws;
+  }
+
   const things = () => all(`${CONTROLS}, ${REGIONS}, details[open] > *, :is([role=status], [role=alert]):not(:empty)`);
 
   /** What the latest action still owes you. */
@@ -198,6 +243,7 @@ function makeEyes() {
       const [target, description, before, path] = [aimedAt, describe(aimedAt), screen(), location.pathname];
       const earlier = new Set(things());
       const families = new Set([...earlier].map(familyOf));
+      const isNamed = target.matches(NAMED);
       const isIdle = target.matches(`${FIELDS}, ${CHOSEN}, [role=slider]`) || Reflect.get(target, 'href') === location.href;
 
       // The control can move away at the last moment, and an answer can be brief.
@@ -209,6 +255,7 @@ function makeEyes() {
 
       debts = () => {
         if (!isHit || location.pathname !== path) return [];
+        if (isNamed && !all('.panel').some(isInView)) return [`no panel: ${description}`];
         if (!(isAnswered ||= screen() !== before)) return [`no answer: ${description}`];
 
         // More of the same, such as a line in a log, can arrive anywhere.
@@ -230,6 +277,7 @@ function makeEyes() {
     expectNothing() {
       watcher?.disconnect();
       debts = () => [];
+      placesBefore = places();
     },
 
     countLayers: () => layers.length,
@@ -238,7 +286,7 @@ function makeEyes() {
       await nextFrame();
       updateLayers();
       const found = controls();
-      const flaws = [...debts(), ...found.flatMap(({ element }) => obstruction(element))];
+      const flaws = [...debts(), ...moved(), ...found.flatMap(({ element }) => obstruction(element))];
 
       for (const alert of all('.banner.failed')) flaws.push(`error: ${tidy(alert.textContent)}`);
       for (const scroller of all('html, main, .note-scroll')) {

@@ -1,16 +1,11 @@
 // The faults of the page that are known, and wait for the part that they are in to be replaced. Remove one with its fix.
 
 const KNOWN: [fault: string, flaw: RegExp][] = [
-  ["an arrow's card floats over the diagram", /^covered: .* by bubble /],
-  ['that card does not open in a diagram without arrows', /^no answer: .*"Explain the arrows"/],
-  ['on Architecture, a component whose section is open shows no selection', /^no answer: part > /],
   ['the diagram does not draw every message at which the clock stops', /^no answer: .*"Next message"/],
   ["a drill's Run does nothing until you type", /^no answer: task-buttons .*"Run"/],
   ['a low console has no room for an explanation', /^out of view: gloss/],
   ['the explanation of a line ignores Escape', /^ignores Escape: .*gloss-card/],
   ['an empty console offers Clear', /^no answer: pane-bar .*"Clear"/],
-  ["the list of a command's messages lies over the console", /^covered: .* by waterfall /],
-  ["in a low window, Follow's map lies over its player", /^covered: .* by cluster > (small-map|map-)/],
 ];
 
 export function isKnown(flaw: string): boolean {

@@ -21,10 +21,11 @@ for (const path of ['./', 'notes/cluster-architecture', 'etcd', 'notes/how-kuber
 
 /** A style to add, or an event that never reaches the site while its target matches a selector. */
 const FAULTS: { name: string; flaw: RegExp; style?: string; lost?: [string, string] }[] = [
-  { name: 'a panel behind the picture', flaw: /^covered: panel/m, style: '.front > .panel { grid-area: story / story / buttons / buttons !important }' },
+  { name: 'a panel behind the picture', flaw: /^covered: panel/m, style: '.on-front { grid-area: cluster !important; z-index: -1 !important }' },
   { name: 'a button without a handler', flaw: /^no answer: .*Split the network/m, lost: ['click', '[data-break=split]'] },
   { name: 'a panel that ignores Escape', flaw: /^ignores Escape: .*details/m, lost: ['keydown', 'body:has(.panel)'] },
-  { name: 'an answer below the visible area', flaw: /^out of view: .*panel/m, style: '.front > .panel { position: fixed; top: 100vh }' },
+  { name: 'an answer below the visible area', flaw: /^(out of view: .*panel|no panel)/m, style: '.panel { position: fixed; top: 100vh }' },
+  { name: 'a panel that takes room from the console', flaw: /^moved: .*console/m, style: '.has-panel .pane-console { margin-left: 2rem }' },
 ];
 
 for (const { name, flaw, style, lost } of FAULTS) {

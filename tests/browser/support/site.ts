@@ -90,19 +90,29 @@ export class Site {
     const panel = this.page.getByRole('region', { name: `${name} details` });
     if (await panel.isVisible()) return panel;
 
-    // A click on a running component leads inside first.
-    const way = this.inside.getByRole('button', { name: 'Log and faults' });
     await this.component(name).click();
-    await expect(panel.or(way)).toBeVisible({ timeout: 30_000 });
-    if (await way.isVisible()) await way.click();
     await expect(panel).toBeVisible();
     return panel;
   }
 
-  /** Clicks a button in the panel of a component. */
+  /** Opens the inside of a component. */
+  async lookInside(name: string) {
+    const panel = await this.inspect(name);
+    await panel.getByRole('button', { name: 'Look inside' }).click();
+    await expect(this.inside).toBeVisible();
+  }
+
+  /** Imposes a fault or a repair from the panel of a component. `action` leaves out the name that its button may end in. */
   async act(name: string, action: string) {
     const panel = await this.inspect(name);
-    await panel.getByRole('button', { name: action, exact: true }).click();
+    const wanted = panel.getByRole('button', { name: new RegExp(`^${action}($| (?!the clock))`) });
+    const more = panel.getByRole('button', { name: 'More', exact: true, expanded: false });
+    await expect(wanted.or(more).first()).toBeVisible();
+
+    const isRare = !(await wanted.isVisible());
+    if (isRare) await more.click();
+    await wanted.click();
+    if (isRare) await panel.getByRole('button', { name: 'More', exact: true }).click();
   }
 
   /** The name and description of a component's button in lower case, which contain its role and state. */
