@@ -4,7 +4,6 @@ use crate::base::router::{HistoryEntry, Parameter, Router};
 use crate::base::shown::{Closeup, ShownEvent, ShownLink};
 use leptos::prelude::*;
 use page::reading::overview::part_of;
-pub use picture::component::target_of;
 use protocol::decisions::Target;
 
 fn addressed(router: Router) -> Option<Target> {

@@ -231,6 +231,7 @@ facets! {
 
     /// The player, its remote, and the command that it follows.
     PlayerFacet {
+        inside: InsideSignals,
         phase: Signal<Phase>,
         clock: Signal<Clock>,
         notice: Signal<Option<Notice>>,

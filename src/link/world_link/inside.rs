@@ -1,12 +1,13 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
+use super::WorldLink;
 use leptos::prelude::*;
 use leptos_use_document_visibility::use_document_visibility;
 use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::restore::RestoreChain;
 use protocol::store::DirectCall;
-use protocol::{Debrief, Inside, KeysQuery, KeysView, RaftView, Subscription, WatchView, Why};
+use protocol::{Debrief, Inside, KeysQuery, KeysView, RaftView, Subscription, ToWorld, WatchView, Why};
 use web_sys::VisibilityState;
 
 /// The signals for the views of the internals; a handle that can be copied.
@@ -20,6 +21,9 @@ pub struct InsideSignals {
     pub keys: RwSignal<Packed<KeysView>>,
     /// What the picture of the store asks for.
     pub keys_query: RwSignal<KeysQuery>,
+    /// What Follow asks the store. Meanwhile, the reports are its answers, and the picture of the store stands still.
+    pub lookup: RwSignal<Option<KeysQuery>>,
+    pub looked_up: RwSignal<Packed<KeysView>>,
     /// Your latest command that has called anything, if that was etcd.
     pub direct_call: RwSignal<Option<DirectCall>>,
     /// The insides on the page, once for each view that shows one; `None` until the first opens.
@@ -51,6 +55,8 @@ impl InsideSignals {
             raft: RwSignal::default(),
             keys: RwSignal::default(),
             keys_query: RwSignal::default(),
+            lookup: RwSignal::default(),
+            looked_up: RwSignal::default(),
             direct_call: RwSignal::default(),
             targets: RwSignal::default(),
             mechanism: RwSignal::default(),
@@ -69,6 +75,7 @@ impl InsideSignals {
     pub fn take(self, inside: Inside) {
         match inside {
             Inside::Raft(view) => self.raft.set(view),
+            Inside::Keys(view) if self.lookup.read_untracked().is_some() => self.looked_up.set(view),
             Inside::Keys(view) => self.keys.set(view),
             Inside::Decisions(report) => self.decisions.set(Some(report)),
             Inside::Mechanism(report) => self.mechanism.set(report),
@@ -94,5 +101,28 @@ impl InsideSignals {
         self.watches.set(Vec::new());
         self.restores.set(Packed::default());
         self.outcome.set(String::new());
+    }
+}
+
+impl WorldLink {
+    /// Has the world report on an inside until the current owner is cleaned up.
+    pub fn watch_inside(self, target: Target) {
+        self.change_targets(|targets| targets.push(target.clone()));
+        on_cleanup(move || {
+            self.change_targets(|targets| {
+                if let Some(index) = targets.iter().position(|other| *other == target) {
+                    targets.remove(index);
+                }
+            });
+        });
+    }
+
+    fn change_targets(self, change: impl FnOnce(&mut Vec<Target>)) {
+        let mut targets = self.inside.targets.get_untracked().and_then(|packed| packed.open()).unwrap_or_default();
+        change(&mut targets);
+
+        let packed = Packed::of(&targets);
+        self.inside.targets.set(Some(packed.clone()));
+        self.send(&ToWorld::Insides(packed));
     }
 }

@@ -3,8 +3,9 @@
 use super::{Notice, WorldLink};
 use crate::base::shown::ShownEvent;
 use leptos::prelude::*;
-use page::follow::{Commands, Shot};
-use protocol::{Frame, Story, ToWorld};
+use page::follow::{Commands, Shot, is_among_members};
+use page::shown::ClusterView;
+use protocol::{Frame, Program, Story, ToWorld};
 
 /// The replay of a command's story on the diagram; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -78,11 +79,23 @@ impl WorldLink {
         self.shown.send(ShownEvent::FollowEnded);
     }
 
+    /// Whether an API server has ever been started. Not reactive.
+    pub fn has_api_server(self) -> bool {
+        self.kubernetes.read_untracked().components.iter().any(|it| it.part.program() == Some(Program::ApiServer))
+    }
+
     pub(super) fn show_story(self, story: Option<Story>) {
         let fallback = self.playback.fallback.get_untracked();
         self.playback.fallback.set(None);
         if let Some(story) = story {
-            self.shown.send(ShownEvent::FollowBegun { story: story.into(), has_kubernetes: self.has_kubernetes() });
+            let has_kubernetes = !is_among_members(&story);
+            self.shown.send(ShownEvent::FollowBegun { story: story.into(), has_kubernetes });
+
+            // The diagram of machines with nothing but etcd would only have empty places.
+            let is_bare = !has_kubernetes && self.nodes().is_some() && !self.has_api_server();
+            if is_bare && self.shown.view.get_untracked() == ClusterView::Diagram {
+                self.shown.send(ShownEvent::ViewChosen(ClusterView::Raft));
+            }
         } else if let Some((command, text)) = fallback {
             self.follow(command, text);
         } else {

@@ -284,7 +284,7 @@ fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bo
             None
         };
 
-        match (needs_raft, objects, needs_keys.then(|| inside.keys_query.get())) {
+        match (needs_raft, objects, inside.lookup.get().or_else(|| needs_keys.then(|| inside.keys_query.get()))) {
             (true, _, Some(keys)) => Subscription::Etcd(keys),
             (true, _, None) => Subscription::Raft,
             (_, Some(objects), Some(keys)) => Subscription::ObjectsAndKeys(objects, keys),

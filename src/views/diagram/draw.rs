@@ -7,7 +7,9 @@ use crate::base::{
 };
 use crate::link::world_link::Scene;
 use leptos::prelude::document;
+use page::follow::Shot;
 use picture::diagram::{Plan, Sight};
+use picture::follow::numbers;
 use picture::press::{Control, Node};
 use protocol::{ComponentView, NodeView, Part};
 use std::{cell::RefCell, sync::Arc};
@@ -24,6 +26,7 @@ pub struct Drawing {
     pub rooms: Rooms,
     structure: Layer,
     members: Layer,
+    numbers: Layer,
     shown: RefCell<Option<Shown>>,
 }
 
@@ -46,11 +49,12 @@ impl Layer {
 impl Drawing {
     /// Replaces the contents of an `<svg>`.
     pub fn build(root: &Element, packets: &Element, picture: Picture) -> Option<Self> {
-        let mut layers = Layer::stack(root, &["", "members", "pods"]);
+        let mut layers = Layer::stack(root, &["", "members", "pods", "follow-numbers"]);
         let (structure, members) = (layers.next()?, layers.next()?);
         let rooms = Rooms::build(&picture, &layers.next()?.0)?;
+        let numbers = layers.next()?;
         let (root, packets, shown) = (root.clone(), packets.clone(), RefCell::default());
-        let drawing = Self { picture, root, packets, rooms, structure, members, shown };
+        let drawing = Self { picture, root, packets, rooms, structure, members, numbers, shown };
         drawing.fit_box()?;
         Some(drawing)
     }
@@ -93,6 +97,11 @@ impl Drawing {
         let is_complete = self.rooms.show(plan, spotlight);
         focused.inspect(|control| self.focus_again(control));
         is_complete
+    }
+
+    /// Numbers the arrows that a followed command has used up to a step.
+    pub fn show_way(&self, shot: Option<&Shot>) {
+        self.numbers.paint(shot.map(|shot| numbers::draw(&self.picture, &shot.way)).unwrap_or_default());
     }
 
     /// The layers with controls, from the bottom to the top.

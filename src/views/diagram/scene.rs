@@ -105,9 +105,10 @@ impl Stage {
             None => self.world.lab.with_untracked(Option::is_none),
         };
         sight.is_step = self.operator.is_step();
-        // The captions of a followed request name addresses, and the kube-proxy of the control plane.
+        // The captions of a followed request name addresses.
         sight.is_brief = untrack(|| self.layout.has_poster() && self.world.playback.shot.read().is_none());
-        sight.calls_etcd = untrack(|| self.operator.called_member()).is_some();
+        sight.calls_etcd = untrack(|| self.operator.called_member()).is_some()
+            || self.world.playback.shot.read_untracked().as_ref().is_some_and(|shot| shot.calls_etcd);
         let plan = self.planner.borrow_mut().as_mut()?.plan(&sight);
         Some(then(&plan, &sight))
     }
@@ -116,10 +117,6 @@ impl Stage {
     fn paint(&self) -> bool {
         let painted = self.with_plan(|plan, sight| {
             if let Some(drawing) = self.drawing.borrow_mut().as_mut().filter(|it| it.picture != plan.picture) {
-                // A story begins with another layout, in which the messages on their way would miss their arrows.
-                if sight.is_step && drawing.picture.placed != plan.picture.placed {
-                    self.packets.clear();
-                }
                 drawing.rearrange(plan.picture.clone());
                 self.marked.replace(None);
             }
@@ -137,6 +134,7 @@ impl Stage {
         let is_complete = self.paint();
         let Some(drawing) = &*self.drawing.borrow() else { return };
         let (world, scene) = (self.world, &*self.shown.borrow());
+        drawing.show_way(world.playback.shot.read_untracked().as_ref());
         self.packets.keep_on(&drawing.rooms.routes.borrow());
         if !is_complete {
             self.redraw();
@@ -178,7 +176,11 @@ impl Stage {
         self.packets.clear();
         self.backlog.borrow_mut().repeat_etcd_request();
         self.marked.replace(None);
-        self.planner.replace(Some(Planner::new(ground)));
+        let planner = match self.planner.take() {
+            Some(planner) => planner.moved_to(ground),
+            None => Planner::new(ground),
+        };
+        self.planner.replace(Some(planner));
         let picture = self.with_plan(|plan, _| plan.picture.clone());
         self.drawing.replace(picture.and_then(|picture| Drawing::build(root, packets, picture)));
 
@@ -232,7 +234,8 @@ impl Stage {
         if !is_busy || is_worth_playing(frame, &self.shown.borrow(), self.operator.called_member().is_some()) {
             let is_told = self.layout.shown.story.with_untracked(Option::is_some);
             let is_omitted = |message: &WireMessage| is_told && is_in_vain(message, &self.shown.borrow());
-            let messages = with_losses(&frame.wire, &self.shown.borrow());
+            let mut messages = with_losses(&frame.wire, &self.shown.borrow());
+            self.backlog.borrow_mut().label_main_requests(&mut messages);
             self.packets.add_sampled(&drawing.picture, &drawing.packets, &messages, is_busy, is_omitted);
         }
 

@@ -7,9 +7,8 @@ use crate::views::hooks::Overridable;
 use leptos::prelude::*;
 use page::reading::overview::part_of;
 use picture::insides::slide::{Choice, Slide, shown_report};
+use protocol::Part;
 use protocol::decisions::{Component, Report, Target};
-use protocol::objects::Packed;
-use protocol::{Part, ToWorld};
 
 /// A handle that can be copied.
 #[derive(Clone, Copy)]
@@ -47,15 +46,9 @@ impl Inside {
 
         let visible = Memo::new(move |_| target.get().filter(|_| layout.shows(pane)));
         Effect::new(move |_| {
-            let Some(target) = visible.get() else { return };
-            change_targets(world, |targets| targets.push(target.clone()));
-            on_cleanup(move || {
-                change_targets(world, |targets| {
-                    if let Some(index) = targets.iter().position(|other| *other == target) {
-                        targets.remove(index);
-                    }
-                });
-            });
+            if let Some(target) = visible.get() {
+                world.watch_inside(target);
+            }
         });
 
         // The last report stays until the next arrives, so that a control keeps the focus when it chooses another node.
@@ -107,13 +100,4 @@ impl Inside {
         let process = self.shown.get_untracked().and_then(|report| report.process);
         process.map_or_else(|| part_of(component), |process| process.part)
     }
-}
-
-fn change_targets(world: InsidesFacet, change: impl FnOnce(&mut Vec<Target>)) {
-    let mut targets = world.inside.targets.get_untracked().and_then(|packed| packed.open()).unwrap_or_default();
-    change(&mut targets);
-
-    let packed = Packed::of(&targets);
-    world.inside.targets.set(Some(packed.clone()));
-    world.send(&ToWorld::Insides(packed));
 }

@@ -19,6 +19,9 @@ pub fn PlayerBar(
     /// A figure in a text cannot be presented, and the remote leaves it alone.
     #[prop(optional)]
     is_figure: bool,
+    /// What a step shows below its words.
+    #[prop(optional, into)]
+    evidence: Option<ViewFn>,
     /// More buttons.
     #[prop(optional)]
     children: Option<Children>,
@@ -52,7 +55,7 @@ pub fn PlayerBar(
                 <Show when=move || has_steps.get()>
                     <Progress player />
                 </Show>
-                <Caption step />
+                <Caption step evidence />
                 <div class="player-actions">{children.map(|children| children())}</div>
                 <div class="player-buttons">
                     <Show when=move || has_steps.get()>
@@ -133,11 +136,19 @@ fn Progress(player: PlayerLink) -> impl IntoView {
 }
 
 #[component]
-fn Caption(step: Memo<Step>) -> impl IntoView {
+fn Caption(step: Memo<Step>, evidence: Option<ViewFn>) -> impl IntoView {
     let piece = |(text, is_name): (String, bool)| view! { <span class:player-name=is_name>{text}</span> };
 
+    // With evidence, a low panel scrolls, which a keyboard has to be able to do.
+    let tab_index = evidence.as_ref().map(|_| "0");
+    let host = NodeRef::<html::Div>::new();
+    Effect::new(move || {
+        step.track();
+        host.get().inspect(|host| host.set_scroll_top(0));
+    });
+
     view! {
-        <div class="player-caption" aria-live="polite" aria-atomic="true">
+        <div class="player-caption" aria-live="polite" aria-atomic="true" tabindex=tab_index node_ref=host>
             <Show when=move || !step.read().title.is_empty()>
                 <p class="player-heading">
                     <strong>{move || step.get().title}</strong>
@@ -154,6 +165,7 @@ fn Caption(step: Memo<Step>) -> impl IntoView {
                     {move || split_at_names(&step.read().text).into_iter().map(piece).collect_view()}
                 </p>
             </Show>
+            {evidence.map(|evidence| evidence.run())}
         </div>
     }
 }

@@ -2,16 +2,18 @@
 
 use crate::base::shown::{Closeup, Panel, ShownEvent};
 use crate::base::{
-    dom, inside,
+    component::Family,
+    dom,
     layout::{Layout, Pane, mark_page},
     lazy::{LazyView, wasm_split},
+    paint::use_painter,
 };
 use crate::link::world_link::{Narrator, PlayerFacet};
 use crate::views::player::{PlayerBar, PlayerLink, Seat, set_presented};
-use leptos::prelude::*;
-use page::follow::{self, Hop, Shot};
-use page::player::{Script, Step};
-use protocol::{Part, Story, decisions::Target};
+use leptos::{html, prelude::*};
+use picture::follow::{self, Lookup};
+use protocol::Story;
+use protocol::decisions::{ApiRequest, Target};
 use std::sync::Arc;
 
 /// The id of the timeline's track, which gets the focus after a story.
@@ -30,14 +32,16 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
     layout.reveal(Pane::Cluster);
     end_at_next_command(world);
 
-    let shots = world.kubernetes.with_untracked(|now| follow::shots(&story, now));
-    let stops: Vec<Part> = story.steps.iter().zip(&shots).map(|(step, shot)| follow::stop(step, &shot.scene)).collect();
-    // In a cluster with only etcd, the story is about the messages between the members.
-    let hops = if untrack(|| world.has_kubernetes()) { follow::hops(&story) } else { Vec::new() };
-    let has_insides = !hops.is_empty();
+    let mut now = world.kubernetes.get_untracked();
+    now.take_objects(world.inside.objects.get_untracked());
+    let shots = page::follow::shots(&story, &now);
 
-    let player = PlayerLink::new(Signal::stored(script(&story.text, &shots, &stops)));
-    let target = follow_insides(world, player, &hops);
+    // Without Kubernetes, the picture of the members already shows what happens inside them.
+    let has_insides = world.has_api_server();
+    let (lookup, request) = (look_up_writes(world, story.clone()), look_up_request(world, story.clone()));
+    let told = story.clone();
+    let player = PlayerLink::new(Memo::new(move |_| follow::script(&told, &lookup.read(), request.read().as_ref())));
+    let target = follow_insides(world, player, follow::insides(&story));
     player.focus();
 
     let command = StoredValue::new((story.command, story.text.clone()));
@@ -72,7 +76,7 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
 
     view! {
         <Seat panel=Panel::Follow>
-            <PlayerBar player on_close=close>
+            <PlayerBar player on_close=close evidence=move || view! { <Evidence player lookup request /> }>
                 <Show when=move || has_insides>
                     <button
                         type="button"
@@ -97,13 +101,48 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
     }
 }
 
-fn script(command: &str, shots: &[Shot], stops: &[Part]) -> Script {
-    let step = |(shot, stop): (&Shot, &Part)| Step {
-        title: shot.caption.clone(),
-        actor: Some(stop.clone()),
-        ..Step::default()
+/// What the visible step has written.
+#[component]
+fn Evidence(player: PlayerLink, lookup: RwSignal<Lookup>, request: Memo<Option<ApiRequest>>) -> impl IntoView {
+    let host = NodeRef::<html::Div>::new();
+    use_painter(host, move || {
+        Some(follow::draw(lookup.read().written(player.at.get()), request.read().as_ref()).into_iter().collect())
+    });
+    let color = move || Some(Family::of(player.script.read().steps.get(player.at.get())?.actor.as_ref()?).class());
+
+    view! { <div class=color node_ref=host></div> }
+}
+
+/// Reads the revisions of all steps at once, before etcd compacts them.
+fn look_up_writes(world: PlayerFacet, story: Arc<Story>) -> RwSignal<Lookup> {
+    let inside = world.inside;
+    let lookup = RwSignal::new(Lookup::new(&story));
+
+    let asked = story.clone();
+    Effect::new(move || inside.lookup.set(lookup.read().query(&asked)));
+    on_cleanup(move || _ = inside.lookup.try_set(None));
+
+    let take = move || {
+        if let Some(view) = inside.looked_up.read_untracked().open() {
+            lookup.write().take(&story, &view);
+        }
     };
-    Script::complete(format!("Follow {command}"), shots.iter().zip(stops).map(step).collect())
+    Effect::watch(move || inside.looked_up.track(), move |(), _, _| take(), false);
+    lookup
+}
+
+/// The API server's record of a request that has written nothing.
+fn look_up_request(world: PlayerFacet, story: Arc<Story>) -> Memo<Option<ApiRequest>> {
+    let target = follow::gatekeeper(&story);
+    if let Some(target) = target.clone() {
+        world.watch_inside(target);
+    }
+
+    Memo::new(move |_| {
+        let target = target.as_ref()?;
+        let reports = world.inside.decisions.read().as_ref()?.open()?;
+        follow::request_in(reports.into_iter().find(|report| report.target == *target)?, &story)
+    })
 }
 
 fn end_at_next_command(world: PlayerFacet) {
@@ -116,9 +155,7 @@ fn end_at_next_command(world: PlayerFacet) {
 }
 
 /// The inside of the visible step's component. Once you look inside, the next step opens its own.
-fn follow_insides(world: PlayerFacet, player: PlayerLink, hops: &[Option<Hop>]) -> Memo<Option<Target>> {
-    let target = |hop: &Hop| Some(Target { focus: Some(hop.focus.clone()), ..inside::target_of(&hop.actor)? });
-    let targets: Vec<_> = hops.iter().map(|hop| target(hop.as_ref()?)).collect();
+fn follow_insides(world: PlayerFacet, player: PlayerLink, targets: Vec<Option<Target>>) -> Memo<Option<Target>> {
     let current = Memo::new(move |_| targets.get(player.at.get()).cloned().flatten());
 
     let step = move || {

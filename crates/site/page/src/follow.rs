@@ -3,7 +3,7 @@
 use crate::cluster::{Known, Scene};
 use lesson::spotlight::Spotlight;
 use protocol::decisions::{Focus, ObjectName};
-use protocol::{Frame, Part, PodState, Program, Story, StoryStep, WireMessage};
+use protocol::{Frame, LegKind, Part, PodState, Program, Story, StoryStep, WireMessage};
 
 /// A decision on the way of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,25 +48,99 @@ pub struct Shot {
     pub spotlight: Spotlight,
     /// The messages that have led to it.
     pub wire: Vec<WireMessage>,
+    /// The way of the command up to this step.
+    pub way: Vec<Stretch>,
+    /// Whether the command goes to etcd itself.
+    pub calls_etcd: bool,
+}
+
+/// An arrow that has the number of a step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Stretch {
+    pub number: usize,
+    pub from: Part,
+    /// `None` for a step that happens in one place.
+    pub to: Option<Part>,
+    pub is_current: bool,
+}
+
+/// Whether a story is only about you and etcd's members.
+pub fn is_among_members(story: &Story) -> bool {
+    let is_of_etcd = |part: &Part| matches!(part, Part::Learner | Part::Member(_));
+    story.steps.iter().all(|step| step.leg.is_none() && step.about.iter().all(is_of_etcd))
 }
 
 /// The shot of each step. `now` is the present state of the cluster.
 pub fn shots(story: &Story, now: &Known) -> Vec<Shot> {
-    // Stories do not include the state of component processes.
-    let mut known = Known { components: now.components.clone(), ..Known::default() };
-    known.take(story.before.clone());
-    known.take_objects(story.objects.clone());
+    // Stories do not include the state of component processes, and those of etcd nothing of Kubernetes.
+    let calls_etcd = is_among_members(story);
+    let mut known = now.clone();
+    if !calls_etcd {
+        known = Known { components: now.components.clone(), ..Known::default() };
+        known.take(story.before.clone());
+        known.take_objects(story.objects.clone());
+    }
 
     let mut shots = Vec::new();
-    for step in &story.steps {
-        known.take(step.news.clone());
-        known.take_objects(step.objects.clone());
-        known.leg = step.leg.clone();
+    let mut way: Vec<Stretch> = Vec::new();
+    for (number, step) in (1..).zip(&story.steps) {
+        if !calls_etcd {
+            known.take(step.news.clone());
+            known.take_objects(step.objects.clone());
+            known.leg = step.leg.clone();
+        }
 
-        let scene = Scene { members: step.members.clone(), known: known.clone() };
-        shots.push(Shot { caption: step.caption.clone(), scene, spotlight: spotlight(step), wire: step.wire.clone() });
+        for stretch in &mut way {
+            stretch.is_current = false;
+        }
+        for (from, to) in if calls_etcd { ends_among_members(step) } else { ends(step, &known) } {
+            let stretch = Stretch { number, from, to, is_current: true };
+            if !way.contains(&stretch) {
+                way.push(stretch);
+            }
+        }
+
+        shots.push(Shot {
+            caption: step.caption.clone(),
+            scene: Scene { members: step.members.clone(), known: known.clone() },
+            spotlight: spotlight(step),
+            wire: step.wire.clone(),
+            way: way.clone(),
+            calls_etcd,
+        });
     }
     shots
+}
+
+/// The ends of the messages with which a step begins.
+fn ends_among_members(step: &StoryStep) -> Vec<(Part, Option<Part>)> {
+    let Some(first) = step.wire.first() else {
+        return step.about.iter().take(1).map(|it| (it.clone(), None)).collect();
+    };
+    let alike = step.wire.iter().filter(|message| message.kind == first.kind);
+    alike.map(|message| (message.from.clone(), Some(message.to.clone()))).collect()
+}
+
+/// Who acts in a step, and with whom.
+fn ends(step: &StoryStep, known: &Known) -> Vec<(Part, Option<Part>)> {
+    if let Some(leg) = &step.leg {
+        let place = match (&leg.kind, &leg.from) {
+            (LegKind::Pick { node, .. }, _) => Program::KubeProxy.on(node),
+            (LegKind::Cross { to_node, .. }, _) => Part::Node(to_node.clone()),
+            (_, Part::Pod { namespace, name }) => {
+                known.pod(namespace, name).map_or(leg.from.clone(), |pod| Part::Node(pod.node.clone()))
+            }
+            (_, from) => from.clone(),
+        };
+        return vec![(place, None)];
+    }
+    if step.write.is_none() {
+        return step.about.iter().take(1).map(|from| (from.clone(), step.about.get(1).cloned())).collect();
+    }
+
+    // Every write passes an API server.
+    let others = step.about.iter().filter(|part| part.program() != Some(Program::ApiServer));
+    others.map(|part| (part.clone(), Some(Program::ApiServer.all()))).collect()
 }
 
 /// The parts and objects of a step, with the ends of its messages, so that you see where they come from.
@@ -88,17 +162,6 @@ fn spotlight(step: &StoryStep) -> Spotlight {
 pub fn revision(step: &StoryStep) -> Option<i64> {
     let concerned = step.members.iter().filter(|member| step.about.contains(&member.part()));
     concerned.map(|member| member.revision).max()
-}
-
-/// Where the command is at a step, for the small map. `scene` is the state after that step.
-pub fn stop(step: &StoryStep, scene: &Scene) -> Part {
-    let reached = || step.leg.as_ref().and_then(|leg| leg.to.clone());
-    let part = actor(step).or_else(reached).or_else(|| step.about.first().cloned()).unwrap_or(Part::Learner);
-
-    match &part {
-        Part::Pod { namespace, name } => Part::Pods(scene.known.pod(namespace, name).map(|pod| pod.node.clone())),
-        _ => part,
-    }
 }
 
 fn actor(step: &StoryStep) -> Option<Part> {

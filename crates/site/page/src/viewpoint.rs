@@ -17,9 +17,6 @@ const PARAMETERS: [Parameter; 9] = [
     Parameter::Present,
 ];
 
-/// The name of the view with which a followed command shows no insides.
-pub const DIAGRAM: &str = "diagram";
-
 /// What a player plays, other than the stages of an inside.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Playing {
@@ -69,7 +66,7 @@ impl Viewpoint {
         match replay.and_then(|(id, step)| Some((id.parse().ok()?, step.parse().ok()?))) {
             Some((id, step)) => {
                 let playing = Some(Playing::Command(id));
-                Self { view: Some(DIAGRAM.into()), playing, step, is_presented: true, ..viewpoint }
+                Self { playing, step, is_presented: true, ..viewpoint }
             }
             None => viewpoint,
         }
@@ -125,7 +122,7 @@ mod tests {
 
     #[test]
     fn an_old_link_to_a_replay_opens_a_presentation_of_the_diagram() {
-        assert_eq!(Viewpoint::parse("replay=3.2").replace_in("replay=3.2"), "view=diagram&follow=3&step=3&present");
+        assert_eq!(Viewpoint::parse("replay=3.2").replace_in("replay=3.2"), "follow=3&step=3&present");
     }
 
     #[test]

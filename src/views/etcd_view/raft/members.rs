@@ -2,14 +2,12 @@
 
 use super::Shared;
 use crate::base::dom;
-use crate::base::layout::Layout;
 use crate::base::paint::{el, use_painter};
 use crate::link::world_link::Narrator;
 use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
 use lesson::spotlight::Cast;
-use picture::component::target_of;
 use picture::raft::flights;
 use picture::raft::{self, Action, Overlay, Packet, members::Clusters, replay::Replay};
 use protocol::{Frame, MemberView, Part, StoryStep};
@@ -72,7 +70,7 @@ pub(super) fn Members(
         if is_live {
             packets.extend(Packet::in_flight(&raft, now));
         }
-        let command = command.read();
+        let (command, shot) = (command.read(), world.playback.shot.read());
         let overlay = Overlay {
             now: (is_live && has_timers).then_some(now),
             is_slow: is_slow.get(),
@@ -81,6 +79,7 @@ pub(super) fn Members(
             packets: &packets,
             chosen: chosen.get(),
             arrows: step.as_ref().map_or(&[][..], |step| &step.wire),
+            way: shot.as_ref().map_or(&[][..], |shot| &shot.way),
             command: command.as_ref().filter(|_| is_live),
             id_prefix: id,
             ..Overlay::default()

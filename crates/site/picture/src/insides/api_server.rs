@@ -202,7 +202,7 @@ fn watchers(request: &ApiRequest) -> Station {
     Station::new(WORDS, Verdict::Passed, groups.into_iter().map(chip).collect())
 }
 
-fn sentence(request: &ApiRequest) -> String {
+pub fn sentence(request: &ApiRequest) -> String {
     let ApiRequest { verb, resource, .. } = request;
     let Some(user) = &request.user else {
         return "The API server does not accept the credentials, so it looks no further.".into();

@@ -1,6 +1,6 @@
 //! The inside of each component: pure functions from its decisions to a picture, and a sentence for each stage.
 
-mod api_server;
+pub(crate) mod api_server;
 mod controllers;
 mod dns;
 mod elements;

@@ -16,8 +16,7 @@ pub fn markup(base: &str, standing: impl Fn(Component) -> Standing) -> String {
         let name = format!("{}: {}", profile(component).short_name, standing.words());
 
         let link = el("a", "").with("href", &format!("{base}notes/{}", note_of(component))).with("aria-label", &name);
-        link.kid(el("title", "").text(&name))
-            .kid(part(&map, place, component, standing).kids_after(mark(&map, place, standing)))
+        link.kid(el("title", "").text(&name)).kid(part(place, component, standing).kids_after(mark(place, standing)))
     };
     map.svg(link).with("role", "group").with("aria-label", "What you know of each component").markup()
 }
@@ -32,9 +31,9 @@ fn note_of(component: Component) -> &'static str {
     }
 }
 
-fn part(map: &Map, place: Place, component: Component, standing: Standing) -> Node {
+fn part(place: Place, component: Component, standing: Standing) -> Node {
     let profile = profile(component);
-    let frame @ (left, top, width) = map.frame(place);
+    let frame @ (left, top, width) = place.frame();
 
     let class = format!("map-part {} {}", profile.family.class(), standing.class());
     let name = label("", left + width / 2, top + BOX_HEIGHT / 2, profile.short_name);
@@ -42,14 +41,14 @@ fn part(map: &Map, place: Place, component: Component, standing: Standing) -> No
 }
 
 /// A ring that is half full or has a tick, so that color is not the only sign.
-fn mark(map: &Map, place: Place, standing: Standing) -> Option<Node> {
+fn mark(place: Place, standing: Standing) -> Option<Node> {
     let sign = match standing {
         Standing::New => return None,
         Standing::Seen => el("path", "half").with("d", "M0-5A5 5 0 0 0 0 5Z"),
         Standing::Done | Standing::Helped | Standing::Alone => el("path", "tick").with("d", "M-2.4 0-.6 1.9 2.4-1.7"),
     };
 
-    let (left, top, width) = map.frame(place);
+    let (left, top, width) = place.frame();
     let mark = el("g", "map-mark").with("transform", &format!("translate({} {})", left + width - 3, top + 1));
     Some(mark.kid(el("circle", "").with("r", "5")).kid(sign))
 }

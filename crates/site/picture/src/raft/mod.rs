@@ -17,6 +17,7 @@ mod tests;
 use crate::element::{button, el};
 use fnv1a::Fnv64;
 use members::{Cluster, Clusters, Health, Process};
+use page::follow::Stretch;
 use protocol::store::LastCommand;
 use protocol::{Part, Power, WireMessage};
 use request::Call;
@@ -89,6 +90,8 @@ pub struct Overlay<'a> {
     pub chosen: Option<u64>,
     /// The messages of the step that you follow, which stay as arrows.
     pub arrows: &'a [WireMessage],
+    /// The way of that command so far, whose arrows have numbers.
+    pub way: &'a [Stretch],
     /// Your last command, as long as the members are as it found them. Only a figure draws it.
     pub command: Option<&'a LastCommand>,
     /// Whether the heading leaves out what a write needs, because you are to find that out.

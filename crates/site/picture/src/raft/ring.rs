@@ -6,6 +6,7 @@ use super::{Action, Node, Overlay, Packet};
 use crate::arrows;
 use crate::component::title;
 use crate::element::el;
+use crate::follow::numbers;
 use crate::kinds::mark;
 use crate::labels::cut;
 use crate::layout::{Point, Rect, ZOOM_MIN, distance, tenths, towards};
@@ -185,10 +186,10 @@ impl Ring<'_> {
             };
         }
 
-        // The arrows of a followed step are the only ones.
+        // The arrows of a followed command are the only ones.
         let feeds = |leader: Process<'_>, follower: Process<'_>| {
             let follows = follower.runs() && follower.view.leader.as_deref() == Some(leader.name());
-            leader.leads() && follows && self.overlay.arrows.is_empty()
+            leader.leads() && follows && self.overlay.way.is_empty()
         };
         match (feeds(first, second), feeds(second, first)) {
             (true, _) => self.way(one, other).arrow("raft-link is-feeding"),
@@ -366,22 +367,42 @@ impl Ring<'_> {
         first.into_iter().chain(second).map(|way| way.lane(10.0).arrow(class)).collect()
     }
 
+    /// The arrows of the earlier steps of a followed command, and the numbers of all.
+    fn numbered_way(&self) -> (Vec<Node>, Vec<Node>) {
+        let (mut arrows, mut discs) = (Vec::new(), Vec::new());
+        for (index, stretch) in self.overlay.way.iter().enumerate() {
+            let earlier = self.overlay.way[..index].iter().filter(|it| it.from == stretch.from && it.to == stretch.to);
+            let shift = earlier.count() as f32 * numbers::SIZE;
+
+            if let Some(way) = stretch.to.as_ref().and_then(|to| self.way_between(&stretch.from, to)) {
+                let beside = way.lane(18.0);
+                discs.push(numbers::disc(stretch, towards(beside.at(0.4), beside.at(9.0), shift)));
+                arrows.extend((!stretch.is_current).then(|| way.lane(7.0).arrow("raft-link is-passed")));
+            } else if let Some(seat) = self.seat_of(&stretch.from) {
+                let (x, y) = self.places[seat];
+                discs.push(numbers::disc(stretch, (x + RADIUS, y - RADIUS / 2.0 + shift)));
+            }
+        }
+        (arrows, discs)
+    }
+
     fn traffic(&self, calls: &[Call<'_>]) -> Vec<Node> {
         let Overlay { arrows, packets, .. } = self.overlay;
         let mut messages = arrows.iter().chain(packets.iter().map(|packet| packet.message));
         let has_client = messages.any(|message| {
             (message.from == Part::Learner || message.to == Part::Learner) && self.way_of(message).is_some()
         });
-        let client =
-            (has_client || !calls.is_empty()).then(|| group_at("raft-client", CLIENT).kid(text("", 4.0, "client")));
+        let (passed, numbers) = self.numbered_way();
+        let client = (has_client || !passed.is_empty() || !calls.is_empty())
+            .then(|| group_at("raft-client", CLIENT).kid(text("", 4.0, "client")));
 
         let arrow = |message: &WireMessage| {
             Some(self.way_of(message)?.lane(7.0).arrow(&format!("raft-link is-step {}", mark(message.kind).class)))
         };
+        let current = arrows.iter().filter_map(arrow).chain(calls.iter().flat_map(|call| self.call(call)));
         vec![
             el("g", "").kids_after(client),
-            el("g", "")
-                .kids(arrows.iter().filter_map(arrow).chain(calls.iter().flat_map(|call| self.call(call))).collect()),
+            el("g", "").kids(passed.into_iter().chain(current).chain(numbers).collect()),
             el("g", "").kids(packets.iter().filter_map(|packet| self.packet(packet)).collect()),
         ]
     }

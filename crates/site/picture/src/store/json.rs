@@ -7,7 +7,7 @@ pub fn lines(value: &str) -> Vec<String> {
 }
 
 /// Splits a JSON object or list into lines; `None` if it is neither, or its brackets do not match.
-fn laid_out(text: &str) -> Option<Vec<String>> {
+pub fn laid_out(text: &str) -> Option<Vec<String>> {
     if !text.starts_with(['{', '[']) {
         return None;
     }

@@ -9,7 +9,7 @@ pub mod draw;
 pub mod figure;
 mod fold;
 pub mod history;
-mod json;
+pub(crate) mod json;
 mod keys;
 mod leases;
 mod objects;

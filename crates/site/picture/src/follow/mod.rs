@@ -1,0 +1,110 @@
+//! What Follow adds to a picture and its captions: numbered arrows, why each step happened, and what it wrote.
+
+mod fields;
+pub mod numbers;
+mod reasons;
+mod writes;
+
+pub use fields::Line;
+pub use writes::{Change, Lookup, Verb, Written};
+
+use crate::component::target_of;
+use crate::element::{Node, el};
+use crate::labels::cut;
+use page::follow::hops;
+use page::player::{Script, Step};
+use protocol::decisions::{ApiOutcome, ApiRequest, Decisions, Report, Target};
+use protocol::{Program, Story};
+
+/// The most characters of a key or a value.
+const LETTERS_MAX: usize = 80;
+
+/// For each step, the inside of the component that decides there.
+pub fn insides(story: &Story) -> Vec<Option<Target>> {
+    let target = |hop: page::follow::Hop| Some(Target { focus: Some(hop.focus), ..target_of(&hop.actor)? });
+    hops(story).into_iter().map(|hop| target(hop?)).collect()
+}
+
+/// The inside that knows how a request has ended that wrote nothing; `None` for other stories.
+pub fn gatekeeper(story: &Story) -> Option<Target> {
+    if story.steps.iter().any(|step| step.write.is_some() || step.leg.is_some()) {
+        return None;
+    }
+    let api_server = protocol::decisions::Component::Program(Program::ApiServer);
+    insides(story).into_iter().flatten().find(|target| target.component == api_server)
+}
+
+/// The request that a story tells, from the report of its [`gatekeeper`].
+pub fn request_in(report: Report, story: &Story) -> Option<ApiRequest> {
+    let Decisions::ApiServer(log) = report.decisions? else { return None };
+    log.requests.into_iter().rfind(|request| request.command == story.command)
+}
+
+/// The captions of a story, each with its reason.
+pub fn script(story: &Story, lookup: &Lookup, request: Option<&ApiRequest>) -> Script {
+    let mut steps = Vec::new();
+    for (index, step) in story.steps.iter().enumerate() {
+        steps.push(Step {
+            title: step.caption.clone(),
+            text: reasons::of(story, index, lookup.written(index), request),
+            actor: step.about.first().cloned(),
+            ..Step::default()
+        });
+    }
+    Script::complete(format!("Follow {}", story.text), steps)
+}
+
+/// What a step has done to the store; `None` if there is nothing to say.
+pub fn draw(written: &Written, request: Option<&ApiRequest>) -> Option<Node> {
+    let note = |words: &str| Some(el("p", "follow-write follow-source").text(words));
+    // etcd may still commit a write whose answer has not come.
+    let is_open = |request: &ApiRequest| {
+        request.is_write && !matches!(request.outcome, ApiOutcome::Answered | ApiOutcome::Refused { code: ..500, .. })
+    };
+
+    match written {
+        Written::Untold | Written::Awaited(_) => None,
+        Written::Nothing if request.is_some_and(is_open) => note("etcd has confirmed no write."),
+        Written::Nothing => note("Nothing was written to etcd's keys."),
+        Written::Unreadable(revision) => note(&format!("This is revision {revision}, which etcd cannot show now.")),
+        Written::Change(change) => Some(draw_change(change)),
+    }
+}
+
+fn draw_change(change: &Change) -> Node {
+    let verb = match change.verb {
+        Verb::Created => "creates",
+        Verb::Changed => "changes",
+        Verb::Deleted => "deletes",
+    };
+    let what = match change.revisions {
+        (first, last) if first == last => format!("Revision {first} {verb} "),
+        (first, last) => format!("Revisions {first} to {last} change "),
+    };
+    let key = el("code", "").with("translate", "no").text(&cut(&String::from_utf8_lossy(&change.key), LETTERS_MAX));
+    let others = (change.keys > 1).then(|| el("span", "").text(", among others"));
+    let source = el("p", "follow-source").kid(el("span", "").text(&what)).kid(key).kids_after(others);
+
+    let mut figure = el("div", "follow-write").kid(source);
+    figure.kids.extend(change.lines.iter().map(draw_line));
+    figure.kids_after(
+        (change.omitted > 0).then(|| el("p", "follow-source").text(&format!("and {} more", change.omitted))),
+    )
+}
+
+fn draw_line(line: &Line) -> Node {
+    let value = |tag, value: &str| el(tag, "").text(&cut(value, LETTERS_MAX));
+    let (class, sign, values) = match (&line.before, &line.after) {
+        (None, None) => ("", "", vec![value("i", "not set")]),
+        (None, Some(after)) => (" is-changed", "+", vec![value("ins", after)]),
+        (Some(before), None) => (" is-changed", "−", vec![value("del", before)]),
+        (Some(before), Some(after)) if before == after => ("", "", vec![value("span", after)]),
+        (Some(before), Some(after)) => {
+            (" is-changed", "~", vec![value("del", before), value("span", " → "), value("ins", after)])
+        }
+    };
+
+    let mut field = el("code", "").with("translate", "no").kid(el("span", "").text(&format!("{}: ", line.name)));
+    field.kids.extend(values);
+    el("p", &format!("follow-line{class}")).kid(el("span", "").text(sign)).kid(field)
+}
