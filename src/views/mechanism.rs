@@ -1,14 +1,14 @@
 //! The drawing of a mechanism, which has the place of the diagram while it is the view of the subject.
 
 use crate::base::lazy::{LazyView, wasm_split};
-use crate::base::paint::use_painter;
+use crate::base::paint::{takes_as_press, use_painter};
 use crate::base::shown::Closeup;
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::views::closeup::WayBack;
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use page::mechanism::{Film, label, offered_for, query};
-use picture::mechanisms::Figure;
+use picture::{mechanisms::Figure, selecting::marked};
 use protocol::{Part, ToWorld, mechanisms::Mechanism, objects::Packed};
 
 #[wasm_split(scenes, fallible)]
@@ -53,19 +53,35 @@ fn Drawing() -> impl IntoView {
     });
 
     let mut figure = Figure::default();
-    use_painter(host, move || {
+    let painted = use_painter(host, move || {
         let is_visible = size.get().1 > 0.0 && !world.inside.is_page_hidden.get();
         // The previous drawing stays for the moment that the world needs to answer.
         let is_asking = wanted.with(Option::is_some) && film.read().first().is_none();
-        (is_visible && !is_asking)
-            .then(|| vec![figure.draw::<()>(&film.read(), &world.shown.subject.read(), size.get())])
+        if !is_visible || is_asking {
+            return None;
+        }
+
+        let drawing = figure.draw(&film.read(), &world.kubernetes.read(), &world.shown.subject.read(), size.get());
+        let selected = world.shown.part.get();
+        Some(marked(vec![drawing], &|part| Some(selected.as_ref() == Some(part))))
     });
+    let press = move |event: &web_sys::Event| {
+        if let Some(part) = painted.pressed(event) {
+            world.shown.click(part);
+        }
+    };
     let caption = Memo::new(move |_| film.with(Figure::caption));
 
     view! {
         <section class="mechanism-view" aria-label="Drawing">
             <Show when=move || world.shown.closeup.read().is_some()><WayBack /></Show>
-            <div node_ref=host class="mechanism-pane" tabindex="0"></div>
+            <div
+                node_ref=host
+                class="mechanism-pane"
+                tabindex="0"
+                on:click=move |event| press(&event)
+                on:keydown=move |event| if takes_as_press(&event) { press(&event) }
+            ></div>
             <Show when=move || world.shown.cast.with(Option::is_some)>
                 {move || caption.get().map(|words| view! { <p class="mechanism-caption">{words}</p> })}
             </Show>

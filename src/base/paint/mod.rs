@@ -5,7 +5,7 @@ pub mod image;
 mod painter;
 
 use painter::{create, is_svg, make};
-use web_sys::{Blob, BlobPropertyBag, Element, Url};
+use web_sys::{Blob, BlobPropertyBag, Element, KeyboardEvent, Url};
 
 pub use painter::{Painter, use_painter};
 pub use picture::element::{Node, el};
@@ -26,6 +26,17 @@ impl Create for Node {
     fn build(&self) -> Option<Element> {
         create(false, self)
     }
+}
+
+/// Whether a key presses a drawn button, which unlike a `<button>` makes no click of it. If so, it does nothing else.
+pub fn takes_as_press(event: &KeyboardEvent) -> bool {
+    let is_drawn = leptos::prelude::event_target::<Element>(event).matches("[role=button]") == Ok(true);
+    let is_press = is_drawn && matches!(event.key().as_str(), "Enter" | " ");
+    if is_press {
+        event.prevent_default();
+        event.stop_propagation();
+    }
+    is_press
 }
 
 /// Offers a text as a file download.

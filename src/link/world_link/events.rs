@@ -224,6 +224,11 @@ impl WorldLink {
         self.core().session().log.clone()
     }
 
+    /// The world time at which your work in a chapter begins; 0 anywhere else.
+    pub fn began_at(self) -> u64 {
+        page::beginning::Beginning::of(self.core().session()).at
+    }
+
     /// The name of the exercise or the note that the cluster was prepared for.
     pub fn prepared_for(self) -> Option<String> {
         self.core().session().lab.as_ref().map(|lab| lab.name.clone())

@@ -1,8 +1,10 @@
 //! A scene in its place: when it runs, and its picture.
 
 use super::bar::{Clock, Rewind, SceneBar};
+use super::panel::{ScenePanel, SceneSelection};
 use super::{console::Console, link::SceneLink};
-use crate::base::{dom, flow::FlowLink, layout::Pane, paint::use_painter};
+use crate::base::paint::{takes_as_press, use_painter};
+use crate::base::{dom, flow::FlowLink, layout::Pane};
 use crate::views::hooks::{use_is_in_view, use_width};
 use crate::views::lending::{Borrower, Lent, ToPanes};
 use leptos::{html, prelude::*};
@@ -11,7 +13,8 @@ use leptos_use_timeout_fn::use_timeout_fn;
 use lesson::scene::Scene;
 use page::scene::{Event, Stage};
 use picture::raft::replay::Replay;
-use picture::scene::{Easel, act_of};
+use picture::scene::{Easel, Press};
+use picture::selecting::marked;
 use std::sync::Arc;
 use web_sys::{KeyboardEvent, MouseEvent, VisibilityState};
 
@@ -58,16 +61,18 @@ pub fn SceneFigure(
         let still = dom::query(&figure.element(), ".scene-still").filter(|_| is_in_pane.get() && !has_picture.get())?;
         Some(view! { <div class="scene-still" inner_html=still.inner_html()></div> })
     };
+    let selection = SceneSelection::new(borrower.spot, has_turn);
     let has_prompt = Memo::new(move |_| borrower.uses(Pane::Console));
 
     view! {
         <div class="scene-live">
             <SceneBar link borrower />
+            <ScenePanel link selection />
             <ToPanes borrower label="Go to its cluster" />
             <Lent borrower=Some(borrower) pane=Pane::Cluster title="The cluster of this figure">
                 // In the text, Pause stays within sight of the card, which answers it.
                 <Show when=move || !is_in_pane.get()><Clock link /></Show>
-                <div class="scene-picture" tabindex=move || is_in_pane.get().then_some(0) class:is-ticking=link.select(Stage::is_ticking)>{still}<Picture link /></div>
+                <div class="scene-picture" tabindex=move || is_in_pane.get().then_some(0) class:is-ticking=link.select(Stage::is_ticking)>{still}<Picture link selection /></div>
                 <Show when=move || !is_in_pane.get()><div class="scene-bar"><Rewind link /></div></Show>
             </Lent>
             <Lent borrower=Some(borrower) pane=Pane::Console title="The console of this figure">
@@ -79,7 +84,7 @@ pub fn SceneFigure(
 }
 
 #[component]
-fn Picture(link: SceneLink) -> impl IntoView {
+fn Picture(link: SceneLink, selection: SceneSelection) -> impl IntoView {
     let replay = use_replay(link);
     let host = NodeRef::<html::Div>::new();
     let width = use_width(host);
@@ -91,23 +96,28 @@ fn Picture(link: SceneLink) -> impl IntoView {
             easel = (stage.restarts, Easel::default());
         }
 
+        let current = selection.current.get();
+        let is_selected = |press: &Press| {
+            let Press::Select(side, selection) = press else { return None };
+            Some(current.as_ref().is_some_and(|current| current.0 == *side && current.1 == *selection))
+        };
+
         let is_complete = stage.runs.iter().all(|run| run.has_picture);
         Some(if is_complete {
-            easel.1.draw(&stage, &replay.packets(dom::now()), width.get() as f32)
+            marked(easel.1.draw(&stage, &replay.packets(dom::now()), width.get() as f32), &is_selected)
         } else {
             Vec::new()
         })
     });
 
-    let press = move |event: &web_sys::Event| {
-        let act = painted.pressed(event).and_then(|action| link.peek(|stage| act_of(action, stage.main_run())));
-        act.into_iter().for_each(|act| link.send(Event::Act(act)));
+    let press = move |event: &web_sys::Event| match painted.pressed(event) {
+        Some(Press::Select(side, pressed)) => selection.click(side, pressed),
+        Some(Press::Browse(side, press)) => link.browse(side, press),
+        Some(Press::Act(act)) => link.send(Event::Act(act)),
+        None => {}
     };
     let key = move |event: KeyboardEvent| {
-        // Drawn elements do not turn these keys into a click.
-        let is_drawn = event_target::<web_sys::Element>(&event).tag_name() != "BUTTON";
-        if is_drawn && matches!(event.key().as_str(), "Enter" | " ") && painted.pressed(&event).is_some() {
-            event.prevent_default();
+        if takes_as_press(&event) {
             press(&event);
         }
     };

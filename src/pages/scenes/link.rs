@@ -37,6 +37,13 @@ impl SceneLink {
         Self { stage: RwSignal::new(stage), worlds, field: Field::of_shell(), key: StoredValue::new(key), router }
     }
 
+    /// Asks a side for what a press in its store needs.
+    pub fn browse(self, side: usize, press: picture::store::Press) {
+        let (mut query, view) = self.peek(|stage| (stage.runs[side].keys_query.clone(), stage.runs[side].keys.clone()));
+        press.apply(&mut query, &view.unwrap_or_default());
+        self.send(Event::Browse(side, query));
+    }
+
     fn spawn(self, side: usize) -> Result<(), String> {
         let world = SideWorld::spawn(self.router, self.peek(|stage| stage.scene.has_kubernetes()), move |report| {
             self.send(match report {

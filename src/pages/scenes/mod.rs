@@ -7,6 +7,7 @@ mod console;
 mod controls;
 mod figure;
 mod link;
+mod panel;
 
 use crate::base::{
     island::{Mount, Text},

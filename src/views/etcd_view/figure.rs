@@ -1,18 +1,20 @@
-//! etcd beside a lesson: the store or the members, whole and without controls.
+//! etcd beside a lesson: the store or the members, whole and without filters.
 
 use super::fit::fit_whole;
 use super::keys::use_lease_time;
 use super::raft::MembersFigure;
 use super::restore::{Chain, use_restore};
+use super::rows::{StoreRows, use_command};
 use crate::base::layout::{ClusterView, Layout};
-use crate::base::paint::{Painter, use_painter};
+use crate::base::paint::use_painter;
 use crate::link::world_link::EtcdFacet;
 use crate::views::hooks::in_next_frame;
 use leptos::{html::Div, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use lesson::spotlight::Cast;
+use picture::selecting::marked;
 use picture::store::figure::{self, Topic};
-use picture::store::{Folding, Press, Scene, draw};
+use picture::store::{Folding, Scene, draw, follow_command, is_unfolded};
 use protocol::KeysQuery;
 use web_sys::{Element, MouseEvent};
 
@@ -44,24 +46,41 @@ fn StoreFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
     let topic = Memo::new(move |_| Topic::of(&keys.read(), restore.get()));
     let query = Memo::new(move |_| figure::query(&cast.read(), &topic.read()));
     let asked = world.inside.keys_query;
+    let command = use_command(keys);
+    // What you have unfolded stays until the next command or subject.
     Effect::new(move || {
-        if shown.get() && asked.get() != query.get() {
-            asked.set(query.get());
+        command.with(|_| ());
+        query.with(|_| ());
+        if shown.get() {
+            asked.update(|asked| *asked = follow_command(asked));
         }
     });
+    Effect::new(move || {
+        let KeysQuery { folders, more_keys, key, more_versions, .. } = asked.get();
+        let wanted = KeysQuery { folders, more_keys, key, more_versions, ..query.get() };
+        if shown.get() && asked.get() != wanted {
+            asked.set(wanted);
+        }
+    });
+    // The author's prefix is not a search of yours, which would never be folded.
+    let opened = Memo::new(move |_| KeysQuery { prefix: Vec::new(), ..asked.get() });
     on_cleanup(move || _ = asked.try_set(KeysQuery::default()));
 
     let scene = Memo::new(move |_| match &*report.read() {
-        Some(view) => figure::scene(view, &topic.read(), &cast.read(), now.get()),
+        Some(view) => figure::scene(view, &topic.read(), &cast.read(), &opened.read(), now.get()),
         None => Scene::loading(),
     });
     let (frame, sentences, label) = (NodeRef::<Div>::new(), NodeRef::<Div>::new(), NodeRef::<Div>::new());
     use_painter(sentences, move || Some(draw::sentences(&scene.read())));
 
-    let painted = use_painter(label, move || Some(figure::label(report.read().as_ref()?, &query.read().prefix)));
+    let painted = use_painter(label, move || {
+        let label = figure::label(report.read().as_ref()?, &query.read().prefix);
+        let selected = world.shown.part.get();
+        Some(marked(label, &|member| Some(selected.as_ref() == Some(member))))
+    });
     let select = move |event: MouseEvent| {
         if let Some(member) = painted.pressed(&event) {
-            world.shown.select(member);
+            world.shown.click(member);
         }
     };
     let settings = move || if let Topic::Settings(chain) = topic.get() { Some(chain) } else { None };
@@ -77,20 +96,21 @@ fn StoreFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
         >
             <div node_ref=sentences></div>
             <div class="store-label" node_ref=label on:click=select></div>
-            <WholeTables scene frame />
+            <WholeTables scene opened frame />
         </div>
     }
 }
 
-/// The tables, folded until they fit into what their `frame` has left.
+/// The tables, folded until they fit into what their `frame` has left. What you unfold scrolls.
 #[component]
-fn WholeTables(scene: Memo<Scene>, frame: NodeRef<Div>) -> impl IntoView {
+fn WholeTables(scene: Memo<Scene>, opened: Memo<KeysQuery>, frame: NodeRef<Div>) -> impl IntoView {
     let host = NodeRef::<Div>::new();
-    let painter = StoredValue::new_local(Painter::<Press>::default());
+    let rows = StoreRows::new(EtcdFacet::from_context());
+    let scrolls = Memo::new(move |_| opened.with(is_unfolded));
     let paint = move |tables: &Element, folding: Option<Folding>| {
         let scene = scene.read();
-        let folded = folding.map(|folding| scene.folded(folding, &KeysQuery::default()));
-        painter.read_value().paint(tables, draw::tables(folded.as_ref().unwrap_or(&*scene), None));
+        let folded = folding.map(|folding| scene.folded(folding, &opened.read()));
+        rows.paint(tables, folded.as_ref().unwrap_or(&*scene));
     };
 
     let folding = RwSignal::new(None);
@@ -112,12 +132,13 @@ fn WholeTables(scene: Memo<Scene>, frame: NodeRef<Div>) -> impl IntoView {
     Effect::new(move || {
         resized.track();
         let (_, _, foldings) = shape.get();
-        if let Some(tables) = host.get() {
+        if let Some(tables) = host.get().filter(|_| !scrolls.get()) {
             in_next_frame(move || {
                 folding.set(untrack(|| fit_whole(&tables, foldings, |folding| paint(&tables, folding))));
             });
         }
     });
 
-    view! { <div class="store-tables" role="group" aria-label="The store" node_ref=host></div> }
+    let click = move |event| _ = rows.click(&event);
+    view! { <div class="store-tables" class:scrolls=scrolls role="group" aria-label="The store" node_ref=host on:click=click></div> }
 }

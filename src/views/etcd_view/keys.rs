@@ -1,14 +1,15 @@
 //! The picture of etcd's store, with its controls. `picture::store` decides what it shows and says.
 
 use super::fit::{fit, scroll_to_marks};
-use crate::base::paint::{Painter, use_painter};
+use super::rows::{StoreRows, use_command};
+use crate::base::paint::use_painter;
 use crate::base::verbatim::verbatim;
 use crate::link::world_link::EtcdFacet;
 use crate::views::hooks::in_next_frame;
 use calendar::micros::SECOND;
 use leptos::{html::Div, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
-use picture::store::{Folding, Press, Scene, draw, follow_command, neighboring_revisions};
+use picture::store::{Folding, Scene, draw, follow_command, is_unfolded, neighboring_revisions};
 use protocol::{KeysQuery, KeysView};
 use web_sys::{Element, MouseEvent};
 
@@ -25,9 +26,8 @@ pub enum Extent {
     AllKeys,
 }
 
-/// The store of the open cluster. The world has to report on `keys_query` while it is `shown`.
-#[component]
-pub fn LiveStore(shown: Signal<bool>, #[prop(optional)] extent: Extent) -> impl IntoView {
+/// The world's report, and the picture of it. Each new command takes back what could hide its keys.
+pub(super) fn use_store(shown: Signal<bool>, extent: Extent) -> (Memo<KeysView>, Memo<Scene>) {
     let world = EtcdFacet::from_context();
     let query = world.inside.keys_query;
     let report = Memo::new(move |_| world.inside.keys.read().open());
@@ -36,10 +36,7 @@ pub fn LiveStore(shown: Signal<bool>, #[prop(optional)] extent: Extent) -> impl 
     let now = use_lease_time(keys, shown);
     let restore = super::restore::use_restore();
     let scene = Memo::new(move |_| match &*report.read() {
-        Some(view) if extent == Extent::AllKeys => {
-            let view = KeysView { command: None, object_writes: Vec::new(), ..view.clone() };
-            Scene::new(&view, &query.read().prefix, now.get())
-        }
+        Some(view) if extent == Extent::AllKeys => Scene::of_all_keys(view, &query.read().prefix, now.get()),
         Some(view) if extent == Extent::Brief => Scene::new(view, &query.read().prefix, now.get()).without_bystanders(),
         Some(view) if restore.read().is_some() => {
             Scene::new(view, &query.read().prefix, now.get()).without_restore(view)
@@ -48,25 +45,32 @@ pub fn LiveStore(shown: Signal<bool>, #[prop(optional)] extent: Extent) -> impl 
         None => Scene::loading(),
     });
 
-    let sentences = NodeRef::<Div>::new();
-    use_painter(sentences, move || shown.get().then(|| draw::sentences(&scene.read())));
-
-    let command = Memo::new(move |_| {
-        let keys = keys.read();
-        (keys.command.as_ref().map(|command| command.id), keys.object_writes.last().map(|write| write.command))
-    });
+    let command = use_command(keys);
     let step_revision = Memo::new(move |_| {
         let story = world.shown.followed.read();
         page::follow::revision(story.as_ref()?.steps.get(world.playback.at.get())?)
     });
-    Effect::new(move || {
+    Effect::new(move |previous: Option<()>| {
         // A memo that nobody reads is never computed, and so never changes.
         command.with(|_| ());
-        let followed = KeysQuery { revision: step_revision.get(), ..query.with_untracked(follow_command) };
+        // Your folders stay open when the panel comes back from a key.
+        let kept = if previous.is_some() { query.with_untracked(follow_command) } else { query.get_untracked() };
+        let followed = KeysQuery { revision: step_revision.get(), ..kept };
         if query.with_untracked(|query| *query != followed) {
             query.set(followed);
         }
     });
+    (keys, scene)
+}
+
+/// The store of the open cluster. The world has to report on `keys_query` while it is `shown`.
+#[component]
+pub fn LiveStore(shown: Signal<bool>, #[prop(optional)] extent: Extent) -> impl IntoView {
+    let query = EtcdFacet::from_context().inside.keys_query;
+    let (keys, scene) = use_store(shown, extent);
+
+    let sentences = NodeRef::<Div>::new();
+    use_painter(sentences, move || shown.get().then(|| draw::sentences(&scene.read())));
 
     // Where height is scarce, the stylesheet only shows the filters on request.
     let wants_filters = RwSignal::new(false);
@@ -90,7 +94,7 @@ pub fn LiveStore(shown: Signal<bool>, #[prop(optional)] extent: Extent) -> impl 
                     <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M3 5h14M6 10h8M8.5 15h3" /></svg>
                 </button>
             </div>
-            <Tables scene keys query shown />
+            <Tables scene shown />
             <Show when=move || !keys.read().member.is_empty()>
                 <Filters keys query />
             </Show>
@@ -109,10 +113,11 @@ pub(super) fn use_lease_time(keys: Memo<KeysView>, shown: Signal<bool>) -> Memo<
 
 /// The tables, folded to the height of their place.
 #[component]
-fn Tables(scene: Memo<Scene>, keys: Memo<KeysView>, query: RwSignal<KeysQuery>, shown: Signal<bool>) -> impl IntoView {
+pub(super) fn Tables(scene: Memo<Scene>, shown: Signal<bool>) -> impl IntoView {
+    let world = EtcdFacet::from_context();
+    let (query, followed) = (world.inside.keys_query, world.shown.followed);
     let host = NodeRef::<Div>::new();
-    let painter = StoredValue::new_local(Painter::<Press>::default());
-    let followed = EtcdFacet::from_context().shown.followed;
+    let rows = StoreRows::new(world);
     let paint = move |tables: &Element, mut folding: Option<Folding>| {
         let scene = scene.read();
         // Follow leaves out the keys that its step is not about.
@@ -120,8 +125,7 @@ fn Tables(scene: Memo<Scene>, keys: Memo<KeysView>, query: RwSignal<KeysQuery>, 
             folding = Some(Folding::Unmarked(0));
         }
         let folded = folding.map(|folding| scene.folded(folding, &query.read()));
-        let nodes = draw::tables(folded.as_ref().unwrap_or(&*scene), Some(&keys.read()));
-        painter.read_value().paint(tables, nodes);
+        rows.paint(tables, folded.as_ref().unwrap_or(&*scene));
     };
 
     let folding = RwSignal::new(None);
@@ -151,6 +155,7 @@ fn Tables(scene: Memo<Scene>, keys: Memo<KeysView>, query: RwSignal<KeysQuery>, 
         if let Some(tables) = host.get()
             && height > 0
             && !is_browsed.get_value()
+            && !query.with(is_unfolded)
         {
             in_next_frame(move || folding.set(untrack(|| fit(&tables, foldings, |folding| paint(&tables, folding)))));
         }
@@ -158,10 +163,8 @@ fn Tables(scene: Memo<Scene>, keys: Memo<KeysView>, query: RwSignal<KeysQuery>, 
     });
 
     let click = move |event: MouseEvent| {
-        let press = painter.read_value().action_of(&event_target(&event));
-        if let Some(press) = press {
+        if rows.click(&event) {
             is_browsed.set_value(true);
-            query.update(|query| press.apply(query));
         }
     };
     view! { <div class="store-tables" role="group" aria-label="The store" tabindex="0" node_ref=host on:click=click></div> }
@@ -173,7 +176,7 @@ pub fn StillStore(scene: Memo<Option<Scene>>) -> impl IntoView {
     let sentences = NodeRef::<Div>::new();
     let tables = NodeRef::<Div>::new();
     use_painter(sentences, move || scene.read().as_ref().map(draw::sentences));
-    use_painter(tables, move || scene.read().as_ref().map(|scene| draw::tables(scene, None)));
+    use_painter(tables, move || scene.read().as_ref().map(|scene| draw::tables(scene, false)));
     Effect::new(move || {
         scene.track();
         if let Some(tables) = tables.get() {

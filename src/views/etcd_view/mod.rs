@@ -7,6 +7,7 @@ mod keys;
 mod panels;
 mod raft;
 mod restore;
+mod rows;
 
 pub use keys::{LiveStore, StillStore};
 pub(crate) use panels::{lazy_all_keys, lazy_key_panel, lazy_store_panel};

@@ -1,6 +1,7 @@
 //! The store outside of its own view: your latest call and a key in the panel, and all keys as a closeup.
 
-use super::keys::{Extent, LiveStore};
+use super::keys::{Extent, LiveStore, Tables, use_store};
+use super::rows::ask;
 use crate::base::component::Family;
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::use_painter;
@@ -10,8 +11,12 @@ use crate::views::{
     closeup::{CloseupButton, CloseupFrame},
     panel::PanelFrame,
 };
-use leptos::{html::Div, prelude::*};
-use picture::store::history;
+use leptos::{
+    html::{Div, Span},
+    prelude::*,
+};
+use picture::store::{Press, draw, history, with_all_keys};
+use protocol::KeysQuery;
 use web_sys::MouseEvent;
 
 #[wasm_split(stories, fallible)]
@@ -35,10 +40,23 @@ fn StorePanel() -> impl IntoView {
         }
     });
 
+    let (_, scene) = use_store(shown, Extent::Brief);
+    let (title, details) = (NodeRef::<Span>::new(), NodeRef::<Div>::new());
+    use_painter(title, move || Some(vec![draw::title("span", &scene.read())]));
+    use_painter(details, move || Some(Vec::from_iter(draw::details(&scene.read()))));
+    // The world reports one table at a time.
+    let has_tables = move || world.shown.closeup.get() != Some(Closeup::Keys);
+
+    let heading = move || view! { <span node_ref=title></span> };
     let buttons = || view! { <CloseupButton closeup=Closeup::Keys label="All keys" /> };
     view! {
-        <PanelFrame title="The store of etcd" family=Family::Etcd on_close=ShownEvent::StoreClosed buttons>
-            <div class="side-store"><LiveStore shown extent=Extent::Brief /></div>
+        <PanelFrame title="The store of etcd" heading family=Family::Etcd on_close=ShownEvent::StoreClosed buttons>
+            <div class="side-store">
+                <div class="store">
+                    <div node_ref=details></div>
+                    <Show when=has_tables><Tables scene shown /></Show>
+                </div>
+            </div>
         </PanelFrame>
     }
 }
@@ -50,23 +68,33 @@ pub(crate) fn lazy_key_panel(key: Vec<u8>) -> LazyView {
 
 #[component]
 fn KeyPanel(key: Vec<u8>) -> impl IntoView {
-    let inside = EtcdFacet::from_context().inside;
+    let world = EtcdFacet::from_context();
+    let query = world.inside.keys_query;
     let title = String::from_utf8_lossy(&key).into_owned();
+
+    // Other views replace the query when they come and go.
+    let wanted = key.clone();
+    Effect::new(move || {
+        if query.with(|query| query.key.as_ref() != Some(&wanted)) {
+            ask(world, Press::Key(wanted.clone()));
+        }
+    });
+    on_cleanup(move || _ = query.try_update(|query| query.key = None));
 
     let host = NodeRef::<Div>::new();
     let painted = use_painter(host, move || {
-        let keys = inside.keys.read().open()?;
+        let keys = world.inside.keys.read().open()?;
         (keys.history.as_ref()?.key == key).then(|| history::draw(&keys))
     });
     let click = move |event: MouseEvent| {
         if let Some(press) = painted.pressed(&event) {
-            inside.keys_query.update(|query| press.apply(query));
+            ask(world, press);
         }
     };
 
     view! {
         <PanelFrame title family=Family::Etcd>
-            <p class="panel-lead">"A key in etcd. Each write adds a version, which stays until a compaction."</p>
+            <p class="panel-lead">{history::ABOUT_KEY}</p>
             <div class="store-history" node_ref=host on:click=click></div>
         </PanelFrame>
     }
@@ -74,9 +102,23 @@ fn KeyPanel(key: Vec<u8>) -> impl IntoView {
 
 #[wasm_split(stories, fallible)]
 pub(crate) fn lazy_all_keys() -> LazyView {
-    Ok(ViewFn::from(|| {
-        let is_page_hidden = EtcdFacet::from_context().inside.is_page_hidden;
-        let shown = Signal::derive(move || !is_page_hidden.get());
-        view! { <CloseupFrame title="All keys".into()><LiveStore shown extent=Extent::AllKeys /></CloseupFrame> }
-    }))
+    Ok(ViewFn::from(AllKeys))
+}
+
+#[component]
+fn AllKeys() -> impl IntoView {
+    let inside = EtcdFacet::from_context().inside;
+    let shown = Signal::derive(move || !inside.is_page_hidden.get());
+
+    let query = inside.keys_query;
+    query.set(with_all_keys(KeysQuery::default()));
+    Effect::new(move || {
+        let wanted = with_all_keys(query.get());
+        if query.with(|query| *query != wanted) {
+            query.set(wanted);
+        }
+    });
+    on_cleanup(move || _ = query.try_set(KeysQuery::default()));
+
+    view! { <CloseupFrame title="All keys".into()><LiveStore shown extent=Extent::AllKeys /></CloseupFrame> }
 }

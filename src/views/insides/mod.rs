@@ -8,14 +8,13 @@ mod motion;
 mod slide;
 mod state;
 
-use crate::base::escape::close_on_escape;
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::shown::Closeup;
 use crate::base::{
     component::target_of,
     dom,
     island::{Mount, Text},
-    layout::{ClusterView, Layout, Pane, mark_page},
+    layout::{Layout, Pane, mark_page},
 };
 use crate::link::world_link::InsidesFacet;
 use crate::views::etcd_view::{RestoreFigure, has_restore};
@@ -26,7 +25,7 @@ use crate::views::{
 use actions::Suggestions;
 use leptos::{html, prelude::*};
 use lesson::data::Island;
-use picture::insides::{profile::profile, slide::part_of, suggestions::Situation};
+use picture::insides::{Lesson, profile::profile, suggestions::Situation};
 use protocol::decisions::{Component, Target};
 use slide::{Setting, Slide};
 use state::Inside;
@@ -45,7 +44,14 @@ pub(crate) fn lazy_lesson_inside(target: Target) -> LazyView {
 #[component]
 fn LessonInside(target: Target) -> impl IntoView {
     let component = target.component;
-    let inside = Inside::of_figure(target, Pane::Cluster);
+    let world = InsidesFacet::from_context();
+    let lesson = Memo::new(move |_| {
+        // A new world begins with a new phase.
+        world.phase.track();
+        Lesson { subject: world.shown.subject.get(), began_at: world.began_at() }
+    });
+    let mut inside = Inside::of_figure(target, Pane::Cluster);
+    inside.lesson = Some(lesson);
     inside.allows_example.set(false);
 
     view! {

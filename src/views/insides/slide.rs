@@ -2,11 +2,11 @@
 
 use super::motion::{Pace, glide};
 use super::state::Inside;
-use crate::base::shown::{Selection, ShownEvent};
+use crate::base::shown::{Panel, Selection, ShownEvent};
 use crate::base::{
     flow::FlowLink,
     layout::{Layout, Pane},
-    paint::use_painter,
+    paint::{takes_as_press, use_painter},
 };
 use crate::link::world_link::InsidesFacet;
 use crate::views::player::{PlayerBar, PlayerLink, SaveMenu};
@@ -14,8 +14,8 @@ use leptos::{html, prelude::*};
 use page::player::Event;
 use picture::insides::slide::{self, Body, Pager, Sentence};
 use picture::insides::{Action, LAST_STAGE, profile::profile, split_at_names};
+use picture::selecting::marked;
 use protocol::decisions::Component;
-use web_sys::MouseEvent;
 
 /// Where an inside is.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -175,16 +175,18 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
 
     let host = NodeRef::<html::Div>::new();
     let body = Memo::new(move |_| inside.slide(stage.get()).body);
+    let selection_of = move |action: &Action| action.selection(&world.kubernetes.read_untracked());
     let mut drawn_stage = None;
     let painted = use_painter(host, move || {
         let Body::Drawn { picture, .. } = body.get() else { return None };
         if drawn_stage.replace(stage.get_untracked()) != drawn_stage {
             glide(host.get_untracked()?.into());
         }
-        Some(vec![picture])
+        let panel = world.shown.panel.get();
+        Some(marked(vec![picture], &|action| Some(panel == Some(Panel::Selection(selection_of(action)?)))))
     });
 
-    let press = move |event: MouseEvent| match painted.pressed(&event) {
+    let press = move |event: &web_sys::Event| match painted.pressed(event) {
         Some(Action::Select(id)) => inside.selection.set(Some(id)),
         Some(Action::ChooseController(name)) => {
             world.shown.send(ShownEvent::Selected(Selection::Controller(name.clone())));
@@ -193,6 +195,14 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
         Some(Action::Run(command)) => {
             layout.reveal(Pane::Console);
             world.run(command);
+        }
+        Some(action) => {
+            if let Action::OpenKey(_, Some(write)) = &action {
+                inside.selection.set(Some(write.clone()));
+            }
+            if let Some(selection) = selection_of(&action) {
+                world.shown.send(ShownEvent::Clicked(selection));
+            }
         }
         None => {}
     };
@@ -205,7 +215,8 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
             role="group"
             aria-label="Its decision"
             node_ref=host
-            on:click=press
+            on:click=move |event| press(&event)
+            on:keydown=move |event| if takes_as_press(&event) { press(&event) }
         ></div>
     }
 }

@@ -6,6 +6,7 @@ use crate::link::world_link::InsidesFacet;
 use crate::views::hooks::Overridable;
 use leptos::prelude::*;
 use page::reading::overview::part_of;
+use picture::insides::Lesson;
 use picture::insides::slide::{Choice, Slide, shown_report};
 use protocol::Part;
 use protocol::decisions::{Component, Report, Target};
@@ -23,6 +24,8 @@ pub struct Inside {
     pub selection: Overridable<Option<String>>,
     /// The name of the controller that you have chosen, which stays while others act.
     pub controller: Overridable<Option<String>>,
+    /// The lesson whose picture it is.
+    pub lesson: Option<Memo<Lesson>>,
     pub target: Signal<Option<Target>>,
     on_target: Callback<Target>,
 }
@@ -72,7 +75,7 @@ impl Inside {
         let selection = Overridable::until(move || latest.get());
         let controller = Overridable::until(move || target.get());
 
-        Self { report, shown, allows_example, selection, controller, target, on_target }
+        Self { report, shown, allows_example, selection, controller, lesson: None, target, on_target }
     }
 
     /// An example is a moment of the past, at which most controllers had nothing to do.
@@ -84,7 +87,13 @@ impl Inside {
     /// What there is to see at a stage of the decision.
     pub fn slide(self, stage: usize) -> Slide {
         let selection = self.controller.get().or_else(|| self.selection.get());
-        let choice = Choice { selection: selection.as_deref(), allows_example: self.allows_example.get(), stage };
+        let lesson = self.lesson.map(|lesson| lesson.get());
+        let choice = Choice {
+            selection: selection.as_deref(),
+            allows_example: self.allows_example.get(),
+            stage,
+            lesson: lesson.as_ref(),
+        };
         Slide::new(self.report.read().as_ref(), choice)
     }
 

@@ -31,6 +31,9 @@ pub fn InPanel(children: ChildrenFn) -> impl IntoView {
 #[component]
 pub fn PanelFrame(
     #[prop(into)] title: String,
+    /// Takes the place of the title, which remains the name of the panel.
+    #[prop(optional, into)]
+    heading: Option<ViewFn>,
     /// A few words beside the title, such as "running".
     #[prop(optional, into)]
     state: Signal<String>,
@@ -73,7 +76,7 @@ pub fn PanelFrame(
     view! {
         <section class=format!("panel {}", family.class()) aria-label=format!("{title} details") node_ref=root>
             <div class="panel-head">
-                <h2>{title.clone()}</h2>
+                <h2>{heading.map_or_else(|| title.clone().into_any(), |heading| heading.run())}</h2>
                 <span class="panel-state">{state}</span>
                 <button type="button" class="icon-button" aria-label="Close the details" on:click=move |_| close()>
                     <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">

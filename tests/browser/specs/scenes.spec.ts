@@ -169,7 +169,7 @@ test('the panel of a pod and a tip put a drawing in the place of the diagram', a
   expect(await violations(page)).toEqual([]);
   await site.outputOf('kubectl create rolebinding reader --clusterrole=view --serviceaccount=default:default');
   await expect(drawing.getByRole('img')).toHaveAccessibleName(/RoleBinding reader.*ClusterRole view/);
-  await drawing.getByRole('button', { name: 'Back to the diagram' }).click();
+  await drawing.getByRole('button', { name: 'Back to the picture' }).click();
   await expect(page.locator('.diagram')).toBeVisible();
 
   await site.run('kubectl set resources deployment web --requests=cpu=6; sleep 6; kubectl get pods');

@@ -36,9 +36,9 @@ for (const path of ['./', 'notes/cluster-architecture', 'playground']) {
     await expect(store.locator('.store-title')).toHaveText('You created cafe');
     await expect(store.getByRole('row', { name: /cafe Deployment.*created$/ })).toBeInViewport(WHOLE);
     await expect(arrow).toHaveCount(0);
-    if (path === './') expect(await violations(page, '.side-store')).toEqual([]);
+    if (path === './') expect(await violations(page, '.panel')).toEqual([]);
 
-    await button(page, 'Back to the whole diagram').click();
+    await button(page, 'Close the details').click();
     await expect(store).toBeHidden();
     if (path === './') return;
 
@@ -72,13 +72,26 @@ for (const [device, viewport] of [['laptop', { width: 1366, height: 700 }], ['ph
   });
 }
 
+test('All keys lists what your command was not about, and a key opens its versions', async ({ site, page }) => {
+  await site.ready('./');
+  await site.outputOf('etcdctl put greeting hello; etcdctl put greeting bye');
+  await button(page, 'All keys').click(SLOW);
+  const all = page.getByRole('region', { name: 'All keys' });
+  await expect(all.getByRole('button', { name: 'pods/', exact: true })).toBeVisible();
+  await expect(all.locator('tr[data-mark]')).toHaveCount(0);
+
+  await all.getByRole('button', { name: 'greeting' }).click();
+  await expect(page.getByRole('region', { name: 'greeting details' })).toContainText(/− hello.*\+ bye/);
+  await expect(all.getByRole('button', { name: 'greeting', pressed: true })).toBeInViewport();
+});
+
 test("the front page's suggestion shows its result across a phone", async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('./');
   await expect(page.locator('.diagram [data-component="Deployment web"]')).toBeVisible(SLOW);
   await page.getByRole('link', { name: /Run it$/ }).click();
 
-  await expect(page.locator('.side-store .store-title')).toContainText('You stored', SLOW);
+  await expect(page.locator('.panel .store-title')).toContainText('You stored', SLOW);
   expect((await page.locator('.pane-cluster').boundingBox())?.width).toBeGreaterThan(350);
 });
 

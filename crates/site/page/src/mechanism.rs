@@ -3,7 +3,8 @@
 use calendar::micros::SECOND;
 use lesson::spotlight::{Objects, Spotlight, Target, View};
 use protocol::Part;
-use protocol::mechanisms::{Facts, Mechanism, Query, Report, ServedRequest};
+use protocol::mechanisms::{Ensemble, Facts, Mechanism, Query, Report, ServedRequest};
+use protocol::objects::Health;
 use std::sync::Arc;
 
 /// How far a film goes back, in microseconds of world time, and the most requests in it.
@@ -105,13 +106,15 @@ impl Film {
         self.now = report.now;
         self.past = report.past;
 
-        for (at, facts) in report.samples {
+        for (at, mut facts) in report.samples {
+            let first = self.first.get_or_insert_with(|| Arc::new(facts.clone()));
+            if let (Facts::Ensemble(objects), Facts::Ensemble(first)) = (&mut facts, &**first) {
+                forget_earlier_deletions(objects, first);
+            }
+
             // A replay can end a little before the latest report.
             self.samples.truncate(self.samples.partition_point(|(known, _)| *known < at));
             self.samples.push((at, Arc::new(facts)));
-        }
-        if self.first.is_none() {
-            self.first = self.samples.first().map(|(_, facts)| Arc::clone(facts));
         }
         self.samples.drain(..self.index_at(self.now.saturating_sub(KEPT)).unwrap_or(0));
 
@@ -143,5 +146,23 @@ impl Film {
             let until = self.samples.get(index + 1).map_or(self.now, |(next, _)| *next);
             (time.max(*at), until, &**facts)
         })
+    }
+}
+
+/// What was gone or going when a drawing opened is the work of the preparation, or of an earlier step.
+fn forget_earlier_deletions(objects: &mut Ensemble, first: &Ensemble) {
+    if objects.changed_at != first.changed_at {
+        return;
+    }
+
+    for earlier in first.items.iter().filter(|item| item.health == Health::Idle) {
+        let found = objects.items.iter().position(|item| item.is_deleted && item.subject == earlier.subject);
+        let Some(index) = found else { continue };
+
+        // Deleted items come last, and only other deleted ones refer to them.
+        objects.items.remove(index);
+        for item in &mut objects.items {
+            item.within = item.within.filter(|frame| *frame != index).map(|frame| frame - usize::from(frame > index));
+        }
     }
 }

@@ -39,6 +39,7 @@ pub mod routes;
 pub mod scene;
 pub mod schedule;
 pub mod seating;
+pub mod selecting;
 pub mod shapes;
 pub mod state;
 pub mod still;

@@ -22,7 +22,7 @@ use crate::drills::{Candidates, Completion};
 use crate::route::Route;
 use crate::store::kinds::learning::Level;
 use lesson::scene::{Act, Choice, ControlKind, Scene};
-use protocol::{FromWorld, Session, ToWorld};
+use protocol::{FromWorld, KeysQuery, Session, ToWorld};
 use std::sync::Arc;
 
 /// The most lines of earlier commands that its console keeps.
@@ -37,8 +37,10 @@ pub enum Event {
     /// Whether it is on the screen.
     Seen(bool),
     Choose(Choice),
-    /// A press in the picture.
+    /// A press in the picture or its panel.
     Act(Act),
+    /// Asks a side for other rows of its store, or for the history of a key.
+    Browse(usize, KeysQuery),
     /// A line from its prompt.
     Type(String),
     Interrupt,
@@ -137,6 +139,7 @@ impl Stage {
             Event::Type(text) if text.trim().is_empty() => {}
             Event::Type(text) => self.act(Act::Run(text)),
             Event::Act(act) => self.act(act),
+            Event::Browse(side, query) => self.runs[side].browse(query),
             Event::Interrupt => self.runs.iter_mut().for_each(Run::interrupt),
             Event::Complete(line) => {
                 let id = self.completion.request(line.clone());
@@ -245,6 +248,11 @@ impl Stage {
     /// The side that the goal is about, and that the console continues with.
     pub fn main_run(&self) -> &Run {
         self.runs.last().expect("a scene has a side")
+    }
+
+    /// [`Self::looks_at`] by the clock of a side. The clocks of two sides differ by their setups.
+    pub fn past_of(&self, run: &Run) -> Option<u64> {
+        self.looks_at.map(|at| run.now.saturating_sub(self.main_run().now.saturating_sub(at)))
     }
 
     pub fn session(&self) -> Session {

@@ -1,11 +1,11 @@
 //! A request passing the stages of the API server.
 
-use super::elements::{client_name, count, div, excerpt, prose, span};
+use super::elements::{client_chip, client_name, count, div, excerpt, part, pressable, prose, span};
 use super::stages::{Sign, Stage, Station, Verdict, track};
-use super::{Node, Picture, icons, selected};
-use crate::{component::Family, element::el};
+use super::{Action, Node, Picture, icons, selected};
+use crate::{element::el, mechanisms::plural, objects::look::usual_kinds};
 use protocol::Part;
-use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, Report};
+use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, ObjectName, Report};
 
 const MUTATIONS_MAX: usize = 4;
 
@@ -26,8 +26,11 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
     // Their number is only known for the present.
     let others = format!("Not shown: {} of components", count(log.others as usize, "request"));
     let asked = vec![
-        span(&format!("in-swatch {}", Family::of(&request.client).class()), &client_name(&request.client)),
-        el("code", "").text(&format!("{} {} {}", request.verb, request.resource, request.object.name)),
+        client_chip(&request.client, &client_name(&request.client)),
+        pressable(
+            el("code", "").text(&format!("{} {} {}", request.verb, request.resource, request.object.name)),
+            open(request),
+        ),
     ];
     let asked = div("in-request", asked).kids_after((!report.is_past).then(|| span("in-note", &others)));
 
@@ -57,7 +60,7 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
     };
     let response = el("p", &format!("in-response {tone} {}", stage.class(lead_in.len()))).kids(prose(&response));
     let name = if request.object.name.is_empty() { &request.resource } else { &request.object.name };
-    let stations = track("in-long", stations, stage, &format!("{} {name}", request.verb));
+    let stations = track("in-long", stations, stage, &format!("{} {name}", request.verb), open(request).as_ref());
 
     let is_shared = report.instances.len() > 1 && matches!(request.outcome, ApiOutcome::Stored { .. });
     let peers = if is_shared { " The other API servers hear of it from etcd, and tell theirs." } else { "" };
@@ -75,6 +78,15 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
 
 pub fn id(request: &ApiRequest) -> String {
     format!("{} {} {}", request.at, request.resource, request.object.name)
+}
+
+/// Opens the object of a request. The kind of a rare or custom resource is not on record.
+fn open(ApiRequest { resource, object, .. }: &ApiRequest) -> Option<Action> {
+    let resource = resource.split('/').next()?;
+    let kind = usual_kinds().find(|kind| plural(kind).eq_ignore_ascii_case(resource))?;
+    // For authorization, a namespace lies within itself.
+    let object = ObjectName::new(if kind == "Namespace" { "" } else { &object.namespace }, &object.name);
+    (!object.name.is_empty()).then(|| Action::Open(part(kind, &object)))
 }
 
 fn station(request: &ApiRequest, stage: ApiStage) -> Station {
@@ -102,7 +114,9 @@ fn station(request: &ApiRequest, stage: ApiStage) -> Station {
         (ApiStage::Authentication, _) => line(Passed, request.user.as_deref().map_or("", account)),
         (ApiStage::Authorization, _) => match &request.grant {
             Some(Grant::Role { kind, name }) => {
-                Station::new(words, Passed, vec![span("", &format!("by {kind}")), span("", name)])
+                let role = ObjectName::new(if kind == "Role" { &request.object.namespace } else { "" }, name);
+                let role = pressable(span("", name), Action::Open(part(kind, &role)));
+                Station::new(words, Passed, vec![span("", &format!("by {kind}")), role])
             }
             Some(Grant::Other) => line(Passed, "allowed"),
             None => line(Skipped, "no result"),
@@ -194,10 +208,7 @@ fn watchers(request: &ApiRequest) -> Station {
     }
 
     let chip = |(name, part, watches): (String, &Part, usize)| {
-        span(
-            &format!("in-swatch {}", Family::of(part).class()),
-            &if watches > 1 { format!("{name} ×{watches}") } else { name },
-        )
+        client_chip(part, &if watches > 1 { format!("{name} ×{watches}") } else { name })
     };
     Station::new(WORDS, Verdict::Passed, groups.into_iter().map(chip).collect())
 }

@@ -1,10 +1,11 @@
 //! A name passing the search domains of its client, as CoreDNS sees it: one query after another.
 
-use super::elements::{card, count, div, qualified, span};
+use super::elements::{card, count, div, pressable, qualified, span, with_icon};
 use super::stages::{Stage, Station, Verdict, Wire, fork, slot, track};
-use super::{Node, Picture, icons, selected};
+use super::{Action, Node, Picture, icons, selected};
 use crate::element::el;
 use calendar::micros::SECOND;
+use protocol::Part;
 use protocol::decisions::{DnsAnswer, DnsQuery, NameService, ObjectName};
 
 /// The queries of a lookup follow each other within this time.
@@ -47,6 +48,10 @@ pub fn draw(service: &NameService, selection: Option<&str>, stage: usize) -> Pic
     let stage = Stage::new(stage, &lead_in);
 
     let source = card(stage.class(0), client, &first.source).kid(slot("query", stage.is_at(0)));
+    let source = match &first.pod {
+        Some(pod) => pressable(with_icon(source, "Pod"), Action::OpenPod(pod.clone())),
+        None => source,
+    };
     let rows = (1..).zip(lookup).map(|(index, query)| query_row(query, stem, index, stage)).collect();
     let headings = ["A client asks", "With each search domain", "CoreDNS answers"].map(|name| span("in-heading", name));
 
@@ -82,13 +87,15 @@ fn records(service: &NameService, selection: Option<&str>, stage: usize) -> Pict
         format!("CoreDNS watches the API server, and so learns that the Service {name} has the address {address}."),
         format!("The name of the Service and its namespace, {namespace}, make up a name in the cluster's domain."),
     ];
+    let open = Action::Open(Part::service(namespace, name));
+    let watched = pressable(el("b", "").text(&format!("Service {name}")), open.clone());
     let station = |words, finding| Station::new(words, Verdict::Passed, vec![finding]);
     let stations = vec![
-        station(["Watch", "Which Services exist?", icons::EYE], el("b", "").text(&format!("Service {name}"))),
+        station(["Watch", "Which Services exist?", icons::EYE], watched),
         station(["Name", "What is it called?", icons::TAG], dotted(name, &format!(".{namespace}.svc"))),
         station(["Answer", "Where is it?", icons::PIN], el("b", "").text(address)),
     ];
-    let stations = track("", stations, Stage::new(stage, &lead_in), name);
+    let stations = track("", stations, Stage::new(stage, &lead_in), name, Some(&open));
 
     Picture {
         body: div("in-records", vec![stations]),

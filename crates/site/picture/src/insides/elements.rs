@@ -1,11 +1,13 @@
 //! The shapes and phrases that the pictures share.
 
 use super::{Action, Node, profile::profile};
+use crate::component::Family;
 use crate::element::{button, el};
+use crate::objects::look::Style;
 use calendar::micros::SECOND;
 use page::words;
-use protocol::Part;
 use protocol::decisions::{Component, FieldChange, ObjectName};
+use protocol::{Part, Subject};
 
 /// A name of more characters may have to be shortened. It keeps its tail, in which generated names differ.
 const SHORT_NAME_MAX: usize = 18;
@@ -59,15 +61,43 @@ pub fn card(class: &str, name: &str, detail: &str) -> Node {
     el("div", &format!("in-card {class}")).kid(el("strong", "").text(name)).kid(span("", detail))
 }
 
-/// A button that shows another decision.
-pub fn selector(class: &str, id: &str, text: &str, is_shown: bool) -> Node {
+pub fn part(kind: &str, ObjectName { namespace, name }: &ObjectName) -> Part {
+    Part::of(&Subject { kind: kind.into(), namespace: namespace.clone(), name: name.clone() })
+}
+
+/// Makes a button of an element, which keeps its look.
+pub fn pressable(node: Node, action: impl Into<Option<Action>>) -> Node {
+    match action.into() {
+        Some(action) => node.with("role", "button").on_press(action),
+        None => node,
+    }
+}
+
+/// Puts the diagram's icon for a kind before the name on a card.
+pub fn with_icon(mut card: Node, kind: &str) -> Node {
+    let icon = el("svg", "in-kind").with("viewBox", "0 0 16 16").with("aria-hidden", "true");
+    let name = &mut card.kids[0];
+    name.kids =
+        vec![icon.kid(el("path", "").with("d", Style::of(kind).icon)), span("", &std::mem::take(&mut name.text))];
+    card
+}
+
+/// Makes a card the button of the object that it names.
+pub fn of_object(card: Node, kind: &str, object: &ObjectName) -> Node {
+    pressable(with_icon(card, kind), Action::Open(part(kind, object)))
+}
+
+/// A client in its color, which opens its panel.
+pub fn client_chip(client: &Part, words: &str) -> Node {
+    pressable(span(&format!("in-swatch {}", Family::of(client).class()), words), Action::Open(client.clone()))
+}
+
+/// A button with a name that may be too long.
+pub fn selector(class: &str, action: Action, text: &str) -> Node {
     let tail = text.char_indices().nth_back(TAIL_LENGTH - 1).filter(|_| text.chars().count() > SHORT_NAME_MAX);
     let (head, tail) = text.split_at(tail.map_or(text.len(), |(at, _)| at));
 
-    button(class, Action::Select(id.to_owned()), "")
-        .with("aria-label", text)
-        .with("aria-pressed", &is_shown.to_string())
-        .kids(vec![span("in-clipped", head), span("", tail)])
+    button(class, action, "").with("aria-label", text).kids(vec![span("in-clipped", head), span("", tail)])
 }
 
 /// A stacked bar of segments, each with its class and its amount. What exceeds `total` is cut off.

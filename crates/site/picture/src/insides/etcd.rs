@@ -1,6 +1,6 @@
 //! A write on its way into etcd, and the latest keys with a dot for each revision in the color of its writer.
 
-use super::elements::{client_name, count, div, field_change, selector, span};
+use super::elements::{client_name, count, div, field_change, pressable, selector, span};
 use super::stages::{Sign, Stage, Station, Verdict, track};
 use super::{Action, Node, Picture, icons, selected};
 use crate::{
@@ -61,10 +61,9 @@ pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture
         };
         let newest = store.writes.iter().rposition(|write| write.key == key).unwrap_or(index);
         let name = selector(
-            "in-name",
-            &pages[newest],
+            if marked.is_some() && key == shown.key { "in-name in-shown" } else { "in-name" },
+            Action::OpenKey(key.to_owned(), Some(pages[newest].clone())),
             key.strip_prefix("/registry/").unwrap_or(key),
-            marked.is_some() && key == shown.key,
         );
         div("in-lane", vec![name, div("in-revisions", store.writes.iter().enumerate().map(cell).collect())])
     };
@@ -143,6 +142,7 @@ fn finished(store: &Revisions, write: &KeyWrite, stage: usize) -> (Vec<String>, 
 
     let writer =
         span(&format!("in-swatch {}", color(write)), &write.writer.as_ref().map_or("a client".into(), client_name));
+    let writer = pressable(writer, write.writer.clone().map(Action::Open));
     let way = is_object(write).then(|| span("in-note", "through the API server"));
     let revision = el("b", "").text(&format!("Revision {}", write.revision));
     let stations = vec![
@@ -152,7 +152,8 @@ fn finished(store: &Revisions, write: &KeyWrite, stage: usize) -> (Vec<String>, 
     ];
 
     let name = write.key.rsplit('/').next().unwrap_or_default();
-    let way = track("", stations, Stage::new(stage, &lead_in), &format!("{operation} {name}"));
+    let open = Action::OpenKey(write.key.clone(), None);
+    let way = track("", stations, Stage::new(stage, &lead_in), &format!("{operation} {name}"), Some(&open));
     (lead_in, way)
 }
 
@@ -168,7 +169,7 @@ fn unfinished(store: &Revisions, pending: Option<&PendingWrite>, stage: usize) -
         Station::saying(STORE, Verdict::Skipped, "no revision yet"),
     ];
 
-    let way = track("", stations, Stage::new(stage, &lead_in), "next write");
+    let way = track("", stations, Stage::new(stage, &lead_in), "next write", None);
     (lead_in, way)
 }
 
@@ -250,7 +251,8 @@ fn replication(store: &Revisions, pending: Option<&PendingWrite>, revision: Opti
             false => ("in-bad", "✕", "cannot get it"),
         };
         let tick = span(&format!("in-tick {tone}"), sign).with("role", "img").with("aria-label", holding);
-        div("in-member", vec![tick, span("in-clipped", &member.name), span("in-note", state)])
+        let name = pressable(span("in-clipped", &member.name), Action::Open(member.part()));
+        div("in-member", vec![tick, name, span("in-note", state)])
     };
 
     let (verdict, result) = match (pending, revision) {

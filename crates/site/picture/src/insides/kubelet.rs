@@ -1,8 +1,8 @@
 //! The pods of a kubelet on their way from volumes to readiness.
 
-use super::elements::{ago, count, div, duration, excerpt, is_system, qualified, span};
+use super::elements::{ago, count, div, duration, excerpt, is_system, part, qualified, span};
 use super::stages::{Sign, Stage, Station, Verdict, track};
-use super::{Node, Picture, icons, selected};
+use super::{Action, Node, Picture, icons, selected};
 use protocol::decisions::{PodProgress, PodStep, PodWorkers, ProbeResults, Report};
 
 /// Each step with its name, its question, and its result.
@@ -41,7 +41,7 @@ pub fn draw(kubelet: &PodWorkers, report: &Report, is_live: bool, selection: Opt
         Station::saying(*words, verdict, if verdict == Verdict::Passed { result } else { outcome(shown, verdict) })
     });
     let stage = Stage::new(stage, &lead_in);
-    let stations = track("", stations.collect(), stage, &shown.pod.name);
+    let stations = track("", stations.collect(), stage, &shown.pod.name, Some(&Action::Open(part("Pod", &shown.pod))));
 
     let heartbeat = span(
         "in-note in-heartbeat",

@@ -7,6 +7,7 @@ mod elements;
 mod etcd;
 mod icons;
 mod kubelet;
+mod lesson;
 mod names;
 pub mod profile;
 mod proxy;
@@ -19,10 +20,12 @@ pub mod suggestions;
 mod tests;
 
 pub use elements::split_at_names;
+pub use lesson::Lesson;
 
 use crate::element::{self, el};
-use protocol::Power;
+use page::{cluster::Known, shown::Selection};
 use protocol::decisions::{ApiOutcome, Decisions, Focus, Report};
+use protocol::{Part, Power};
 
 /// What a press on the picture of an inside asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,6 +36,26 @@ pub enum Action {
     ChooseController(String),
     /// Runs a command in the console.
     Run(String),
+    /// Opens the panel of a part, or of a pod whose namespace is not on record.
+    Open(Part),
+    OpenPod(String),
+    /// Opens the panel of a key and, with an id, shows that write of it.
+    OpenKey(String, Option<String>),
+}
+
+impl Action {
+    /// What it opens in the panel.
+    pub fn selection(&self, known: &Known) -> Option<Selection> {
+        match self {
+            Self::Open(part) => Some(Selection::Part(part.clone())),
+            Self::OpenPod(name) => {
+                let namespace = known.pods.iter().find(|pod| pod.name == *name).map_or("default", |pod| &pod.namespace);
+                Some(Selection::Part(Part::pod(namespace, name)))
+            }
+            Self::OpenKey(key, _) => Some(Selection::Key(key.clone().into_bytes())),
+            Self::Select(_) | Self::ChooseController(_) | Self::Run(_) => None,
+        }
+    }
 }
 
 pub type Node = element::Node<Action>;

@@ -1,10 +1,10 @@
 //! The address of a Service becoming that of a pod.
 
-use super::elements::{bar, card, count, div, is_system, not_shown, span};
+use super::elements::{bar, card, count, div, is_system, not_shown, of_object, span};
 use super::stages::{Stage, Wire, fork, slot};
 use super::{Node, Picture, selected};
 use crate::element::el;
-use protocol::decisions::{Backend, ServicePort, ServiceRules};
+use protocol::decisions::{Backend, ObjectName, ServicePort, ServiceRules};
 use std::cmp::Reverse;
 
 const CALL: usize = 0;
@@ -38,7 +38,7 @@ pub fn draw(rules: &ServiceRules, selection: Option<&str>, stage: usize) -> Pict
     let omitted = port.omitted.iter().take(ROWS_MAX - rows.len());
     rows.extend(omitted.map(|(pod, is_ready)| {
         let reason = if *is_ready { "ready, but no rule here" } else { "not ready, so no rule" };
-        (Wire::Cut, vec![card("in-off", pod, reason)])
+        (Wire::Cut, vec![of_pod(card("in-off", pod, reason), port, pod)])
     }));
     let hidden = port.backends.len() + port.omitted.len() - rows.len();
     if rows.is_empty() {
@@ -55,7 +55,8 @@ pub fn draw(rules: &ServiceRules, selection: Option<&str>, stage: usize) -> Pict
     let is_at_rules = stage.is_at(TRANSLATE) || stage.is_at(REACH) && reached.is_none();
     let request = format!("to {}", port.address);
     let source = vec![
-        card(stage.class(CALL), &port.service.name, &pages[index]).kid(slot(&request, stage.is_at(CALL))),
+        of_object(card(stage.class(CALL), &port.service.name, &pages[index]), "Service", &port.service)
+            .kid(slot(&request, stage.is_at(CALL))),
         span("in-arrow", ""),
         card(&format!("{tone} {}", stage.class(TRANSLATE)), "Kernel rules", &rule).kid(slot(&request, is_at_rules)),
     ];
@@ -95,6 +96,10 @@ fn reached(port: &ServicePort) -> Option<&Backend> {
     picked.or(port.backends.iter().find(|backend| backend.connections > 0))
 }
 
+fn of_pod(card: Node, port: &ServicePort, name: &str) -> Node {
+    of_object(card, "Pod", &ObjectName::new(&port.service.namespace, name))
+}
+
 fn backend_row(port: &ServicePort, backend: &Backend, stage: Stage) -> (Wire, Vec<Node>) {
     let busiest = port.backends.iter().map(|backend| backend.connections).max().unwrap_or(0);
     let share = bar(&[("", backend.connections as i64)], busiest as i64);
@@ -104,6 +109,7 @@ fn backend_row(port: &ServicePort, backend: &Backend, stage: Stage) -> (Wire, Ve
     let name = backend.pod.as_deref().unwrap_or("Endpoint");
     let pod = card(if is_here { "is-now" } else { "" }, name, &format!("{}:{}", backend.address, backend.port))
         .kid(slot(&format!("to {}", backend.address), is_here));
+    let pod = if backend.pod.is_some() { of_pod(pod, port, name) } else { pod };
     // A column of zeros would look like an outage.
     let score =
         if busiest == 0 { Vec::new() } else { vec![share, el("strong", "").text(&backend.connections.to_string())] };

@@ -1,9 +1,9 @@
 //! The images of a node, and its sandboxes with their containers.
 
-use super::elements::{card, count, div, is_system, not_shown, qualified, span};
+use super::elements::{card, count, div, is_system, not_shown, of_object, part, pressable, qualified, span};
 use super::icons::{self, icon};
 use super::stages::{Stage, slot, traveler};
-use super::{Node, Picture, selected};
+use super::{Action, Node, Picture, selected};
 use crate::element::el;
 use protocol::decisions::{ContainerState, RuntimeState, SandboxState};
 
@@ -89,7 +89,7 @@ fn address(sandbox: &SandboxState) -> &str {
 
 fn sandbox(sandbox: &SandboxState, stage: Stage) -> Node {
     let frame = card(&format!("in-sandbox {}", stage.class(SANDBOX)), &sandbox.pod.name, address(sandbox));
-    div("in-column", vec![stage.heading(SANDBOX, "Sandbox"), frame])
+    div("in-column", vec![stage.heading(SANDBOX, "Sandbox"), of_object(frame, "Pod", &sandbox.pod)])
 }
 
 fn containers(sandbox: &SandboxState, stage: Stage) -> Node {
@@ -105,7 +105,7 @@ fn containers(sandbox: &SandboxState, stage: Stage) -> Node {
             true => slot(image, stage.is_at(CONTAINER)),
             false => el("span", "in-slot").kid(span("in-image in-clipped", image)),
         };
-        card(tone, &container.name, &state(container))
+        pressable(card(tone, &container.name, &state(container)), Action::Open(part("Pod", &sandbox.pod)))
             .kid(origin)
             .kid(icon(icons::BOX))
             .with("title", &format!("{} {:.13}", container.image, container.id))

@@ -1,11 +1,13 @@
 //! A scheduling cycle: the pod, the filters, the scores and the binding.
 
-use super::elements::{bar, card, count, div, not_shown, qualified, span};
+use super::elements::{bar, card, count, div, not_shown, of_object, part, pressable, qualified, span};
 use super::stages::{Stage, Wire, fork};
-use super::{Node, Picture, selected};
+use super::{Action, Node, Picture, selected};
 use crate::element::el;
-use protocol::Nodes;
-use protocol::decisions::{FeasibleNode, NodeLoad, Placement, RejectedNode, Resources, Scheduling, SchedulingCycle};
+use protocol::decisions::{
+    FeasibleNode, NodeLoad, ObjectName, Placement, RejectedNode, Resources, Scheduling, SchedulingCycle,
+};
+use protocol::{Nodes, Part};
 
 /// The stages after the first, in which the pod arrives.
 const FILTER: usize = 1;
@@ -72,7 +74,7 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>, sta
             "in-scheduler",
             vec![
                 div("in-headings", headings),
-                fork(vec![pod_card(cycle, stage)], rows),
+                fork(vec![of_object(pod_card(cycle, stage), "Pod", &cycle.pod)], rows),
                 div("in-foot", queue.into_iter().chain(omitted).chain([legend]).collect()),
             ],
         ),
@@ -187,7 +189,7 @@ fn node_card(class: &str, node: &NodeLoad, cycle: &SchedulingCycle, verdict: &st
     let wanted = if is_checked { cycle.requests.millicores } else { 0 };
     let load = bar(&[("in-equal", node.requested.millicores), ("", wanted)], node.allocatable.millicores);
 
-    div(
+    let card = div(
         &format!("in-card in-node {}", if is_checked { class } else { "" }),
         vec![
             el("strong", "").text(&node.name),
@@ -195,7 +197,8 @@ fn node_card(class: &str, node: &NodeLoad, cycle: &SchedulingCycle, verdict: &st
             div("in-load", vec![load]),
             span("in-verdict", &if is_checked { verdict.to_owned() } else { free_words(node) }),
         ],
-    )
+    );
+    of_object(card, "Node", &ObjectName::new("", &node.name))
 }
 
 fn feasible_row<'a>(cycle: &SchedulingCycle, node: &'a FeasibleNode, deciding: &[usize], stage: Stage) -> Row<'a> {
@@ -210,10 +213,13 @@ fn feasible_row<'a>(cycle: &SchedulingCycle, node: &'a FeasibleNode, deciding: &
         false => vec![bar(&segments, total(winner)), el("strong", "").text(&total(node).to_string())],
     };
     let score = div(&format!("in-score {}", stage.class(SCORE)), score).with("title", &all_scores.join("\n"));
+    let score = score.on_press(Action::Open(Part::Node(node.node.name.clone())));
 
     let binding = (node == winner && stage.has_reached(SCORE)).then(|| match cycle.outcome {
         _ if !stage.has_reached(BIND) => card("in-pod in-off", "next", ""),
-        Placement::Bound => card("in-pod in-traveler", &cycle.pod.name, "bound"),
+        Placement::Bound => {
+            pressable(card("in-pod in-traveler", &cycle.pod.name, "bound"), Action::Open(part("Pod", &cycle.pod)))
+        }
         Placement::BindingFailed(_) => card("in-pod in-bad", "binding failed", ""),
         _ => card("in-pod in-off", "chosen", ""),
     });

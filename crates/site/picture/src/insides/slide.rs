@@ -1,9 +1,9 @@
-//! What surrounds every picture: its sentences, its age, the way to other decisions, and the switch of its process.
+//! What surrounds every picture: its sentences, its age, and the way to other decisions.
 
-use super::{LAST_STAGE, Node, Picture, elements::ago, etcd, profile::profile};
+use super::{LAST_STAGE, Lesson, Node, Picture, elements::ago, etcd, profile::profile};
 use page::player::{Script, Step};
 use protocol::decisions::{Component, Decisions, RECORDED_PODS_MAX, Report};
-use protocol::{Fault, Part, Power, Program, Subject};
+use protocol::{Power, Program, Subject};
 
 /// Everything that an inside shows of one report.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,11 +30,13 @@ pub struct Choice<'a> {
     pub allows_example: bool,
     /// Counts from 0.
     pub stage: usize,
+    /// The lesson whose picture it is.
+    pub lesson: Option<&'a Lesson>,
 }
 
 impl Default for Choice<'_> {
     fn default() -> Self {
-        Self { selection: None, allows_example: true, stage: LAST_STAGE }
+        Self { selection: None, allows_example: true, stage: LAST_STAGE, lesson: None }
     }
 }
 
@@ -73,6 +75,12 @@ impl Slide {
             outage(report).map(|state| Sentence { text: format!("{state} {}", consequence(report)), is_trouble: true });
         let example = report.example.as_ref().filter(|_| choice.allows_example);
         let drawn = shown_report(report, choice.allows_example);
+        let narrowed = match choice.lesson.map(|lesson| lesson.narrow(drawn)).transpose() {
+            Ok(narrowed) => narrowed,
+            Err(promise) => return Self::absent(promise.into(), outage),
+        };
+        let drawn = narrowed.as_ref().unwrap_or(drawn);
+
         let stage = if outage.is_some() { LAST_STAGE } else { choice.stage };
         let Some(picture) = super::draw(drawn, choice.selection, stage) else {
             return Self::absent(absence(report), outage);
@@ -114,27 +122,6 @@ impl Slide {
 /// The report whose decisions and process are shown: its own, or that of its example.
 pub fn shown_report(report: &Report, allows_example: bool) -> &Report {
     report.example.as_ref().filter(|_| allows_example).map_or(report, |example| &example.report)
-}
-
-/// The fault that takes a report's process down, or brings it back. `None` if it has no process or no power.
-pub fn switch(report: &Report, has_kubernetes: bool) -> Option<Fault> {
-    let process = report.process.as_ref().filter(|process| !process.is_node_off)?;
-    Some(match process.power {
-        Power::Stopped => Fault::Restart,
-        Power::Paused => Fault::Resume,
-        Power::Running if process.is_cut_off => Fault::Reconnect,
-        // Nothing would start it again.
-        Power::Running if !has_kubernetes => Fault::Kill,
-        Power::Running => Fault::Stop,
-    })
-}
-
-/// The part of the diagram that has the log and the faults of a report's component.
-pub fn part_of(report: &Report) -> Option<Part> {
-    match &report.decisions {
-        Some(Decisions::Dns(names)) => names.servers.first().map(|pod| Part::pod(&pod.namespace, &pod.name)),
-        _ => report.process.as_ref().map(|process| process.part.clone()),
-    }
 }
 
 /// Why a report has no picture.

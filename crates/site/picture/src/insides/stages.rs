@@ -1,8 +1,8 @@
 //! The stages of a decision, and the shapes along which its request or pod travels.
 
-use super::Node;
-use super::elements::{div, span};
+use super::elements::{div, pressable, span};
 use super::icons::icon;
+use super::{Action, Node};
 use crate::element::el;
 use std::cmp::Ordering;
 
@@ -87,8 +87,8 @@ impl Station {
     }
 }
 
-/// Stations in a line. Each one that is not skipped is a stage.
-pub fn track(class: &str, stations: Vec<Station>, stage: Stage, traveler_name: &str) -> Node {
+/// Stations in a line. Each one that is not skipped is a stage. `press` is the action of the traveler.
+pub fn track(class: &str, stations: Vec<Station>, stage: Stage, traveler_name: &str, press: Option<&Action>) -> Node {
     let mut stops = 0;
 
     let draw = |(number, station): (usize, Station)| {
@@ -114,7 +114,7 @@ pub fn track(class: &str, stations: Vec<Station>, stage: Stage, traveler_name: &
         ];
 
         el("li", &format!("in-station {when} {tone}")).kids(vec![
-            slot(traveler_name, is_here),
+            el("span", "in-slot").kids_after(is_here.then(|| pressable(traveler(traveler_name), press.cloned()))),
             span("in-mark", &mark).with("aria-hidden", "true"),
             div("in-card", card),
         ])

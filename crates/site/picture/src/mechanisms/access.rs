@@ -3,6 +3,7 @@
 use super::Shot;
 use super::canvas::{Canvas, Card, GAP, LINE, PADDING, Style, Tone, left_of, right_of};
 use super::fold::Fold;
+use super::named::Named;
 use crate::layout::Rect;
 use lesson::scene::Refusal;
 use page::words::count;
@@ -22,6 +23,8 @@ struct Context<'a> {
     is_intruder: bool,
     /// Its bindings when the drawing opened.
     earlier: &'a [Binding],
+    /// The pod that has the credential.
+    holder: Option<Named>,
 }
 
 impl<'a> Context<'a> {
@@ -47,7 +50,13 @@ impl<'a> Context<'a> {
             }
             _ => None,
         };
-        Self { unwanted, is_intruder, earlier: first.map_or(&[], |first| &first.bindings) }
+        let namespace = access.identity.as_ref().map(|identity| identity.namespace.as_str());
+        let holder = match &access.credential {
+            Some(Credential::Workload(name)) => shot.workload(namespace, name),
+            Some(Credential::BoundToken { pod, .. }) => Some(shot.pod(pod)),
+            _ => None,
+        };
+        Self { unwanted, is_intruder, holder, earlier: first.map_or(&[], |first| &first.bindings) }
     }
 }
 
@@ -142,18 +151,21 @@ fn credential_card(credential: &Credential, access: &Access, context: &Context) 
         (_, false) => "not valid",
     };
 
-    match credential {
+    let card = match credential {
         Credential::Certificate(subject) => card.soft("Certificate").name(subject).says(validity),
         Credential::Token => card.name("Token").says(validity),
         Credential::BoundToken { pod, .. } => card.soft("Token of the pod").name(pod).says(validity),
         Credential::Workload(name) => Card::new(Tone::Plain).soft("The pods of").name(name).soft("run as"),
-    }
+    };
+    card.about(context.holder.clone())
 }
 
 fn identity_card(access: &Access) -> Card {
     let card = Card::new(if access.is_authenticated { Tone::Plain } else { Tone::Idle });
     let Some(identity) = &access.identity else { return card.name("Unknown") };
 
+    // Users and groups are not objects.
+    let card = card.about((identity.kind == "ServiceAccount").then(|| Named::of(identity)));
     card.soft(&identity.kind).name(&identity.name).soft(match (&access.groups[..], &access.credential) {
         _ if identity.kind == "Group" => String::new(),
         ([], Some(Credential::Certificate(_))) => "no group (field O)".to_owned(),
@@ -202,7 +214,11 @@ fn link(binding: &Binding, is_authenticated: bool, context: &Context) -> Link {
         "" => "in all namespaces".to_owned(),
         namespace => format!("in namespace {namespace}"),
     };
-    let mut card = Card::new(tone).soft(&binding.binding.kind).name(&binding.binding.name).says(scope);
+    let mut card = Card::new(tone)
+        .about(Named::of(&binding.binding))
+        .soft(&binding.binding.kind)
+        .name(&binding.binding.name)
+        .says(scope);
     if !binding.applies || binding.subjects.iter().any(|subject| subject.kind == "Group") {
         let subjects: Vec<String> = binding.subjects.iter().map(|it| format!("{} {}", it.kind, it.name)).collect();
         card = card.says(format!("for {}", if subjects.is_empty() { "nobody".into() } else { subjects.join(", ") }));
@@ -221,7 +237,7 @@ fn link(binding: &Binding, is_authenticated: bool, context: &Context) -> Link {
             vec![String::from_iter(granted) + "and more"]
         }
     };
-    let role = Card::new(if binding.rules.is_some() { tone } else { Tone::Bad });
+    let role = Card::new(if binding.rules.is_some() { tone } else { Tone::Bad }).about(Named::of(&binding.role));
     (card, Some(allows.into_iter().fold(role.soft(&binding.role.kind).name(&binding.role.name), Card::says)))
 }
 

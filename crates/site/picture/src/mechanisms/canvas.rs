@@ -1,13 +1,16 @@
 //! What the drawings are made of: texts that wrap, cards, zones and arrows. `style/mechanisms.css` has their look.
 
 use super::fold::Fold;
+use super::named::Named;
 use crate::arrows::{arrowhead, line};
 use crate::element::{Node, el};
 use crate::labels::{LARGE, SMALL, STRONG, width};
 use crate::layout::{Point, Rect, tenths, towards};
 use crate::{press, shapes};
+use fnv1a::Fnv64;
 use geometry::HEAD;
 use page::words::count;
+use protocol::{Part, Subject};
 
 /// The height of a line, the space inside a card, and that between two.
 pub const LINE: f32 = 16.0;
@@ -118,6 +121,8 @@ pub struct Card {
     pub tone: Tone,
     texts: Vec<(Style, String)>,
     is_dense: bool,
+    /// What a press on it selects.
+    object: Option<Named>,
 }
 
 /// Texts beside each other, each with its distance from the left.
@@ -125,7 +130,11 @@ type Line = Vec<(f32, Style, String)>;
 
 impl Card {
     pub fn new(tone: Tone) -> Self {
-        Self { tone, texts: Vec::new(), is_dense: false }
+        Self { tone, texts: Vec::new(), is_dense: false, object: None }
+    }
+
+    pub fn about(self, object: impl Into<Option<Named>>) -> Self {
+        Self { object: object.into(), ..self }
     }
 
     /// Lets texts share a line where they fit.
@@ -194,6 +203,7 @@ pub struct Canvas {
     pub fold: Fold,
     shapes: Vec<press::Node>,
     texts: Vec<press::Node>,
+    buttons: Vec<Node<Part>>,
 }
 
 impl Canvas {
@@ -210,6 +220,7 @@ impl Canvas {
             fold: Fold::NONE,
             shapes: Vec::new(),
             texts: Vec::new(),
+            buttons: Vec::new(),
         }
     }
 
@@ -275,10 +286,34 @@ impl Canvas {
         }
     }
 
+    /// Lays the button of an object over all that is drawn so far.
+    pub fn button(&mut self, object: &Subject, area: Rect) {
+        let Subject { kind, namespace, name } = object;
+        let shape = shapes::rect("m-button", area, (area.h / 3.0).min(10.0)).inert();
+        let button = shape.with("role", "button").with("aria-label", &format!("{kind} {name}"));
+        let key = Fnv64::of(format!("{kind} {namespace} {name}").as_bytes());
+        self.buttons.push(button.key(key).on_press(Part::of(object)));
+    }
+
+    pub fn sign(&mut self, object: &Named, at: Point) {
+        self.texts.push(object.sign(at));
+    }
+
     /// Writes the texts of a card without its box.
     pub fn write(&mut self, card: &Card, area: Rect) {
-        let lines = card.lines(area.w);
+        let mut lines = card.lines(area.w);
         let top = area.center().1 - lines.len() as f32 * LINE / 2.0;
+
+        if let Some((object, first)) = card.object.as_ref().zip(lines.first_mut()) {
+            self.button(&object.subject, area);
+
+            // Height is scarce, so an icon never costs a line.
+            let indent = Named::sign_width(&object.subject.kind);
+            if first.iter().all(|(x, style, words)| indent + x + style.width(words) <= area.w - 1.5 * PADDING) {
+                self.sign(object, (area.x + PADDING, top));
+                first.iter_mut().for_each(|(x, ..)| *x += indent);
+            }
+        }
         for (index, line) in lines.iter().enumerate() {
             for (x, style, words) in line {
                 self.text(*style, (area.x + PADDING + x, top + index as f32 * LINE), words);
@@ -326,17 +361,19 @@ impl Canvas {
         self.path("sign", tone, &format!("M{}{CROSS}", pair(at)));
     }
 
-    pub fn finish<A>(self, scale: f32) -> Node<A> {
+    pub fn finish(self, scale: f32) -> Node<Part> {
         let [width, height] = [self.width, self.headroom + self.bottom].map(|length| length + 2.0 * MARGIN);
-        let drawing = el("svg", "mechanism")
+        let texts = el("g", "").kids(self.texts).inert();
+        let words = texts.words();
+
+        el("svg", "mechanism")
+            .with("role", "group")
             .with("viewBox", &format!("{} {}", pair((-MARGIN, -MARGIN - self.headroom)), pair((width, height))))
             .with("width", &tenths(width * scale))
             .with("height", &tenths(height * scale))
-            .kid(el("g", "").kids(self.shapes))
-            .kid(el("g", "").kids(self.texts));
-
-        let words = drawing.words();
-        drawing.inert().with("role", "img").with("aria-label", &words)
+            .kid(el("g", "").kids(self.shapes).inert())
+            .kid(texts.with("role", "img").with("aria-label", &words))
+            .kid(el("g", "").kids(self.buttons))
     }
 }
 

@@ -1,17 +1,18 @@
 //! What a pod contains: its containers, its own volumes inside its outline, and what outlives it outside.
 
+use super::Shot;
 use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone, left_of, right_of};
 use super::fold::Fold;
+use super::named::Named;
 use super::stages::{self, Stage};
 use crate::labels::cut;
 use crate::layout::Rect;
-use page::mechanism::Film;
 use protocol::mechanisms::{Container, ContainerRole, Contents, Facts, RunState, Source, Supply};
 
 /// The most letters of a command, and of the names of variables.
 const COMMAND_MAX: usize = 40;
 
-pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, film: &Film) {
+pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, shot: Shot) {
     let fold = canvas.fold;
     let (shown_containers, more_containers) = fold.split(&pod.containers);
     let (shown_supplies, more_supplies) = fold.split(&pod.supplies);
@@ -24,8 +25,8 @@ pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, film: &Film) {
     };
 
     // The stages stay after a repair, and do not flash up whenever a healthy pod is replaced.
-    let has_stages =
-        !fold.is_brief && matches!(film.first(), Some(Facts::Contents(first)) if Stage::of(first) != Stage::Through);
+    let has_stages = !fold.is_brief
+        && matches!(shot.film.first(), Some(Facts::Contents(first)) if Stage::of(first) != Stage::Through);
     if has_stages {
         stages::draw(canvas, pod);
     }
@@ -34,13 +35,18 @@ pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, film: &Film) {
     let address =
         if pod.address.is_empty() { "no address yet".into() } else { format!("one address: {}", pod.address) };
     let cause = pod.cause.as_ref().filter(|_| !has_stages).map_or("", |cause| &cause.words);
-    let title = Card::new(Tone::Busy).name(format!("Pod {}", pod.pod));
+    let object = shot.pod(&pod.pod);
+    let title = Card::new(Tone::Busy).name(format!("Pod {}", pod.pod)).about(object.clone());
     let title = if fold.is_brief { title } else { title.soft(address) }.says(cause).dense(fold.is_tight);
     let head = title.at((0.0, top), width);
     canvas.write(&title, head);
 
     let places =
         containers(canvas, pod, shown_containers, Rect::new(PADDING, head.bottom(), width - 2.0 * PADDING, 0.0));
+    // A container has no panel of its own.
+    for (_, area) in &places {
+        canvas.button(&object.subject, *area);
+    }
     let mut outline = vec![Rect { h: canvas.bottom + PADDING - top, ..head }];
 
     let (own, outside): (Vec<&Supply>, _) =
@@ -159,13 +165,14 @@ fn source_card(source: &Source) -> Card {
     match source {
         Source::Own { name, kind } => plain(kind, name).with(rule, "is deleted with the pod"),
         Source::Outside { name, kind } => plain(kind, name).with(rule, "outlives the pod"),
-        Source::Object { object, exists: false, .. } => {
-            Card::new(Tone::Bad).name(format!("{} {}", object.kind, object.name)).says("does not exist")
-        }
+        Source::Object { object, exists: false, .. } => Card::new(Tone::Bad)
+            .name(format!("{} {}", object.kind, object.name))
+            .says("does not exist")
+            .about(Named::of(object)),
         Source::Object { object, data, .. } => {
             let entries: Vec<String> = data.iter().map(|(key, value)| format!("{key}={value}")).collect();
             let words = if entries.is_empty() { "outlives the pod".to_owned() } else { entries.join(", ") };
-            plain(&object.kind, &object.name).with(rule, words)
+            plain(&object.kind, &object.name).with(rule, words).about(Named::of(object))
         }
     }
 }

@@ -7,7 +7,9 @@ use crate::element::Node;
 use crate::layout::{Point, Rect};
 use lesson::scene::Emphasis;
 use lesson::spotlight::Spotlight;
+use page::cluster::Known;
 use page::mechanism::Film;
+use protocol::Part;
 use protocol::mechanisms::{Facts, Query};
 use std::collections::BTreeSet;
 
@@ -68,7 +70,7 @@ pub struct Figure {
 
 impl Figure {
     /// `size` is that of the pane in pixels.
-    pub fn draw<A>(&mut self, film: &Film, spotlight: &Spotlight, size: Point) -> Node<A> {
+    pub fn draw(&mut self, film: &Film, known: &Known, spotlight: &Spotlight, size: Point) -> Node<Part> {
         if self.query != film.query || self.pane.size != size {
             *self = Self { query: film.query.clone(), pane: Pane::new(size), ..Self::default() };
         }
@@ -76,10 +78,13 @@ impl Figure {
         let period = &Period::latest(film);
         let (canvas, scale) = match shown(film) {
             Some(Facts::Ensemble(objects)) if objects.items.is_empty() => self.placeholder(&nothing_of(&film.query)),
-            Some(Facts::Ensemble(objects)) => self.objects.draw(objects, &film.query, &spotlight.targets, self.pane),
+            Some(Facts::Ensemble(objects)) => {
+                self.objects.draw(objects, known, &film.query, &spotlight.targets, self.pane)
+            }
             Some(Facts::Nothing) | None => self.placeholder(absence(film, period)),
             Some(_) => {
-                let shot = Shot { film, period, emphasis: &Emphasis::default(), meets_goal: false, is_scene: false };
+                let shot =
+                    Shot { film, known, period, emphasis: &Emphasis::default(), meets_goal: false, is_scene: false };
                 let (mut canvas, scale) = self.fit(shot, spotlight.cast.is_some());
                 self.hold(&mut canvas, scale);
                 (canvas, scale)

@@ -8,6 +8,7 @@ mod ensemble;
 mod figure;
 mod fold;
 mod lives;
+mod named;
 mod reach;
 mod room;
 mod stages;
@@ -16,18 +17,22 @@ mod tests;
 mod usage;
 
 pub use axis::Period;
+pub(crate) use ensemble::plural;
 pub use figure::Figure;
 
 use crate::element::Node;
 use canvas::{Canvas, Style};
 use lesson::scene::Emphasis;
+use page::cluster::Known;
 use page::mechanism::Film;
+use protocol::Part;
 use protocol::mechanisms::{Facts, Mechanism};
 
 /// A moment of a film, with what a scene wants of it.
 #[derive(Clone, Copy)]
 pub(crate) struct Shot<'a> {
     pub film: &'a Film,
+    pub known: &'a Known,
     pub period: &'a Period,
     pub emphasis: &'a Emphasis,
     pub meets_goal: bool,
@@ -36,19 +41,19 @@ pub(crate) struct Shot<'a> {
 }
 
 /// Draws the moment of a film that the period shows.
-pub(crate) fn draw_shot<A>(shot: Shot, width: f32) -> Node<A> {
+pub(crate) fn draw_shot(shot: Shot, width: f32) -> Node<Part> {
     paint(shot, Canvas::new(width)).finish(1.0)
 }
 
 fn paint(shot: Shot, mut canvas: Canvas) -> Canvas {
-    let Shot { film, period, emphasis, .. } = shot;
+    let Shot { film, period, .. } = shot;
 
     match film.at(period.shown) {
         Some(Facts::Reach(reach)) => reach::draw(&mut canvas, reach, shot),
         Some(Facts::Access(all)) => access::draw(&mut canvas, all, shot),
         Some(Facts::Usage(containers)) => usage::draw(&mut canvas, containers, shot),
-        Some(Facts::Room(rooms)) => room::draw(&mut canvas, rooms, emphasis.scale),
-        Some(Facts::Contents(contents)) => contents::draw(&mut canvas, contents, film),
+        Some(Facts::Room(rooms)) => room::draw(&mut canvas, rooms, shot),
+        Some(Facts::Contents(contents)) => contents::draw(&mut canvas, contents, shot),
         Some(Facts::Lives(lives)) => lives::draw(&mut canvas, lives, shot),
         // Objects need to know the height of their pane, so only a `Figure` draws them.
         Some(Facts::Nothing | Facts::Ensemble(_)) | None => canvas.paragraph(Style::Soft, absence(film, period)),

@@ -2,6 +2,7 @@
 
 use super::Shot;
 use super::canvas::{Canvas, Card, GAP, PADDING, Style, Tone};
+use super::named::Named;
 use crate::layout::Rect;
 use lesson::scene::Refusal;
 use page::words::count;
@@ -31,7 +32,7 @@ pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, shot: Shot) {
     let is_shared = reach.callers.first().is_some_and(|caller| caller.namespace == server.namespace);
     let callers =
         shown.iter().enumerate().map(|(index, party)| (party, caller_card(reach, index, shot).dense(fold.is_tight)));
-    let servers = reach.servers.iter().map(|party| (party, server_card(party).dense(fold.is_tight)));
+    let servers = reach.servers.iter().map(|party| (party, server_card(party, shot).dense(fold.is_tight)));
 
     let left =
         Column { area: Rect::new(0.0, top, width, 0.0), lines: reach.servers.len(), way: "out", has_title: true };
@@ -59,9 +60,13 @@ pub(super) fn draw(canvas: &mut Canvas, reach: &Reach, shot: Shot) {
     }
 }
 
+fn pod_card(party: &Party, shot: Shot) -> Card {
+    Card::new(Tone::Plain).about(shot.workload(Some(&party.namespace), &party.workload))
+}
+
 fn caller_card(reach: &Reach, index: usize, shot: Shot) -> Card {
     let party = &reach.callers[index];
-    let mut card = Card::new(Tone::Plain).name(&party.workload).soft(&party.labels);
+    let mut card = pod_card(party, shot).name(&party.workload).soft(&party.labels);
 
     for connection in reach.connections.iter().filter(|connection| connection.caller == index) {
         let (tone, words) = verdict(reach, connection, shot);
@@ -88,9 +93,9 @@ fn verdict(reach: &Reach, connection: &Connection, shot: Shot) -> (Tone, String)
     }
 }
 
-fn server_card(party: &Party) -> Card {
+fn server_card(party: &Party, shot: Shot) -> Card {
     let port = party.port.map_or("no open port".to_owned(), |port| format!("port {port}"));
-    let card = Card::new(Tone::Plain).name(format!("{}, {port}", party.workload)).soft(&party.labels);
+    let card = pod_card(party, shot).name(format!("{}, {port}", party.workload)).soft(&party.labels);
     if party.policies.is_empty() { card.soft("no policy limits who gets in") } else { card }
 }
 
@@ -116,7 +121,7 @@ impl Column {
             let title = Card::new(Tone::Plain).soft(format!("Namespace {namespace}{labels}"));
             let head = title.at((self.area.x, top), self.area.w);
             if self.has_title || !zones.is_empty() {
-                canvas.write(&title, head);
+                canvas.write(&title.about(Named::new("Namespace", "", namespace)), head);
             }
 
             let mut y = head.bottom();
@@ -143,32 +148,39 @@ impl Column {
         fence.h = above + area.h;
 
         if !party.policies.is_empty() {
-            let rules = self.rules(party, canvas.fold.most).dense(canvas.fold.is_tight);
-            let below = rules.at((fence.x, area.bottom()), fence.w);
-            fence.h += below.h;
+            // The cards of the policies share their padding.
+            fence.h += 1.5 * PADDING;
+            for rules in self.rules(party, canvas.fold.most) {
+                let rules = rules.dense(canvas.fold.is_tight);
+                let h = rules.height(fence.w) - 1.5 * PADDING;
+                canvas.write(&rules, Rect { y: fence.bottom() - 0.75 * PADDING, h, ..fence });
+                fence.h += h;
+            }
             canvas.rect("fence", Tone::Rule, fence, 14.0);
-            canvas.write(&rules, below);
         }
         canvas.card(card, area);
         Place { card: area, fence }
     }
 
-    fn rules(&self, party: &Party, most: usize) -> Card {
-        let mut card = Card::new(Tone::Rule);
+    fn rules(&self, party: &Party, most: usize) -> Vec<Card> {
+        let card = |name: &str| Card::new(Tone::Rule).about(Named::new("NetworkPolicy", &party.namespace, name));
         let lines: usize = party.policies.iter().map(|policy| 1 + policy.rules.len()).sum();
         if lines > most {
             let names: Vec<&str> = party.policies.iter().map(|policy| policy.name.as_str()).collect();
             let rules = count((lines - names.len()) as u32, "rule");
-            return card.name(format!("NetworkPolicy {}", names.join(", "))).says(rules);
+            return vec![card(names[0]).name(format!("NetworkPolicy {}", names.join(", "))).says(rules)];
         }
 
+        let mut cards = Vec::new();
         for policy in &party.policies {
-            card = card.name(format!("NetworkPolicy {}", policy.name)).says(match &policy.rules[..] {
-                [] => format!("has no rule that lets anything {}", self.way),
-                rules => format!("allows connections {}", rules.join(", and ")),
-            });
+            cards.push(card(&policy.name).name(format!("NetworkPolicy {}", policy.name)).says(
+                match &policy.rules[..] {
+                    [] => format!("has no rule that lets anything {}", self.way),
+                    rules => format!("allows connections {}", rules.join(", and ")),
+                },
+            ));
         }
-        card
+        cards
     }
 }
 

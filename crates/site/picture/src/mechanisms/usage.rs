@@ -19,7 +19,8 @@ const CHART_MIN: f32 = 1.5 * LINE;
 /// A container between two times.
 type Sample<'a> = (u64, u64, &'a Usage);
 
-pub(super) fn draw(canvas: &mut Canvas, shown: &[Usage], Shot { film, period, emphasis, .. }: Shot) {
+pub(super) fn draw(canvas: &mut Canvas, shown: &[Usage], shot: Shot) {
+    let Shot { film, period, emphasis, .. } = shot;
     let is_wanted = |usage: &&Usage| emphasis.scale.is_none_or(|(resource, _)| resource == usage.resource);
     let is_same = |one: &Usage, other: &Usage| {
         one.resource == other.resource && one.workload == other.workload && one.container == other.container
@@ -59,7 +60,11 @@ pub(super) fn draw(canvas: &mut Canvas, shown: &[Usage], Shot { film, period, em
         let name = if is_alone { first.workload.clone() } else { format!("{} in {}", first.container, first.workload) };
 
         canvas.bottom += if index > 0 { GAP } else { 0.0 };
+        let top = canvas.bottom;
         heading(canvas, &format!("{} of {name}", resource_name(first.resource)), current);
+        if let Some(pod) = shot.workload(None, &first.workload) {
+            canvas.button(&pod.subject, Rect::new(0.0, top, canvas.width, canvas.bottom - top).inset(-1.0));
+        }
 
         let most = highest(&histories, first.resource).max(least_scale(emphasis.scale, first.resource));
         let chart = Chart { axis: &axis, area: Rect::new(0.0, canvas.bottom + LINE + GAP, axis.right, height), most };

@@ -2,6 +2,11 @@
 
 mod chart;
 mod objects;
+mod panel;
+mod press;
+
+pub use panel::Status;
+pub use press::Press;
 
 use crate::element::el;
 use crate::mechanisms::{self, Period, Shot};
@@ -11,13 +16,14 @@ use lesson::scene::{Act, Scene, Watch};
 use lesson::spotlight::View;
 use page::mechanism::Film;
 use page::scene::{Pace, Run, Stage};
-use protocol::{Fault, Power};
+use page::shown::Selection;
+use press::{adopt, prefix_ids};
+use protocol::Part;
 
 /// A picture from the build has to fit a phone.
 const STILL_WIDTH: f32 = 360.0;
 
-/// A press asks for something in the picture of etcd's members.
-pub type Node = crate::element::Node<raft::Action>;
+pub type Node = crate::element::Node<Press>;
 
 /// Draws one scene. While it runs, its pictures only grow, so that the text below them does not jump back and forth.
 #[derive(Default)]
@@ -37,9 +43,9 @@ impl Easel {
 
         let packets = if stage.runs.len() == 1 && stage.looks_at.is_none() { packets } else { &[] };
         let mut sides = Vec::new();
-        for ((present, side), heights) in stage.runs.iter().zip(&scene.sides).zip(&mut self.heights) {
-            // The clocks of two sides differ by their setups.
-            let past = stage.looks_at.map(|at| present.now.saturating_sub(stage.main_run().now.saturating_sub(at)));
+        for (index, (present, side)) in stage.runs.iter().zip(&scene.sides).enumerate() {
+            let select = |part: Part| Some(Press::Select(index, Selection::Part(part)));
+            let past = stage.past_of(present);
             let earlier = past.map(|at| present.as_of(at));
             let run = earlier.as_ref().unwrap_or(present);
 
@@ -51,20 +57,23 @@ impl Easel {
                     let period = &period(present, film, past);
                     let shot = Shot {
                         film,
+                        known: &run.cluster.known,
                         period,
                         emphasis: &scene.emphasis,
                         meets_goal: present.meets_goal,
                         is_scene: true,
                     };
-                    Some(mechanisms::draw_shot(shot, width / stage.runs.len() as f32))
+                    Some(adopt(mechanisms::draw_shot(shot, width / stage.runs.len() as f32), &select))
                 }
-                (_, Some(View::Raft)) => Some(members(scene, run, packets)),
-                (_, Some(View::Keys)) => keys(run),
-                _ => objects::draw(scene, run, heights),
+                (_, Some(View::Raft)) => Some(members(scene, index, run, packets)),
+                (_, Some(View::Keys)) => keys(index, run),
+                _ => objects::draw(scene, run, &mut self.heights[index])
+                    .map(|diagram| adopt(diagram, &|control| select(control.part()?.clone()))),
             };
 
             let class = if run.film.is_some() { "scene-side has-mechanism" } else { "scene-side" };
             sides.push(el("div", class).kids(label.into_iter().chain(picture).chain(charts).chain(watched).collect()));
+            prefix_ids(&mut sides[index], &format!("scene-{}-{index}-", scene.id));
         }
         sides
     }
@@ -87,25 +96,12 @@ fn period(run: &Run, film: &Film, past: Option<u64>) -> Period {
     Period { from, until, shown, acted_at: run.acted.last().copied() }
 }
 
-/// Whether you can kill members and cut links in the picture. A goal is about the controls.
+/// Whether you can kill members and cut links. A goal is about the controls.
 fn is_hands_on(scene: &Scene) -> bool {
-    scene.goal.is_none() && scene.sides.len() == 1
+    scene.goal.is_none() && scene.sides.len() == 1 && scene.spotlight.view == Some(View::Raft)
 }
 
-/// What a press in the picture does to a cluster.
-pub fn act_of(action: raft::Action, run: &Run) -> Option<Act> {
-    match action {
-        raft::Action::Member(component) => {
-            let member = run.cluster.members.iter().find(|member| member.name == component)?;
-            let fault = if member.power == Power::Stopped { Fault::Restart } else { Fault::Kill };
-            Some(Act::Press { component, fault })
-        }
-        raft::Action::Link { one, other, is_cut } => Some(Act::Link { one, other, is_cut }),
-        _ => None,
-    }
-}
-
-fn members(scene: &Scene, run: &Run, packets: &[Packet<'_>]) -> Node {
+fn members(scene: &Scene, side: usize, run: &Run, packets: &[Packet<'_>]) -> Node {
     let overlay = Overlay {
         now: Some(run.now),
         is_slow: scene.speed < 1_000,
@@ -113,20 +109,27 @@ fn members(scene: &Scene, run: &Run, packets: &[Packet<'_>]) -> Node {
         hides_rule: scene.goal.is_some(),
         ..Overlay::default()
     };
-    let drawn = el("div", "scene-members").kids(raft::draw(&Clusters::of(&run.cluster.members, &run.raft), &overlay));
-    if is_hands_on(scene) {
-        return drawn;
-    }
+    let class = if is_hands_on(scene) { "scene-members" } else { "scene-members has-fixed-links" };
+    let drawn = el("div", class).kids(raft::draw(&Clusters::of(&run.cluster.members, &run.raft), &overlay));
 
-    let words = drawn.words();
-    drawn.inert().with("role", "img").with("aria-label", &words)
+    adopt(drawn, &|action| match action {
+        raft::Action::Member(name) => Some(Press::Select(side, Selection::Part(Part::Member(name)))),
+        raft::Action::Link { one, other, is_cut } if is_hands_on(scene) => {
+            Some(Press::Act(Act::Link { one, other, is_cut }))
+        }
+        _ => None,
+    })
 }
 
-fn keys(run: &Run) -> Option<Node> {
+fn keys(side: usize, run: &Run) -> Option<Node> {
     let view = run.keys.as_ref()?;
     let store = store::Scene::new(view, &[], run.now);
-    let nodes = store::draw::sentences(&store).into_iter().chain(store::draw::tables(&store, None));
-    Some(el("div", "scene-keys").kids(nodes.map(crate::element::Node::inert).collect()))
+    let nodes = store::draw::sentences(&store).into_iter().chain(store::draw::tables(&store, true));
+
+    Some(adopt(el("div", "scene-keys").kids(nodes.collect()), &|press| match press {
+        store::Press::Key(key) => Some(Press::Select(side, Selection::Key(key))),
+        press => Some(Press::Browse(side, press)),
+    }))
 }
 
 fn watch(Watch { label, script }: &Watch, output: &str) -> Node {

@@ -1,12 +1,12 @@
 //! The pods and the objects that a scene names. Nodes only get frames if it names them too.
 
-use super::Node;
 use crate::diagram::{Ground, Plan, Planner, Sight};
 use crate::element::el;
 use crate::layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TARGET};
-use crate::objects::band::{Band, Budget};
+use crate::objects::band::Band;
 use crate::objects::choice::{self, Choice};
 use crate::pods::{Census, Contents, Filling, Kind, ONE_ROW, Occupant};
+use crate::press::Node;
 use crate::routes::Routes;
 use lesson::scene::Scene;
 use lesson::spotlight::{Spotlight, Target};
@@ -59,7 +59,7 @@ pub(super) fn draw(scene: &Scene, run: &Run, heights: &mut Heights) -> Option<No
     describe(&drawn, &mut sentences);
 
     let has_content = heights.whole > 2.0 * EDGE;
-    has_content.then(|| drawn.inert().with("role", "img").with("aria-label", &sentences.join(". ")))
+    has_content.then(|| drawn.with("role", "group").with("aria-label", &sentences.join(". ")))
 }
 
 fn names_component(spotlight: &Spotlight) -> bool {
@@ -69,7 +69,7 @@ fn names_component(spotlight: &Spotlight) -> bool {
 }
 
 /// Collects what a screen reader would hear of each part in the diagram.
-fn describe(node: &crate::press::Node, sentences: &mut Vec<String>) {
+fn describe(node: &Node, sentences: &mut Vec<String>) {
     let label = node.attributes.iter().find(|(name, _)| *name == "aria-label").map(|(_, label)| label);
     let description = node.kids.iter().find(|kid| kid.tag == "desc");
     let is_fold = node.attributes.iter().any(|(name, _)| *name == "aria-expanded");
@@ -105,7 +105,7 @@ impl Layout<'_> {
         let has_cards = self.width == WIDTH || picture.rooms.is_empty();
         let choice = if has_cards { Choice::of(sight, false).only_subject() } else { Choice::default() };
         let strip = Rect::new(EDGE, if picture.rooms.is_empty() { EDGE } else { bottom + ABOVE }, self.width, 0.0);
-        let band = Band::arrange(&choice, &picture, Budget { spare: f32::MAX, most: f32::MAX }, false).moved_to(strip);
+        let band = Band::arrange(&choice, &picture, f32::MAX, false).moved_to(strip);
 
         let arrows = band.arrows.iter().flat_map(|arrow| &arrow.way).map(|point| point.1);
         picture.height = band.shown().map(|card| card.rect.bottom()).chain(arrows).fold(bottom, f32::max) + EDGE;

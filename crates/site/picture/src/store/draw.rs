@@ -2,11 +2,10 @@
 
 use super::words::{count, shown};
 use super::{Cell, Line, LineKind, Mark, Meter, Panel, PanelRow, Press, Scene, Station, Tone};
-use super::{VersionChip, VersionState, history};
-use crate::element::{button, el};
+use super::{VersionChip, VersionState};
+use crate::element::el;
 use fnv1a::Fnv64;
 use page::help::{Span, spans};
-use protocol::store::KeysView;
 
 /// The most bytes of a key or a value that stays on one line.
 const UNBROKEN_MAX: usize = 24;
@@ -17,25 +16,22 @@ pub(super) type Node = crate::element::Node<Press>;
 
 /// The title and the details.
 pub fn sentences(scene: &Scene) -> Vec<Node> {
-    let title = with_tone(sentence("p", "store-title", &scene.title), scene.tone);
-    let details = (!scene.details.is_empty()).then(|| sentence("p", "store-details", &scene.details.join(" ")));
-    [title].into_iter().chain(details).collect()
+    [title("p", scene)].into_iter().chain(details(scene)).collect()
 }
 
-/// The tables. With the `view` that the scene was made from, rows are buttons, and a key shows its history.
-pub fn tables(scene: &Scene, view: Option<&KeysView>) -> Vec<Node> {
+pub fn title(tag: &'static str, scene: &Scene) -> Node {
+    with_tone(sentence(tag, "store-title", &scene.title), scene.tone)
+}
+
+pub fn details(scene: &Scene) -> Option<Node> {
+    (!scene.details.is_empty()).then(|| sentence("p", "store-details", &scene.details.join(" ")))
+}
+
+/// The tables. Keys and folders are buttons if the store `is_live`, so that a world can answer them.
+pub fn tables(scene: &Scene, is_live: bool) -> Vec<Node> {
     let mut nodes: Vec<Node> = scene.subjects.iter().filter_map(|panel| draw_panel(panel, scene.tone)).collect();
     if !scene.lines.is_empty() {
-        nodes.push(keys(scene, view));
-    }
-
-    // The history of a key stays open when the key is deleted or filtered out.
-    let has_row = |key: &[u8]| scene.lines.iter().any(|line| opens_history(line, key));
-    if let Some((view, open)) = view.and_then(|view| Some((view, view.history.as_ref()?)))
-        && !has_row(&open.key)
-    {
-        let close = button("button small", Press::Key(open.key.clone()), &format!("Hide {}", shown(&open.key)));
-        nodes.push(el("div", "store-history").kids(history::draw(view)).kid(close));
+        nodes.push(keys(scene, is_live));
     }
 
     nodes.extend(scene.others.iter().filter_map(|panel| draw_panel(panel, scene.tone)));
@@ -111,17 +107,13 @@ fn draw_panel(panel: &Panel, tone: Tone) -> Option<Node> {
     }
 }
 
-fn opens_history(line: &Line, key: &[u8]) -> bool {
-    line.key == key && matches!(line.kind, LineKind::Key(_) | LineKind::Absent { .. })
-}
-
-fn keys(scene: &Scene, view: Option<&KeysView>) -> Node {
+fn keys(scene: &Scene, is_live: bool) -> Node {
     let has_leases = scene.lines.iter().any(|line| matches!(&line.kind, LineKind::Key(key) if key.lease.is_some()));
     // Below a file, the keys could be taken for its content.
     let has_file = scene.subjects.iter().any(|panel| matches!(panel, Panel::Chain(_)));
     let columns = &[if has_file { "Key in the running store" } else { "Key" }, "Value", "Revision", "Time left"]
         [..3 + usize::from(has_leases)];
-    let table = Keys { lines: &scene.lines, view, columns: columns.len() };
+    let table = Keys { lines: &scene.lines, is_live, columns: columns.len() };
 
     let rows = scene.lines.iter().flat_map(|line| table.rows(line)).collect();
     el("table", if scene.omits_values { "store-table store-keys omits-values" } else { "store-table store-keys" })
@@ -133,32 +125,35 @@ fn keys(scene: &Scene, view: Option<&KeysView>) -> Node {
 
 struct Keys<'a> {
     lines: &'a [Line],
-    view: Option<&'a KeysView>,
+    is_live: bool,
     /// Without that of the marks.
     columns: usize,
 }
 
 impl Keys<'_> {
     fn rows(&self, line: &Line) -> Vec<Node> {
-        let open = self.view.filter(|view| view.history.as_ref().is_some_and(|open| opens_history(line, &open.key)));
-        let (class, cells, versions) = self.cells(line, open.is_some());
+        let (class, cells, versions) = self.cells(line);
         let row = |class: &str| {
             let row = with_tone(el("tr", class), line.tone).with("data-depth", &line.depth.min(4).to_string());
             if line.is_watched { row.with("data-watched", "") } else { row }
         };
 
         // A row keeps its elements, and so the focus, while others come and go.
-        let id = if matches!(line.kind, LineKind::Bound(_) | LineKind::Vacancy(_)) {
-            0
-        } else {
-            Fnv64::of(&[class.as_bytes(), &line.key].concat())
+        let (kind, press) = match line.kind {
+            LineKind::Key(_) | LineKind::Absent { .. } => ("key", Some(Press::Key(line.key.clone()))),
+            LineKind::Folder { is_open, .. } => {
+                ("folder", Some(Press::Folder { prefix: line.key.clone(), open: !is_open }))
+            }
+            LineKind::Omitted { .. } => ("more", Some(Press::MoreKeys)),
+            LineKind::Bound(_) | LineKind::Vacancy(_) => ("", None),
         };
-        let mut rows = vec![row(class).key(id).kids(cells).kid(marks(&line.marks))];
+        let id = if press.is_some() { Fnv64::of(&[kind.as_bytes(), &line.key].concat()) } else { 0 };
+        // The whole row answers the pointer.
+        let own = Node { action: press.filter(|_| self.is_live), ..row(class) };
+        let mut rows = vec![own.key(id).kids(cells).kid(marks(&line.marks))];
 
         let wide = |content: Vec<Node>| el("td", "").with("colspan", &(self.columns + 1).to_string()).kids(content);
-        if let Some(view) = open {
-            rows.push(el("tr", "store-history").key(2).kid(wide(history::draw(view))));
-        } else if !versions.is_empty() {
+        if !versions.is_empty() {
             let list = el("ol", "").with("aria-label", "Versions").kids(versions.iter().map(chip).collect());
             rows.push(row("store-versions").kid(wide(vec![list])));
         }
@@ -166,9 +161,8 @@ impl Keys<'_> {
     }
 
     /// The class of a line's row, its cells, and the versions below it.
-    fn cells<'a>(&self, line: &'a Line, is_open: bool) -> (&'static str, Vec<Node>, &'a [VersionChip]) {
+    fn cells<'a>(&self, line: &'a Line) -> (&'static str, Vec<Node>, &'a [VersionChip]) {
         let rest = |node: Node, used: usize| node.with("colspan", &(self.columns - used).to_string());
-        let key_name = || self.name(line, Press::Key(line.key.clone()), is_open);
 
         match &line.kind {
             LineKind::Key(key) => {
@@ -177,7 +171,8 @@ impl Keys<'_> {
                 let value = data_cell("td", "store-value", length).kids_after(replaced);
                 let value = value.kid(el("span", "").text(&shown(key.value.as_bytes())));
 
-                let mut cells = vec![key_name(), value, el("td", "store-revision").text(&key.revision.to_string())];
+                let mut cells =
+                    vec![self.name(line), value, el("td", "store-revision").text(&key.revision.to_string())];
                 cells.extend(
                     (self.columns > cells.len()).then(|| key.lease.as_ref().map_or_else(|| el("td", ""), cell)),
                 );
@@ -188,19 +183,17 @@ impl Keys<'_> {
                     Some(value) => data_cell("td", "store-value", value.len()).text(&shown(value.as_bytes())),
                     None => el("td", "store-quiet").text("does not exist"),
                 };
-                ("is-absent", vec![key_name(), rest(value, 1)], versions)
+                ("is-absent", vec![self.name(line), rest(value, 1)], versions)
             }
             LineKind::Folder { keys, is_open } => {
-                let name = self.name(line, Press::Folder { prefix: line.key.clone(), open: !is_open }, *is_open);
+                let name = self.name(line);
                 let class = if *is_open { "is-folder is-open" } else { "is-folder" };
                 // Nodes were once called minions.
                 let noun = if line.key == b"/registry/minions/" { "node" } else { "key" };
                 (class, vec![name, rest(el("td", "store-quiet").text(&count(*keys, noun)), 1)], &[])
             }
             LineKind::Omitted { keys } => {
-                let text = count(*keys, "more key");
-                let more =
-                    if self.view.is_some() { button("", Press::MoreKeys, &text) } else { el("span", "").text(&text) };
+                let more = self.button(&count(*keys, "more key"));
                 ("is-omitted", vec![rest(el("td", "").kid(more), 0)], &[])
             }
             LineKind::Vacancy(text) => ("is-vacant", vec![rest(el("td", "store-quiet").text(text), 0)], &[]),
@@ -208,8 +201,13 @@ impl Keys<'_> {
         }
     }
 
+    /// It has the action of its row.
+    fn button(&self, text: &str) -> Node {
+        if self.is_live { el("button", "").with("type", "button") } else { el("span", "") }.text(text)
+    }
+
     /// The cell with a key, without the prefix of the folder around it.
-    fn name(&self, line: &Line, press: Press, is_open: bool) -> Node {
+    fn name(&self, line: &Line) -> Node {
         let is_around = |other: &&Line| {
             matches!(other.kind, LineKind::Folder { .. })
                 && other.key.len() < line.key.len()
@@ -218,9 +216,11 @@ impl Keys<'_> {
         let skipped = self.lines.iter().rfind(is_around).map_or(0, |folder| folder.key.len());
         let text = shown(&line.key[skipped..]);
 
-        let name = match self.view {
-            Some(_) => button("", press, &text).with("aria-expanded", if is_open { "true" } else { "false" }),
-            None => el("span", "").text(&text),
+        let name = match line.kind {
+            LineKind::Folder { is_open, .. } if self.is_live => {
+                self.button(&text).with("aria-expanded", &is_open.to_string())
+            }
+            _ => self.button(&text),
         };
         data_cell("th", "", text.len()).with("scope", "row").kid(name)
     }

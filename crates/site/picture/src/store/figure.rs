@@ -52,8 +52,8 @@ pub fn query(cast: &Cast, topic: &Topic) -> KeysQuery {
     query
 }
 
-/// The sentences and tables. `now` is the world time in microseconds.
-pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, now: u64) -> Scene {
+/// The sentences and tables. `now` is the world time in microseconds, and `opened` has what you have unfolded.
+pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, opened: &KeysQuery, now: u64) -> Scene {
     let mut account =
         if matches!(topic, Topic::RestoredKeys(_)) { account::of_store(view) } else { account::tell(view) };
     account.shows_versions |= cast.has(Detail::Versions);
@@ -81,7 +81,7 @@ pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, now: u64) -> Scene {
         .others
         .retain(|panel| matches!(panel, Panel::Table { rows, .. } if rows.iter().any(|row| row.mark.is_some())));
     if scene.is_large() && scene.has_anchors() {
-        scene = scene.folded(Folding::Unmarked(0), &KeysQuery::default());
+        scene = scene.folded(Folding::Unmarked(0), opened);
     }
 
     let has_succeeded = !matches!(scene.tone, Tone::Plain | Tone::Failure);

@@ -1,6 +1,6 @@
 //! Shortens the table of keys to the height of its place. Rows without a mark go first, and a row counts what is hidden.
 
-use super::{Line, LineKind, Mark, Panel, PanelRow, Scene, Tone};
+use super::{Line, LineKind, Mark, Panel, PanelRow, Scene, Tone, UNSHORTENED};
 use protocol::store::{KeysQuery, REGISTRY};
 
 /// The most rows of each kind in a folded table, and the fewest marked ones.
@@ -53,7 +53,7 @@ impl Scene {
     /// The scene with fewer rows. What you have opened or searched for in the `query` stays.
     pub fn folded(&self, folding: Folding, query: &KeysQuery) -> Self {
         let mut scene = self.clone();
-        if query.more_keys > 0 || !query.prefix.is_empty() {
+        if query.more_keys > UNSHORTENED || !query.prefix.is_empty() {
             return scene;
         }
 
@@ -192,8 +192,12 @@ fn choose(lines: &[Line], marked: usize, unmarked: Option<usize>, query: &KeysQu
     };
     let mut kept: Vec<bool> = lines.iter().map(is_fixed).collect();
 
+    // What you unfold takes no row from the others.
+    let is_unfolded = |line: &Line| {
+        query.folders.iter().any(|(folder, _)| line.key.len() > folder.len() && line.key.starts_with(folder))
+    };
     for (has_marks, count) in [(true, marked), (false, unmarked.unwrap_or(0))] {
-        for index in by_importance(lines, has_marks).into_iter().take(count) {
+        for index in by_importance(lines, has_marks).into_iter().filter(|at| !is_unfolded(&lines[*at])).take(count) {
             kept[index] = true;
         }
     }

@@ -8,6 +8,9 @@ use protocol::store::{History, KeysView, VersionView};
 /// The length in bytes at which the world cuts a value.
 const CUT_FROM: u64 = 16 << 10;
 
+/// The first sentence in the panel of a key.
+pub const ABOUT_KEY: &str = "A key in etcd. Each write adds a version.";
+
 /// The history of the selected key.
 pub fn draw(view: &KeysView) -> Vec<Node> {
     let Some(history) = &view.history else { return Vec::new() };
@@ -22,8 +25,9 @@ pub fn draw(view: &KeysView) -> Vec<Node> {
         let before = values.get(at + 1);
         item(version, values[at].as_deref(), before.map(|lines| lines.as_deref().unwrap_or_default()))
     });
-    let mut all = vec![facts(&history.versions[0]), el("ol", "versions").kids(items.collect())];
+    let mut all = vec![el("ol", "versions").kids(items.collect())];
     all.extend(end(view, history));
+    all.push(facts(&history.versions[0]));
     all
 }
 

@@ -23,7 +23,10 @@ pub use fold::Folding;
 pub use table::{KeyLine, Line, LineKind, VersionChip, VersionState};
 
 use account::Account;
-use protocol::store::{Client, KeysQuery, KeysView, RowContent, Span, ToolReport};
+use protocol::store::{Client, KeysQuery, KeysView, REGISTRY, RowContent, Span, ToolReport};
+
+/// With this [`KeysQuery::more_keys`], the world does not shorten a folder around a key. With more, nothing is folded.
+const UNSHORTENED: u32 = 1;
 
 /// What a press in the picture asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,25 +36,29 @@ pub enum Press {
         prefix: Vec<u8>,
         open: bool,
     },
-    /// Shows or hides the history of a key.
+    /// Selects a key, whose panel has its history.
     Key(Vec<u8>),
     MoreKeys,
     OlderVersions,
 }
 
 impl Press {
-    /// Changes a query so that the world sends what the press asks for.
-    pub fn apply(self, query: &mut KeysQuery) {
+    /// Changes a query so that the world sends what the press asks for. `view` is its latest answer.
+    pub fn apply(self, query: &mut KeysQuery, view: &KeysView) {
         match self {
             Self::Folder { prefix, open } => {
                 query.folders.retain(|(other, _)| *other != prefix);
                 query.folders.push((prefix, open));
             }
             Self::Key(key) => {
-                query.key = Some(key).filter(|key| query.key.as_ref() != Some(key));
+                // The rows around it have to stay.
+                if !view.rows.iter().any(|row| matches!(row.content, RowContent::Omitted { .. })) {
+                    query.more_keys = query.more_keys.max(UNSHORTENED);
+                }
+                query.key = Some(key);
                 query.more_versions = 0;
             }
-            Self::MoreKeys => query.more_keys += 1,
+            Self::MoreKeys => query.more_keys = query.more_keys.max(UNSHORTENED) + 1,
             Self::OlderVersions => query.more_versions += 1,
         }
     }
@@ -60,6 +67,19 @@ impl Press {
 /// The query for a new command: without anything that could hide what it did.
 pub fn follow_command(query: &KeysQuery) -> KeysQuery {
     KeysQuery { member: query.member.clone(), key: query.key.clone(), ..KeysQuery::default() }
+}
+
+/// The query that lists all keys, whatever the last command was about. A folder that you have closed stays closed.
+pub fn with_all_keys(mut query: KeysQuery) -> KeysQuery {
+    if query.folders.iter().all(|(prefix, _)| prefix != REGISTRY) {
+        query.folders.push((REGISTRY.to_vec(), true));
+    }
+    KeysQuery { more_keys: query.more_keys.max(UNSHORTENED + 1), waits_for_command: true, ..query }
+}
+
+/// Whether you have chosen the rows yourself, so that they scroll instead of being fitted to their place.
+pub fn is_unfolded(query: &KeysQuery) -> bool {
+    !query.folders.is_empty() || query.more_keys > UNSHORTENED
 }
 
 /// The revisions before and after the one that is shown, as far as the store has them.
@@ -171,6 +191,12 @@ impl Scene {
     /// The store with what has happened last. `prefix` is that of the query, and `now` the world time in microseconds.
     pub fn new(view: &KeysView, prefix: &[u8], now: u64) -> Self {
         Self::within(view, prefix, now, account::tell(view))
+    }
+
+    /// The same without the last command. An earlier revision still shows what it has changed.
+    pub fn of_all_keys(view: &KeysView, prefix: &[u8], now: u64) -> Self {
+        let account = if view.earlier.is_some() { account::tell(view) } else { account::of_store(view) };
+        Self::within(view, prefix, now, account)
     }
 
     fn within(view: &KeysView, prefix: &[u8], now: u64, mut account: Account) -> Self {

@@ -85,7 +85,7 @@ fn lines(view: &KeysView) -> Vec<String> {
 
 fn drawn(view: &KeysView, now: u64) -> String {
     let scene = Scene::new(view, &[], now);
-    let nodes = [draw::sentences(&scene), draw::tables(&scene, Some(view))].concat();
+    let nodes = [draw::sentences(&scene), draw::tables(&scene, true)].concat();
     nodes.iter().map(Node::words).collect::<Vec<_>>().join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -262,9 +262,9 @@ fn what_you_ask_for_is_not_folded() {
     let scene = long_read();
     let mut query = KeysQuery::default();
 
-    Press::Key("a".into()).apply(&mut query);
+    Press::Key("a".into()).apply(&mut query, &KeysView::default());
     assert_eq!(describe_lines(&scene.folded(Folding::Marked(2), &query))[..2], ["a", "d [read]"]);
-    Press::MoreKeys.apply(&mut query);
+    Press::MoreKeys.apply(&mut query, &KeysView::default());
     assert_eq!(scene.folded(Folding::Marked(2), &query), scene);
 }
 
@@ -280,7 +280,7 @@ fn a_figure_of_a_large_store_has_your_key_under_one_folder() {
         Row { depth: 2, ..row("/a/c/2", "y", 3) },
     ];
     let view = KeysView { rows, ..after(Action::Keys(put("/a/c/1", "x")), Progress::Done(9)) };
-    let scene = figure::scene(&view, &figure::Topic::Command, &Cast::default(), 0);
+    let scene = figure::scene(&view, &figure::Topic::Command, &Cast::default(), &KeysQuery::default(), 0);
 
     assert_eq!(describe_lines(&scene), ["/a/c/", "/a/c/1 [written]", "+41"]);
     assert_eq!(Vec::from_iter(scene.lines.iter().map(|line| line.depth)), [0, 1, 0]);
@@ -290,7 +290,7 @@ fn a_figure_of_a_large_store_has_your_key_under_one_folder() {
 fn a_figure_tells_of_a_stopped_server_instead_of_an_earlier_write() {
     let view = KeysView { running: false, ..after(Action::Keys(put("color", "blue")), Progress::Done(9)) };
     assert_eq!(
-        figure::scene(&view, &figure::Topic::Command, &Cast::default(), 0).title,
+        figure::scene(&view, &figure::Topic::Command, &Cast::default(), &KeysQuery::default(), 0).title,
         "The server `etcd-0` is not running"
     );
 }
@@ -342,5 +342,5 @@ fn a_write_of_kubernetes_is_no_news_after_your_command() {
 fn the_store_looks_like_its_reference() {
     let view = after(Action::Keys(put("color", "blue")), Progress::Done(9));
     let scene = Scene::new(&view, b"", 0);
-    crate::reference::check("store", &[draw::sentences(&scene), draw::tables(&scene, Some(&view))].concat());
+    crate::reference::check("store", &[draw::sentences(&scene), draw::tables(&scene, true)].concat());
 }

@@ -12,7 +12,7 @@ use super::transcript::{Line, Transcript};
 use crate::cluster;
 use crate::mechanism::{self, Film};
 use lesson::scene::{Act, ControlKind, Scene, Traffic};
-use protocol::store::KeysView;
+use protocol::store::{KeysQuery, KeysView};
 use protocol::timeline::TimelineRequest;
 use protocol::{ClockControl, Flow, PodView, RaftView, Session, TerminalId, ToWorld, WireMessage};
 use questions::Question;
@@ -98,6 +98,7 @@ pub struct Run {
     pub flow: Option<Flow>,
     pub raft: RaftView,
     pub keys: Option<KeysView>,
+    pub keys_query: KeysQuery,
     /// The messages of the latest frame.
     pub wire: Vec<WireMessage>,
     /// One for each chart.
@@ -151,6 +152,7 @@ impl Run {
             flow: None,
             raft: RaftView::default(),
             keys: None,
+            keys_query: KeysQuery::default(),
             wire: Vec::new(),
             series: scene.charts.iter().map(|chart| Series::new(&scene, chart)).collect(),
             watched: String::new(),

@@ -58,6 +58,13 @@ impl Run {
         }
     }
 
+    pub(in crate::scene) fn browse(&mut self, query: KeysQuery) {
+        if self.phase == Phase::Ready {
+            self.outbox.push(ToWorld::Subscribe(Subscription::Keys(query.clone())));
+        }
+        self.keys_query = query;
+    }
+
     fn subscribe(&mut self) {
         if let Some(film) = &self.film {
             self.outbox.push(ToWorld::Mechanism(Packed::of(&film.query)));
@@ -66,7 +73,7 @@ impl Run {
         let subscription = match self.scene.spotlight.view {
             Some(View::Mechanism(_)) => Subscription::Nothing,
             Some(View::Raft) => Subscription::Raft,
-            Some(View::Keys) => Subscription::Keys(KeysQuery::default()),
+            Some(View::Keys) => Subscription::Keys(self.keys_query.clone()),
             _ => Subscription::Objects(diagram_query(&self.scene.spotlight)),
         };
         self.outbox.extend([ToWorld::Subscribe(subscription), ToWorld::Timeline(TimelineRequest::Watch)]);

@@ -123,7 +123,8 @@ fn etcd_stays_on_your_write_when_others_follow() {
 fn a_dot_of_etcd_selects_its_write() {
     let report = report(Decisions::Etcd(store(0)));
     let latest = picture(Decisions::Etcd(store(0)));
-    let Action::Select(first_dot) = latest.body.actions()[2] else { panic!("the dots follow the name of their key") };
+    let dot = latest.body.actions().into_iter().find(|action| matches!(action, Action::Select(_)));
+    let Some(Action::Select(first_dot)) = dot else { panic!("each write has a dot") };
 
     let selected = draw(&report, Some(first_dot), LAST_STAGE).expect("etcd runs");
     assert_shows(&selected, &["Revision 2 created"]);

@@ -3,13 +3,13 @@
 mod control_plane;
 mod node;
 
-use super::slide::{Body, Choice, Slide, switch};
+use super::slide::{Body, Choice, Slide};
 use super::suggestions::{Situation, commands};
 use super::*;
 use crate::poster::first_scene;
 use calendar::micros::SECOND;
 use protocol::decisions::*;
-use protocol::{Fault, Nodes, Program, Subject};
+use protocol::{Nodes, Program, Subject};
 
 const NOW: u64 = 100 * SECOND;
 
@@ -151,11 +151,10 @@ fn a_stopped_process_keeps_its_picture_and_tells_the_consequence() {
     assert!(matches!(slide.body, Body::Drawn { is_down: true, .. }));
     assert!(sentence.is_trouble);
     assert_eq!(sentence.text, "It is stopped. Without it, containers keep running, but the node becomes NotReady.");
-    assert_eq!(switch(&report, true), Some(Fault::Restart));
 }
 
 #[test]
-fn a_node_without_power_has_neither_a_picture_nor_a_switch() {
+fn a_node_without_power_has_no_picture() {
     let report = with_process(kubelet_with(&["a"]), |process| {
         process.power = Power::Stopped;
         process.is_node_off = true;
@@ -164,13 +163,21 @@ fn a_node_without_power_has_neither_a_picture_nor_a_switch() {
 
     assert_eq!(slide.body, Body::Absent("There is nothing to see until it runs.".into()));
     assert!(slide.sentence.is_some_and(|sentence| sentence.text.starts_with("Its node has no power.")));
-    assert_eq!(switch(&report, true), None);
 }
 
 #[test]
-fn only_a_supervised_process_is_stopped_instead_of_killed() {
-    let report = kubelet_with(&[]);
-    assert_eq!([switch(&report, true), switch(&report, false)], [Some(Fault::Stop), Some(Fault::Kill)]);
+fn a_lesson_waits_for_your_service_which_then_opens_its_panel() {
+    let body = |service| {
+        let (address, protocol, backends, omitted, used_at, picked) = Default::default();
+        let port =
+            ServicePort { service, address, port: 53, protocol, is_sticky: false, backends, omitted, used_at, picked };
+        let report = report(Decisions::Proxy(ServiceRules { ports: vec![port] }));
+        Slide::new(Some(&report), Choice { lesson: Some(&Lesson::default()), ..Choice::default() }).body
+    };
+    assert!(matches!(body(ObjectName::new("kube-system", "kube-dns")), Body::Absent(_)));
+
+    let Body::Drawn { picture, .. } = body(object("shop")) else { panic!("the Service is yours") };
+    assert_eq!(picture.actions(), [&super::Action::Open(Part::service("default", "shop"))]);
 }
 
 #[test]

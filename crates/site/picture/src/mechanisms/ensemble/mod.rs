@@ -10,17 +10,20 @@ mod plan;
 mod tests;
 mod text;
 
-pub(super) use caption::{caption, plural};
+pub(crate) use caption::{caption, plural};
 
 use super::canvas::{Canvas, Style, Tone};
 use super::figure::Pane;
+use super::named::Named;
 use crate::layout::Rect;
+use crate::objects::look::Mark;
 use blocks::{Block, Blocks};
 use layout::Layout;
 use lesson::spotlight::Target;
+use page::cluster::Known;
 use places::Places;
 use plan::Plan;
-use protocol::mechanisms::{Ensemble, Query};
+use protocol::mechanisms::{Ensemble, Item, Query};
 use protocol::objects::Health;
 use text::Text;
 
@@ -45,7 +48,14 @@ pub(super) struct Stage {
 
 impl Stage {
     /// Returns the drawing with its scale.
-    pub fn draw(&mut self, ensemble: &Ensemble, query: &Query, focus: &[Target], pane: Pane) -> (Canvas, f32) {
+    pub fn draw(
+        &mut self,
+        ensemble: &Ensemble,
+        known: &Known,
+        query: &Query,
+        focus: &[Target],
+        pane: Pane,
+    ) -> (Canvas, f32) {
         if self.changed_at != ensemble.changed_at {
             self.changed_at = ensemble.changed_at;
             self.before = self.latest.clone();
@@ -77,10 +87,22 @@ impl Stage {
         let highlighted = blocks.highlighted(focus);
         for (index, text) in texts.iter().enumerate() {
             draw_block(&mut canvas, &blocks.all[index], text, places[index], highlighted.contains(&index));
+            if let Some((x, y)) = text.sign {
+                canvas.sign(&named(blocks.all[index].item, known), (places[index].x + x, places[index].y + y));
+            }
         }
         lines::draw(&mut canvas, &blocks, &places);
         (canvas, plan.scale)
     }
+}
+
+fn named(item: &Item, known: &Known) -> Named {
+    let mark = match known.pod(&item.subject.namespace, &item.subject.name) {
+        _ if item.is_deleted => Mark::Missing,
+        Some(pod) => Mark::of_pod(pod),
+        None => Mark::of_health(item.health),
+    };
+    Named { mark: (item.subject.kind == "Pod").then_some(mark), ..Named::of(&item.subject) }
 }
 
 fn draw_block(canvas: &mut Canvas, block: &Block, text: &Text, place: Rect, is_highlighted: bool) {
@@ -104,6 +126,9 @@ fn draw_block(canvas: &mut Canvas, block: &Block, text: &Text, place: Rect, is_h
     if is_highlighted && !block.item.is_deleted {
         canvas.rect("ring", tone, place, 10.0);
     }
+
+    // The rest of a frame belongs to what it holds.
+    canvas.button(&block.item.subject, if block.is_frame() { Rect { h: text.size.1 - 2.0, ..place } } else { place });
 
     for ((x, y), style, words) in &text.pieces {
         let at = (place.x + x, place.y + y);

@@ -37,8 +37,8 @@ fn shops(count: usize, replicas: usize) -> Ensemble {
 }
 
 fn words(ensemble: &Ensemble, size: Point) -> String {
-    let (canvas, scale) = Stage::default().draw(ensemble, &Query::default(), &[], Pane::new(size));
-    canvas.finish::<()>(scale).words()
+    let (canvas, scale) = Stage::default().draw(ensemble, &Known::default(), &Query::default(), &[], Pane::new(size));
+    canvas.finish(scale).words()
 }
 
 fn assert_is_tidy(ensemble: &Ensemble, size: Point) {
@@ -115,7 +115,7 @@ fn played<const N: usize>(steps: [Ensemble; N]) -> [Arrangement; N] {
     let mut stage = Stage::default();
     steps.map(|mut ensemble| {
         ensemble.changed_at = Some(stage.changed_at.unwrap_or(0) + 1);
-        stage.draw(&ensemble, &Query::default(), &[], Pane::new(BESIDE_NOTE));
+        stage.draw(&ensemble, &Known::default(), &Query::default(), &[], Pane::new(BESIDE_NOTE));
         stage.latest.clone()
     })
 }
@@ -157,8 +157,9 @@ fn a_request_to_a_pod_in_a_row_has_no_arrow_from_its_neighbor() {
         let ways = vec![Way { stops: vec![stop], answer: Answer::Http(200), count: Some(1) }];
         ensemble.trip = Some(Trip { client: Subject::default(), is_client_deleted: false, address: "a".into(), ways });
 
-        let (canvas, scale) = Stage::default().draw(&ensemble, &Query::default(), &[], Pane::new(LAPTOP));
-        canvas.finish::<()>(scale).markup().contains("<path")
+        let (canvas, scale) =
+            Stage::default().draw(&ensemble, &Known::default(), &Query::default(), &[], Pane::new(LAPTOP));
+        canvas.finish(scale).kids[0].markup().contains("<path")
     };
     assert!(has_arrow(0) && !has_arrow(1));
 }

@@ -4,6 +4,7 @@ use super::blocks::{Block, Blocks};
 use crate::layout::Point;
 use crate::mechanisms::canvas::{LINE, Style, Tone};
 use crate::mechanisms::contents::{role_name, state_words};
+use crate::mechanisms::named::Named;
 use protocol::mechanisms::Item;
 use protocol::objects::Health;
 
@@ -73,6 +74,8 @@ type Phrase = Vec<(Style, String)>;
 pub struct Text {
     /// Each with its distance from the corner of the box.
     pub pieces: Vec<(Point, Style, String)>,
+    /// The place of the icon or the dot before the title.
+    pub sign: Option<Point>,
     /// With the margins.
     pub size: Point,
 }
@@ -88,7 +91,9 @@ pub fn of(blocks: &Blocks, format: Format) -> Vec<Text> {
             (false, None) => Format { width: format.width_outside, ..format },
             _ => format,
         };
-        set(&phrases, format, format.is_dense || block.can_hold())
+        let has_sign = !format.is_narrow() && !block.is_fold();
+        let indent = if has_sign { Named::sign_width(&block.item.subject.kind) } else { 0.0 };
+        set(&phrases, indent, format, format.is_dense || block.can_hold())
     };
     blocks.all.iter().enumerate().map(text).collect()
 }
@@ -217,8 +222,8 @@ fn requests(blocks: &Blocks, index: usize) -> Option<Phrase> {
     (count > 0 && ways.len() > 1).then(|| one(Style::Tag(Tone::Plain), &words))
 }
 
-/// Breaks the phrases into lines. The first one is the title.
-fn set(phrases: &[Phrase], format: Format, shares_title: bool) -> Text {
+/// Breaks the phrases into lines. The first one is the title, whose `indent` breaks no line.
+fn set(phrases: &[Phrase], indent: f32, format: Format, shares_title: bool) -> Text {
     let (margin, line) = if format.is_dense { ((7.0, 4.0), LINE + 1.0) } else { ((10.0, 7.0), LINE + 2.0) };
     let breaks: &[char] = if format.is_cramped() { &[' ', '-'] } else { &[' '] };
     let mut pieces = Vec::new();
@@ -239,12 +244,13 @@ fn set(phrases: &[Phrase], format: Format, shares_title: bool) -> Text {
                 }
                 needs_line = false;
 
-                pieces.push(((margin.0 + x, margin.1 + y), *style, part));
-                widest = f32::max(widest, x + width);
+                let left = if y == 0.0 { indent + x } else { x };
+                pieces.push(((margin.0 + left, margin.1 + y), *style, part));
+                widest = f32::max(widest, left + width);
                 x += width + SPACE;
             }
         }
         x += PAUSE - SPACE;
     }
-    Text { pieces, size: (widest + 2.0 * margin.0, y + LINE + 2.0 * margin.1) }
+    Text { pieces, sign: (indent > 0.0).then_some(margin), size: (widest + 2.0 * margin.0, y + LINE + 2.0 * margin.1) }
 }

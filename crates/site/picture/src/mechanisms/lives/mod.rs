@@ -8,6 +8,7 @@ use super::Shot;
 use super::axis::Axis;
 use super::canvas::{CROSS, Canvas, Card, GAP, LINE, PADDING, Style, Tone, left_of, pair, right_of};
 use crate::layout::{Point, Rect};
+use crate::objects::look;
 use lane::{Lane, Phase};
 use protocol::mechanisms::{Facts, Lives, Outcome, ServedRequest};
 
@@ -79,7 +80,9 @@ pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, shot: Shot) {
     let is_receiver = |lane: &Lane| lives.service.as_ref().is_some_and(|it| it.receivers.contains(&lane.pod.id));
     let has_trouble = lanes.iter().any(|lane| is_receiver(lane) && words::state(lane, lives, shot).0 == Tone::Bad);
     let service = lives.service.as_ref().map(|service| {
-        words::service(service, first.service.as_ref().unwrap_or(service), has_trouble, shot).dense(!is_wide)
+        words::service(service, first.service.as_ref().unwrap_or(service), has_trouble, shot)
+            .dense(!is_wide)
+            .about(shot.service(&service.name))
     });
     let front = service.as_ref().map(|card| card.at((0.0, top), if is_wide { SERVICE } else { canvas.width }));
     let (x, mut y) = match front {
@@ -97,7 +100,12 @@ pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, shot: Shot) {
     for lane in lanes.iter().skip(if is_wide { older } else { 0 }).take(canvas.fold.most) {
         let (tone, state) = words::state(lane, lives, shot);
         let card = Card::new(tone).name(words::name(lane.pod, &lanes, !film.query.nodes.is_empty())).says(state);
-        let (area, middle) = row(canvas, card, (x, y), width);
+        let mut pod = shot.pod(&lane.pod.name);
+        if lane.phase_at(period.shown).is_none() {
+            // Another pod may have its name now.
+            pod.mark = Some(look::Mark::Missing);
+        }
+        let (area, middle) = row(canvas, card.about(pod), (x, y), width);
         chart.lane(canvas, lane, middle);
         y = area.bottom() + BETWEEN;
 
@@ -112,7 +120,7 @@ pub(super) fn draw(canvas: &mut Canvas, lives: &Lives, shot: Shot) {
         chart.mark(canvas, lost.iter().map(Mark::of).collect(), middle);
         y = area.bottom() + BETWEEN;
     }
-    for card in lives.missing.iter().filter_map(|missing| words::missing(missing, &lanes)) {
+    for card in lives.missing.iter().filter_map(|missing| words::missing(missing, &lanes, shot)) {
         let area = trimmed(&card, (x, y), width);
         canvas.card(&card, area);
         y = area.bottom() + BETWEEN;

@@ -150,14 +150,15 @@ pub fn strays(requests: &[ServedRequest], lives: &Lives) -> &'static str {
 }
 
 /// `None` if a lane already shows it.
-pub fn missing(missing: &Missing, lanes: &[Lane]) -> Option<Card> {
+pub fn missing(missing: &Missing, lanes: &[Lane], shot: Shot) -> Option<Card> {
     match missing {
         Missing::ScaledToZero { workload } if lanes.iter().any(|lane| lane.pod.workload == *workload) => None,
-        Missing::ScaledToZero { workload } => {
-            Some(Card::new(Tone::Idle).name(workload).says("scaled to 0").dense(true))
-        }
+        Missing::ScaledToZero { workload } => Some(
+            Card::new(Tone::Idle).name(workload).says("scaled to 0").dense(true).about(shot.workload(None, workload)),
+        ),
         Missing::InLine { pods, behind } => {
-            Some(Card::new(Tone::Busy).name(pods.join(", ")).says(format!("not created until {behind} is ready")))
+            let card = Card::new(Tone::Busy).about(pods.first().map(|name| shot.pod(name)));
+            Some(card.name(pods.join(", ")).says(format!("not created until {behind} is ready")))
         }
     }
 }
