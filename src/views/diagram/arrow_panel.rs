@@ -58,9 +58,10 @@ fn ArrowPanel(arrow: Arrow) -> impl IntoView {
             request_animation_frame(|| dom::focus(NEXT));
         }
     };
+    let title = words.title.clone();
     let buttons = move || {
         view! {
-            <button type="button" class="button" id=NEXT on:click=next>"Next arrow"</button>
+            <button type="button" class="button" id=NEXT aria-description=format!("{title}. {}", words.meaning) on:click=next>"Next arrow"</button>
             <a href=router.href(&Route::Note(words.note.into()))>"Read the note"</a>
         }
     };

@@ -1,16 +1,16 @@
 //! What every panel has: a title, a text that scrolls, buttons that stay in place, and the ways to close it.
 
+use super::sight;
 use crate::base::island::{Mount, Place};
-use crate::base::shown::{ShownEvent, ShownLink};
-use crate::base::{component::Family, dom, escape::close_on_escape};
+use crate::base::shown::ShownEvent;
+use crate::base::{
+    component::{Family, target_of},
+    dom,
+    escape::close_on_escape,
+};
 use crate::link::world_link::PanelFacet;
 use crate::views::hooks::after;
 use leptos::{html, prelude::*};
-use web_sys::Element;
-
-/// What is selected in the picture.
-const SELECTED: &str =
-    ":is(.stage, .scene-picture) :is([role=button][aria-pressed=true], .object-card[aria-expanded=true])";
 
 /// The element in the panel's place for views that live elsewhere.
 #[derive(Clone, Copy, Default)]
@@ -55,7 +55,7 @@ pub fn PanelFrame(
         }
 
         dom::keep_in_sight(&root);
-        in_picture(shown).iter().for_each(dom::keep_in_sight);
+        sight::keep(shown.part.get_untracked().as_ref());
         // The panel can be far from the picture in the order of the Tab key.
         let by_key =
             document().query_selector(":is(.stage, .scene-picture, .object-view) :not(.insides):focus-visible");
@@ -67,11 +67,23 @@ pub fn PanelFrame(
     let on_close = StoredValue::new(on_close);
     let close = move || {
         if root.get_untracked().is_some_and(|root| root.matches(":focus-within") == Ok(true)) {
-            [in_picture(shown), opener.get_value()].iter().flatten().for_each(dom::focus_in_place);
+            [sight::button(shown.part.get_untracked().as_ref()), opener.get_value()]
+                .iter()
+                .flatten()
+                .for_each(dom::focus_in_place);
         }
         shown.send(on_close.get_value());
     };
-    close_on_escape(close);
+    // An inside lies over the panel of its own component, whichever has come first.
+    let is_inside_open = Memo::new(move |_| {
+        let own = shown.part.read().as_ref().and_then(target_of);
+        own.zip(shown.inside.get()).is_some_and(|(own, open)| own.component == open.component)
+    });
+    Effect::new(move || {
+        if !is_inside_open.get() {
+            close_on_escape(close);
+        }
+    });
 
     view! {
         <section class=format!("panel {}", family.class()) aria-label=format!("{title} details") node_ref=root>
@@ -90,14 +102,4 @@ pub fn PanelFrame(
             <div class="panel-buttons">{buttons.run()}</div>
         </section>
     }
-}
-
-/// The button of the selection in the visible picture.
-fn in_picture(shown: &ShownLink) -> Option<Element> {
-    let part = shown.part.get_untracked().map(|part| part.to_string());
-    let page = document().body()?;
-    let mut named = dom::all(&page, ".stage [data-component]");
-    named.retain(|element| element.get_attribute("data-component") == part);
-
-    named.into_iter().chain(dom::all(&page, SELECTED)).find(|element| element.get_bounding_client_rect().width() > 0.0)
 }

@@ -8,6 +8,7 @@ mod object;
 mod part;
 mod partners;
 mod pods;
+mod sight;
 mod watches;
 
 pub use frame::{InPanel, PanelFrame, PanelSlot};

@@ -26,7 +26,6 @@ pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
             <button
                 type="button"
                 class="button"
-                class:object-why=section == Section::Why
                 aria-pressed=move || (chosen.get() == section).to_string()
                 on:click=move |_| chosen.set(section)
             >

@@ -48,6 +48,8 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
 
     let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));
     let is_object = subject.is_some();
+    let short_title = subject.as_ref().map_or_else(|| title(&name), |it| format!("{} {}", it.kind, it.name));
+    let heading = move || short_title.clone();
     let content = move || match (subject.clone(), section.get()) {
         _ if shows_more.get() => EitherOf4::A(view! { <RareFaults faults /> }),
         (None, _) | (_, Section::Status) => {
@@ -69,7 +71,7 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
         }
     };
 
-    view! { <PanelFrame title=title(&name) state family=Family::of(&name) buttons>{content}</PanelFrame> }
+    view! { <PanelFrame title=title(&name) heading state family=Family::of(&name) buttons>{content}</PanelFrame> }
 }
 
 /// What a part is and does.

@@ -269,7 +269,8 @@ function makeEyes() {
     /** A text field has its own use for Escape, unless it is in a dialog. */
     expectEscape() {
       updateLayers();
-      const last = layers.at(-1);
+      // An inside goes before the panel of its own component.
+      const last = layers.at(-1)?.querySelector('.look-inside[aria-pressed=true]') ? all('.insides')[0] : layers.at(-1);
       const isTaken = document.fullscreenElement !== null || document.activeElement?.matches(`:is(${FIELDS}):not(dialog input)`);
       debts = () => (last && !isTaken && layers.includes(last) ? [`ignores Escape: ${describe(last)}`] : []);
     },

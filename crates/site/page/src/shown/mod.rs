@@ -158,7 +158,12 @@ impl Shown {
     }
 
     fn choose_view(&mut self, view: ClusterView) {
+        // These two show the same objects, so a selected one stays selected.
+        let has_part = self.part().is_some() && matches!(view, ClusterView::Diagram | ClusterView::Objects);
+        let selection = self.opened.selection.take().filter(|_| has_part);
         self.opened.uncover();
+        self.opened.selection = selection;
+
         match self.opened.stage_mut() {
             Some(stage) => stage.view = view,
             None => {

@@ -15,6 +15,10 @@ pub fn state(part: &Part, Scene { members, known }: &Scene) -> String {
         return if pod.node.is_empty() { pod.status.clone() } else { format!("{} on {}", pod.status, pod.node) };
     }
 
+    if let Some(subject) = part.subject().filter(|it| !it.namespace.is_empty()) {
+        return format!("in {}", subject.namespace);
+    }
+
     let word = match known.component(part).map(|component| (component.power, component.cut_off)) {
         _ if known.is_off(part) => "without power",
         Some((Power::Stopped, _)) => "stopped",
