@@ -280,6 +280,11 @@ impl Sheet {
         let command = self.typed.back()?.element.clone();
         let flow = self.root.closest(".flow").ok()??;
 
+        // It would cover the line that a step points at.
+        if self.is_held && self.beginning.as_ref().is_some_and(|line| line.has_attribute("data-evidence")) {
+            return None;
+        }
+
         // Above a folded tip in a low console, the command would cover all of its output.
         if tip.client_height() * 2 < flow.client_height() && command.client_height() * 3 > flow.client_height() {
             return None;
