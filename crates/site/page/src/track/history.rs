@@ -165,10 +165,17 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Whether all chapters of the note with this slug are done.
+    /// Whether all chapters of the note with this slug are done. Most of its steps finish a note, but do not stand in for a
+    /// chapter that you have skipped.
     pub fn has_done_chapters(&self, slug: &str) -> bool {
-        let is_done = |chapter: &Chapter| self.of_page(&format!("notes/{slug}#{}", chapter.id)).is_done();
-        self.course.syllabus.note(slug).is_some_and(|note| note.chapters.iter().all(is_done))
+        let Some(note) = self.course.syllabus.note(slug) else { return false };
+        let page = format!("notes/{slug}");
+        let as_a_whole =
+            if self.learning.levels.counts_all_steps(slug) { self.recorded(&page) } else { self.of_page(&page) };
+
+        let own =
+            |chapter: &Chapter| self.recorded(&format!("{page}#{}", chapter.id)).max(self.of_chapter(note, chapter));
+        as_a_whole.is_done() || note.chapters.iter().all(|chapter| own(chapter).is_done())
     }
 
     /// What is stored for a page as a whole, for example by a trial.
