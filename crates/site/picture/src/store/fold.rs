@@ -192,11 +192,12 @@ fn choose(lines: &[Line], marked: usize, unmarked: Option<usize>, query: &KeysQu
     };
     let mut kept: Vec<bool> = lines.iter().map(is_fixed).collect();
 
-    // What you unfold takes no row from the others.
+    // What you unfold neither takes a row from the others, nor leaves them its own.
     let is_unfolded = |line: &Line| {
         query.folders.iter().any(|(folder, _)| line.key.len() > folder.len() && line.key.starts_with(folder))
     };
-    for (has_marks, count) in [(true, marked), (false, unmarked.unwrap_or(0))] {
+    let opened = lines.iter().filter(|line| is_open(line) && is_fixed(line) && !is_unfolded(line)).count();
+    for (has_marks, count) in [(true, marked), (false, unmarked.unwrap_or(0).saturating_sub(opened))] {
         for index in by_importance(lines, has_marks).into_iter().filter(|at| !is_unfolded(&lines[*at])).take(count) {
             kept[index] = true;
         }

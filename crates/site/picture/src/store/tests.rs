@@ -269,6 +269,18 @@ fn what_you_ask_for_is_not_folded() {
 }
 
 #[test]
+fn a_folder_unfolds_among_the_same_rows() {
+    let folder = |key: &str, depth, is_open| Line::new(key.as_bytes(), depth, LineKind::Folder { keys: 2, is_open });
+    let mut lines = Vec::from(["a/", "b/", "c/", "d/", "e/"].map(|key| folder(key, 0, false)));
+    let fold = |lines, query| Scene { lines, ..Scene::default() }.folded(Folding::Unmarked(2), &query).lines;
+    let closed = fold(lines.clone(), KeysQuery::default());
+
+    lines.splice(..1, [folder("a/", 0, true), folder("a/x/", 1, false)]);
+    let open = fold(lines, KeysQuery { folders: vec![("a/".into(), true)], ..KeysQuery::default() });
+    assert_eq!(open[2..], closed[1..]);
+}
+
+#[test]
 fn a_figure_of_a_large_store_has_your_key_under_one_folder() {
     let folder =
         |key: &str, depth, keys, is_open| Row { key: key.into(), depth, content: RowContent::Folder { keys, is_open } };
