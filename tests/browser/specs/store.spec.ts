@@ -16,6 +16,7 @@ for (const path of ['./', 'notes/cluster-architecture', 'playground']) {
   test(`etcdctl opens the store at ${path}, which then keeps your object`, { tag: '@gate' }, async ({ site, page }) => {
     await page.setViewportSize({ width: 1366, height: 700 });
     await site.ready(path);
+    if (path === 'playground') await page.getByRole('tab', { name: 'Diagram' }).click();
     const store = page.getByRole('region', { name: 'The store of etcd' });
     const arrow = page.locator('.diagram .to-etcd');
 
