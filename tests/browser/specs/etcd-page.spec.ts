@@ -12,7 +12,7 @@ test('the etcd playground tells a story without loading Kubernetes', async ({ si
   await playToEnd(player(page, 'Kill the leader'));
   await expect(button(page, 'Done')).toBeVisible({ timeout: 60_000 });
   await expect(player(page, 'Kill the leader')).toBeInViewport({ ratio: 1 });
-  await expect(page.locator('#etcd-keys')).toContainText('new-leader');
+  await expect(page.locator('#etcd-keys')).toContainText('shape');
   expect(await violations(page)).toEqual([]);
 
   await page.getByRole('group', { name: 'Number of members' }).getByRole('button', { name: '5' }).click();
@@ -69,7 +69,7 @@ test('a line that waits for a story is at the prompt after a reload', async ({ s
   await expect(page.locator('.typed-ahead')).toContainText('etcdctl put mine 1');
 
   await page.reload();
-  await expect(site.log).toContainText('put story hello', { timeout: 60_000 });
+  await expect(site.log).toContainText('put color blue', { timeout: 60_000 });
   await expect(site.input).toHaveValue('etcdctl put mine 1');
 });
 

@@ -258,17 +258,17 @@ fn writes_at_captions(story: EtcdStory) -> Vec<String> {
 #[test]
 fn a_write_stops_at_each_copy() {
     let stops = ["on no disk yet", "on 1 of 3 disks", "on 2 of 3 disks", "committed"];
-    assert_eq!(writes_at_captions(EtcdStory::Write)[..4], stops.map(|stop| format!("put story hello: {stop}")));
+    assert_eq!(writes_at_captions(EtcdStory::Write)[..4], stops.map(|stop| format!("put color blue: {stop}")));
 }
 
 #[test]
 fn a_split_discards_the_write_to_the_old_leader() {
     let expected = [
         "",
-        "put story lost: on 1 of 3 disks",
-        "put story lost: will be discarded",
-        "put story majority: committed, put story lost: will be discarded",
-        "put story majority: committed, put story lost: discarded",
+        "put color red: on 1 of 3 disks",
+        "put color red: will be discarded",
+        "put color yellow: committed, put color red: will be discarded",
+        "put color yellow: committed, put color red: discarded",
     ];
     assert_eq!(writes_at_captions(EtcdStory::Split), expected);
 }

@@ -8,8 +8,8 @@ use protocol::raft::Spread;
 use protocol::timeline::{Event, TimelineRequest};
 use protocol::{EtcdRelease, Fault, MemberView, Part, Power, Role, Setup};
 
-/// The only key that the stories write.
-pub const STORY_KEY: &str = "story";
+/// The key that the stories write.
+pub const STORY_KEY: &str = "color";
 const SNAPSHOT: &str = "story.db";
 /// Where the members have their data directories, and where the story saves its snapshot and prepares new ones.
 const DATA: &str = "/var/lib/etcd";
@@ -175,7 +175,7 @@ impl<T: Theater> Director<T> {
         let leader = self.leader()?;
         let all = self.members().len();
         let before = self.hold(TimelineRequest::Hold).await?.index;
-        self.began.set(self.enter(self.command(&format!("put {STORY_KEY} hello"), 0)).await?);
+        self.began.set(self.enter(self.command(&format!("put {STORY_KEY} blue"), 0)).await?);
 
         // The only member commits an entry as soon as it has stored it.
         let last_stop = if all == 1 { 0 } else { majority(all) };
@@ -214,7 +214,7 @@ impl<T: Theater> Director<T> {
         self.read().await?;
         // You may have changed the key since.
         let first_revision = leader.revision + 1;
-        let at = self.put("goodbye").await?;
+        let at = self.put("green").await?;
         self.say(at, "You overwrite it", "Each change raises the revision, a counter for the whole store.", Vec::new());
 
         self.read().await?;
@@ -236,7 +236,8 @@ impl<T: Theater> Director<T> {
         self.campaign().await?;
         self.election(&old).await?;
 
-        let at = self.put("new-leader").await?;
+        // Another key, so that you can see that a color of your own has survived.
+        let at = self.etcdctl("put shape round").await?;
         let all = self.members().len();
         let text = match all - 1 - majority(all) {
             0 => format!("{} of {all} members are a majority. One more failure would stop all writes.", all - 1),
@@ -268,7 +269,7 @@ impl<T: Theater> Director<T> {
         let text = "It no longer reaches the others, but it does not know that yet. It still believes that it leads.";
         self.say_held(format!("You cut off the leader, {}", old.name), text, vec![old.part()]).await?;
 
-        let doomed = self.enter(self.command(&format!("put {STORY_KEY} lost"), self.position_of(&old))).await?;
+        let doomed = self.enter(self.command(&format!("put {STORY_KEY} red"), self.position_of(&old))).await?;
         let mut spread = self.hold(TimelineRequest::HoldAtNextCopy).await?;
         if spread.holders.is_empty() {
             spread = self.hold(TimelineRequest::HoldAtNextCopy).await?;
@@ -287,10 +288,10 @@ impl<T: Theater> Director<T> {
             |members: &[MemberView]| members.iter().any(|member| is_old(member) && member.role != Role::Leader);
         ensure(self.members_reach(&has_stepped_down).await?, "The old leader has not stepped down.")?;
         let at = self
-            .run_line(self.command(&format!("put {STORY_KEY} majority"), self.position_of(&self.leader()?)))
+            .run_line(self.command(&format!("put {STORY_KEY} yellow"), self.position_of(&self.leader()?)))
             .await?;
         let text = format!(
-            "Your write of “lost” never got OK, and {} has stepped down. The new leader commits “majority”.",
+            "Your write of “red” never got OK, and {} has stepped down. The new leader commits “yellow”.",
             old.name
         );
         self.say(at, "Only the majority can write", text, vec![self.leader()?.part()]);
@@ -307,7 +308,7 @@ impl<T: Theater> Director<T> {
     }
 
     async fn lose_majority(&self) -> Result<(), Halt> {
-        self.began.set(self.put("saved").await?);
+        self.began.set(self.put("orange").await?);
         self.run_line(format!("mkdir -p {RESTORED} && rm -rf {RESTORED}/etcd-?.etcd")).await?;
         self.etcdctl(&format!("snapshot save {RESTORED}/{SNAPSHOT} 2> /dev/null")).await?;
         let saved_revision = self.leader()?.revision;
@@ -315,7 +316,7 @@ impl<T: Theater> Director<T> {
         self.say(self.began.get(), "You save a snapshot", text, Vec::new());
 
         self.read().await?;
-        self.put("too-late").await?;
+        self.put("purple").await?;
         ensure(
             self.leader()?.revision <= saved_revision + 1,
             "Your own keys have changed since the snapshot. A restore would undo that, so the story ends here.",
@@ -329,12 +330,12 @@ impl<T: Theater> Director<T> {
         self.say(
             at,
             title,
-            "Just before these members failed, you stored “too-late”. Suppose that their disks are gone, too.",
+            "Just before these members failed, you stored “purple”. Suppose that their disks are gone, too.",
             lost.to_vec(),
         );
 
         self.read().await?;
-        let at = self.enter(self.command(&format!("put {STORY_KEY} anyone --command-timeout 2s"), 0)).await?;
+        let at = self.enter(self.command(&format!("put {STORY_KEY} pink --command-timeout 2s"), 0)).await?;
         ensure(!self.succeeds(at).await?, "etcd still accepts writes.")?;
         let text = "Without a majority, there is no leader. You cannot even remove the lost members.";
         self.say(self.now(), "Writes fail", text, survivors.to_vec());

@@ -229,10 +229,10 @@ fn a_cluster_survives_a_control_plane_node_without_power() {
 #[test]
 fn the_stories_of_etcd_are_told_and_keep_your_keys() {
     let stories = [
-        (EtcdStory::Write, "The old value is still there", "goodbye"),
-        (EtcdStory::KillLeader, "wins the election", "new-leader"),
-        (EtcdStory::Split, "The network heals", "majority"),
-        (EtcdStory::Restore, "The write after the snapshot is lost", "saved"),
+        (EtcdStory::Write, "The old value is still there", "color\ngreen"),
+        (EtcdStory::KillLeader, "wins the election", "shape\nround"),
+        (EtcdStory::Split, "The network heals", "color\nyellow"),
+        (EtcdStory::Restore, "The write after the snapshot is lost", "color\norange"),
     ];
 
     let offered = EtcdRelease::ALL.into_iter().flat_map(|release| [1, 3, 5].map(|members| (Some(release), members)));
@@ -247,7 +247,7 @@ fn the_stories_of_etcd_are_told_and_keep_your_keys() {
             let told = page.tell(Breakage::Etcd(story));
             assert!(told.contains(claim), "{release:?}: {told}");
             let keys = etcdctl("get '' --prefix");
-            assert!(keys.contains(&format!("mine\nprecious\nstory\n{value}\n")), "{release:?}: {told}{keys}");
+            assert!(keys.contains("mine\nprecious\n") && keys.contains(value), "{release:?}: {told}{keys}");
         }
         assert_eq!(etcdctl("endpoint health --cluster").matches("is healthy").count(), usize::from(members));
     }
