@@ -2,8 +2,8 @@
 //! decide how.
 
 use super::draw::Drawing;
+use crate::base::dom;
 use crate::base::shown::Panel;
-use crate::base::{dom, layout::Layout};
 use crate::link::world_link::{DiagramFacet, Known, Narrator};
 use leptos::prelude::*;
 use lesson::spotlight::{CONTAINERS, Spotlight, named};
@@ -124,10 +124,7 @@ fn light(drawing: &Drawing, spotlight: &Spotlight, known: &Known, at: Placement,
         Rect::new(x / at.scale, y / at.scale, area.w / at.scale, area.h / at.scale)
     };
     let drawn: Vec<(Part, Rect)> = parts.into_iter().zip(groups.iter().map(in_picture)).collect();
-    let mut lighting = Lighting::new(spotlight, &drawn, known);
-    if by == Some(Narrator::Player) {
-        lighting.put_cards_first(&drawn);
-    }
+    let lighting = Lighting::new(spotlight, &drawn, known);
 
     // An overview is about the whole cluster, whichever section you read, and an excerpt has nothing to spare.
     let is_excerpt = drawing.picture.is_excerpt;

@@ -47,6 +47,8 @@ pub struct Stage {
     is_resting: Rc<Cell<bool>>,
     /// Whether the diagram is on the screen. If not, nothing is drawn.
     pub is_seen: Rc<Cell<bool>>,
+    /// Whether the cluster is being restored, so that the last scene stands in for what it has not reported yet.
+    pub is_restoring: Rc<Cell<bool>>,
     /// Whether it will be redrawn in the browser's next frame.
     is_stale: Rc<Cell<bool>>,
 }
@@ -70,6 +72,7 @@ impl Stage {
             is_timed: Rc::default(),
             is_resting: Rc::default(),
             is_seen: Rc::default(),
+            is_restoring: Rc::default(),
             is_stale: Rc::default(),
         }
     }
@@ -291,6 +294,12 @@ impl Stage {
     /// The latest state of the cluster.
     pub fn live(&self) -> Scene {
         let mut known: Known = self.world.kubernetes.get_untracked();
+        if self.is_restoring.get() {
+            if known == Known::default() {
+                return self.shown.borrow().clone();
+            }
+            known.objects = self.shown.borrow().known.objects.clone();
+        }
         known.take_objects(self.world.inside.objects.get_untracked());
         Scene { members: self.world.members.get_untracked(), known }
     }

@@ -9,8 +9,8 @@ use crate::base::{
     layout::Layout,
     lazy::{LazyView, wasm_split},
 };
-use crate::link::world_link::DiagramFacet;
-use crate::views::hooks::{closest, in_next_frame};
+use crate::link::world_link::{DiagramFacet, Phase};
+use crate::views::hooks::closest;
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use picture::diagram::{Beginning, Ground};
@@ -18,7 +18,10 @@ use picture::objects::summary::verdict;
 use picture::press::{self, Control};
 use protocol::{Flow, Frame, MemberView};
 use std::rc::Rc;
-use web_sys::{Element, Event, FocusEvent, KeyboardEvent, MouseEvent, PointerEvent};
+use web_sys::{Event, FocusEvent, KeyboardEvent, MouseEvent, PointerEvent};
+
+/// For how many milliseconds the diagram waits for the first reports of a restored cluster.
+const FIRST_REPORTS: i32 = 1_000;
 
 type Root = NodeRef<leptos::svg::Svg>;
 
@@ -42,6 +45,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let operator = stage.operator;
     surface.drawing.set_value(Rc::downgrade(&stage.drawing));
     lay_out(world, (root, motion), size, stage.clone());
+    bridge_restores(world, &stage);
     follow_cluster(world, &stage);
     follow_traffic(world, &stage);
 
@@ -78,7 +82,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
     // A finger does not leave, so the rest of the diagram would stay dim.
     let hover = move |event: PointerEvent| point_at(control_of(&event).filter(|_| event.pointer_type() != "touch"));
 
-    // A story also moves parts under a resting pointer, so there, entering one only counts once the pointer moves.
+    // A story also puts new pods under a resting pointer, so there, entering one only counts once the pointer moves.
     let has_entered = StoredValue::new(false);
     let enter = move |event: PointerEvent| {
         if operator.is_step() {
@@ -190,6 +194,30 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
         if let (Some(root), Some(motion), Some(ground)) = (root.get(), motion.get(), ground.get()) {
             stage.rebuild(&root, &motion, ground);
         }
+    });
+}
+
+/// Keeps the last scene while the same cluster is replayed, as after a story.
+fn bridge_restores(world: DiagramFacet, stage: &Stage) {
+    let cluster = move || (world.nodes(), world.prepared_for());
+    let (drawn, is_restoring) = (StoredValue::new(None), stage.is_restoring.clone());
+    world.on_reset(move || is_restoring.set(drawn.get_value() == Some(cluster())));
+
+    let stage = stage.clone();
+    Effect::new(move |_| {
+        if world.phase.get() != Phase::Ready {
+            return;
+        }
+        drawn.set_value(Some(cluster()));
+
+        // Machines on which nothing runs have nothing to report.
+        let stage = stage.clone();
+        dom::after(FIRST_REPORTS, move || {
+            let is_live = world.phase.try_get_untracked() == Some(Phase::Ready) && stage.drawing.borrow().is_some();
+            if is_live && stage.is_restoring.take() && world.playback.shot.with_untracked(Option::is_none) {
+                stage.follow(stage.live());
+            }
+        });
     });
 }
 

@@ -1,4 +1,5 @@
 // The diagram's poster, its traffic, and what it says about pods and elections.
+import { player } from '../support/player';
 import { expect, test } from '../support/site';
 
 test('the poster shows the first cluster, and the traffic follows its pods', async ({ site, page }) => {
@@ -43,4 +44,22 @@ test('the scheduler that holds the Lease is the active one', async ({ site, page
   await expect.poll(() => site.saysOf('worker2'), { timeout: 60_000 }).toContain('node, ready');
   const [holder] = await site.outputOf('kubectl -n kube-system get lease kube-scheduler -o jsonpath={.spec.holderIdentity}; echo');
   expect(await site.saysOf(`kube-scheduler ${holder.split('_')[0]}`)).toContain('active');
+});
+
+test('the diagram keeps its pods while the cluster is restored between two stories', async ({ site, page }) => {
+  await site.ready('');
+  await site.outputOf('kubectl run db --image=redis');
+  const begin = async (title: string) => {
+    await page.getByRole('button', { name: new RegExp(`^${title}`) }).click();
+    await player(page, title).locator('[aria-current=step]:enabled').waitFor();
+  };
+  await begin('Kill a pod');
+
+  const seen = await page.locator('.diagram').evaluateHandle((svg) => {
+    const counts: number[] = [];
+    new MutationObserver(() => counts.push(svg.querySelectorAll('.pod').length)).observe(svg, { childList: true, subtree: true });
+    return counts;
+  });
+  await begin('Ship a bad image');
+  expect(await seen.jsonValue()).not.toContain(0);
 });

@@ -3,7 +3,7 @@
 
 use super::{
     labels::{STRONG, first_fitting},
-    layout::{ABOVE, Agents, Density, EDGE, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
+    layout::{ABOVE, Density, EDGE, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
     pods::ONE_ROW,
     switches, workers,
 };
@@ -14,8 +14,9 @@ pub use super::layout::Wants;
 pub const GAP: f32 = 8.0;
 /// The height of the room for the pods of a control plane node.
 const OPEN: f32 = 2.0 * ONE_ROW - 8.0;
-/// The height of the two lines that say what is wrong there.
-const CAUSE: f32 = 32.0;
+/// While that room is folded, your pods are beside the node's name: the least width for them, and that of a whole title.
+const SHELF: f32 = 80.0;
+const TITLE: f32 = 350.0;
 /// The width of the column with the learner, and of the room for pods without a node.
 const COLUMN: f32 = 140.0;
 /// The width of the column with the components that a control plane node has like every node.
@@ -24,8 +25,8 @@ const AGENTS: f32 = 110.0;
 const LOW: f32 = 330.0;
 /// The height of a room in which a pod without a node can say why.
 const STUCK: f32 = 56.0;
-/// What the arrow from the learner to etcd needs: width beside the head of the control plane, and height above it.
-const BYPASS: Point = (36.0, 14.0);
+/// What stays free for the arrow from the learner to etcd: beside the head of the control plane, and above it.
+const BYPASS: Point = (20.0, 4.0);
 
 pub const ASKS: &[&str] = &["sends\nrequests", "requests"];
 pub const CONTROLS: &[&str] = &["watches objects,\nchanges them", "changes objects", "changes"];
@@ -50,8 +51,8 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let (is_wide, width, height) = (picture.is_wide(), picture.width, picture.height);
     let spare = if wants.is_zoomed_out { 0.0 } else { height } - if is_wide { 440.0 } else { 560.0 };
     let reach = match wants.density {
-        Density::Easy => 32.0 + (spare / 5.0).clamp(0.0, 22.0).round(),
-        Density::Tight if picture.is_flat() && !wants.has_stuck_pod => 16.0,
+        Density::Easy => 32.0 + (spare / 5.0).clamp(0.0, 16.0).round(),
+        Density::Tight if picture.is_flat() || (!is_wide && height < 400.0) => 16.0,
         Density::Tight if height < LOW => 20.0,
         Density::Tight => 22.0,
     };
@@ -61,13 +62,24 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
 
     let mut picture = town.picture;
     let band = wants.band.max(TOOLS.1);
-    let (to_workers, to_band) = if picture.is_flat() { (reach, ABOVE - 4.0) } else { (reach + 2.0, ABOVE) };
-    let top = bottom + if nodes.workers == 0 { 0.0 } else { to_workers };
+    let to_band = if picture.is_flat() { ABOVE - 4.0 } else { ABOVE };
+    let top = bottom + if nodes.workers == 0 { 0.0 } else { reach };
     let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - to_band - band - top);
     let bottom = workers::place(&mut picture, nodes, wants, within, (&name, hub));
     picture.strip = Some(Rect::new(EDGE, bottom + to_band, within.w, band));
     switches::place(&mut picture);
     picture.finish(bottom + to_band + band + EDGE)
+}
+
+/// Names your tool, and keeps the arrow to etcd only for `etcdctl`. A layout always has it, so that no label is in its way.
+pub fn show_tool(picture: &mut Picture, calls_etcd: bool) {
+    picture.edges.retain(|edge| calls_etcd || edge.a != Part::Learner || edge.b.member().is_none());
+    if let Some(you) = picture.placed.iter_mut().find(|placed| placed.part == Part::Learner) {
+        you.job = if calls_etcd { "etcdctl" } else { "kubectl" };
+        if you.rect.h < TWO_LINES {
+            you.label = format!("You: {}", you.job);
+        }
+    }
 }
 
 /// Places a component of the control plane, with the longest name that fits.
@@ -90,7 +102,7 @@ impl Town<'_> {
 
     /// The height of the row above a tall layout, with the learner and the pods without a node.
     fn top_row(&self) -> f32 {
-        if self.wants.has_stuck_pod { STUCK } else { self.eased(0.0, TWO_LINES + 4.0) }
+        self.eased(0.0, TWO_LINES + 4.0)
     }
 
     /// The left edge and the top of the control plane. In a tall layout, the learner is above it.
@@ -98,16 +110,10 @@ impl Town<'_> {
         if self.is_wide { (EDGE + column, EDGE) } else { (16.0, EDGE + self.top_row() + 4.0) }
     }
 
-    fn put_learner(&mut self, at: Rect) {
-        let tool = if self.wants.calls_etcd { "etcdctl" } else { "kubectl" };
-        let label = if at.h < TWO_LINES { format!("You: {tool}") } else { "You".to_owned() };
-        self.picture.put(&Part::Learner, &label, tool, Look::Chip, at);
-    }
-
     /// Adds the arrow from the learner to etcd, which runs above the `frame` of the control plane.
     fn bypass(&mut self, member: &Part, frame: Rect) -> Option<()> {
         let (you, store) = (self.picture.find(&Part::Learner)?.rect, self.picture.find(member)?.rect);
-        let (lane, x) = (frame.y - BYPASS.1 / 2.0, store.right() - BYPASS.0 / 2.0);
+        let (lane, x) = (frame.y - if self.is_wide { BYPASS.1 } else { 2.0 }, store.right() - 12.0);
 
         let mut way = if self.is_wide {
             let (left, y) = (frame.x - 4.0, you.y + 6.0);
@@ -132,7 +138,7 @@ impl Town<'_> {
             let waiting = Rect::new(left, EDGE, self.picture.width - left - EDGE, self.top_row());
             (you, vec![(8.0, you.bottom()), (8.0, y), (hub.x, y)], waiting)
         };
-        self.put_learner(you);
+        self.picture.put(&Part::Learner, "You", "", Look::Chip, you);
         self.picture.arrow(&Part::Learner, name, ASKS, way);
         self.picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
     }
@@ -147,17 +153,22 @@ impl Town<'_> {
         };
         let is_beside = self.is_wide || room >= 300.0;
         let wide = room - if is_beside { fold + 12.0 } else { 6.0 };
-        let title = Rect::new(frame.x + 3.0, frame.y + 1.0, wide, self.picture.target);
+        let is_open = self.wants.open.iter().any(|open| open == node);
+        let shelf = if is_open || wide < 3.1 * SHELF { 0.0 } else { (wide - TITLE).max(SHELF) };
+        let title = Rect::new(frame.x + 3.0, frame.y + 1.0, wide - shelf, self.picture.target);
         self.picture.put(&Part::Node(node.into()), label, job, Look::Node(title), frame);
 
         let inner = Rect { w: room, ..frame }.inset(GAP);
         let fold =
             Rect { x: inner.right() - fold, y: if is_beside { title.y } else { title.bottom() }, w: fold, ..title };
         let mut y = fold.bottom() + 1.0;
-        let is_open = self.wants.open.iter().any(|open| open == node);
-        let cause = if self.wants.explained.iter().any(|explained| explained == node) { CAUSE } else { 0.0 };
-        let pods = Rect { y, h: cause + if is_open { OPEN } else { 0.0 }, ..inner };
-        y += pods.h + if is_open { 6.0 } else { 0.0 };
+        let mut pods = Rect { y, h: 0.0, ..inner };
+        if is_open {
+            pods.h = OPEN;
+            y += OPEN + 6.0;
+        } else if shelf > 0.0 {
+            pods = Rect { x: title.right(), w: shelf, ..title };
+        }
         self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold), trunk: None });
 
         // kubeadm gives a member the name of its node.
@@ -191,13 +202,9 @@ impl Town<'_> {
     fn single(&mut self) -> (Part, Rect, f32) {
         let (node, api) = (self.nodes.name(0), Program::ApiServer.all());
         let (left, top) = self.corner(COLUMN);
-        let (beside, above) = if self.wants.calls_etcd { BYPASS } else { (0.0, 0.0) };
+        let (beside, above) = (BYPASS.0, if self.is_wide { BYPASS.1 } else { 0.0 });
         let frame = Rect::new(left, top + above, self.picture.width - EDGE - left, 0.0);
-        let has_agents = match self.wants.agents {
-            Agents::Omitted => false,
-            Agents::IfRoom => self.is_wide || self.picture.height >= 560.0,
-            Agents::Needed => true,
-        };
+        let has_agents = self.wants.has_agents;
         let room = frame.w - if self.is_wide && has_agents { AGENTS } else { 0.0 };
         let mut y = self.head(&node, ("Control plane", "on the node controlplane"), frame, room - beside);
         let is_roomy = self.picture.is_roomy(self.wants);
@@ -208,9 +215,8 @@ impl Town<'_> {
             _ => 5.0,
         };
         let inner = Rect { w: room, ..frame }.inset(gap.max(GAP));
-        // A pod without a node needs the same height beside them.
-        let has_jobs = self.is_wide && (self.picture.height >= LOW || self.wants.has_stuck_pod);
-        let high = self.eased(if has_jobs { TWO_LINES + 2.0 } else { 0.0 }, if is_roomy { 50.0 } else { 40.0 });
+        let has_jobs = self.is_wide && self.picture.height >= LOW;
+        let high = self.eased(if has_jobs { TWO_LINES + 2.0 } else { 0.0 }, if is_roomy { 50.0 } else { 38.0 });
         y += if is_roomy { 4.0 } else { 0.0 };
         if !self.is_wide && has_agents {
             let row = Rect { y, w: inner.w - beside, h: self.picture.target, ..inner };
@@ -245,9 +251,7 @@ impl Town<'_> {
         }
         self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - 6.0, hub.center().1 - 23.0));
         self.close(&node, hub.bottom() + gap);
-        if self.wants.calls_etcd {
-            self.bypass(&Part::Member(node), frame);
-        }
+        self.bypass(&Part::Member(node), frame);
         (api, hub, hub.bottom() + gap)
     }
 
@@ -356,7 +360,8 @@ mod tests {
     fn cluster(control_planes: u8, workers: u16, size: Point, open: &[String], density: Density) -> Picture {
         let nodes = Nodes::new(control_planes, workers);
         let members: Vec<String> = (0..control_planes).map(|index| nodes.name(index.into())).collect();
-        let wants = Wants { size, open: open.to_vec(), band: 54.0, density, ..Wants::default() };
+        let wants =
+            Wants { size, open: open.to_vec(), has_agents: !open.is_empty(), band: 54.0, density, ..Wants::default() };
         picture(&members, nodes, &wants).labelled()
     }
 
@@ -414,7 +419,7 @@ mod tests {
     fn the_way_of_etcdctl_crosses_no_component() {
         let etcd = Part::Member(Nodes::FIRST.into());
         for size in ROOMS {
-            let wants = Wants { size, calls_etcd: true, ..Wants::default() };
+            let wants = Wants { size, has_agents: true, ..Wants::default() };
             let picture = picture(&[Nodes::FIRST.into()], Nodes::FEW, &wants);
 
             assert!(picture.edges.iter().any(|edge| edge.a == Part::Learner && edge.b == etcd));

@@ -32,37 +32,20 @@ pub fn seen_from_afar((width, height): Point) -> Point {
     (width * scale, height * scale)
 }
 
-/// What a layout has to make room for, besides the components.
+/// What decides a layout, besides the machines. Nothing that happens in the cluster belongs here.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Wants {
     /// The available size in CSS pixels.
     pub size: Point,
-    /// Control plane nodes whose pods need more than one line.
+    /// Control plane nodes whose pods are unfolded.
     pub open: Vec<String>,
-    /// Control plane nodes that have to say what is wrong on them.
-    pub explained: Vec<String>,
     /// The height of the objects below the workers.
     pub band: f32,
-    /// By how much the pods of a worker need more height than one row.
-    pub more_pods: f32,
-    /// Whether a pod without a node has to say why.
-    pub has_stuck_pod: bool,
-    pub agents: Agents,
-    /// Whether your latest command has called etcd, and so needs an arrow past the API server.
-    pub calls_etcd: bool,
+    /// Whether a single control plane's own kubelet, kube-proxy and runtime are unfolded.
+    pub has_agents: bool,
     pub density: Density,
     /// Whether everything is a step smaller, so that more fits.
     pub is_zoomed_out: bool,
-}
-
-/// When the control plane's own kubelet, kube-proxy and runtime are drawn.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Agents {
-    Omitted,
-    #[default]
-    IfRoom,
-    /// Even on a phone.
-    Needed,
 }
 
 /// How much room the components get.
@@ -191,7 +174,7 @@ impl Picture {
 
     /// Whether there is height to spare, which goes into padding.
     pub fn is_roomy(&self, wants: &Wants) -> bool {
-        self.is_wide() && self.height >= 480.0 && !wants.is_zoomed_out && wants.density == Density::Easy
+        self.is_wide() && self.height >= 490.0 && !wants.is_zoomed_out && wants.density == Density::Easy
     }
 
     /// Whether the pane is so low that the first cluster only fits with the least gaps, as above a laptop's console.
@@ -241,12 +224,23 @@ impl Picture {
         self.find(part).or_else(|| self.find(&Part::Node(part.node()?.into())))
     }
 
+    /// The button behind which an agent of the control plane is folded.
+    pub fn fold_of(&self, part: &Part) -> Option<Rect> {
+        let is_agent = part.program().is_some_and(|program| Program::ON_EVERY_NODE.contains(&program));
+        let room = self.rooms.iter().find(|room| Some(room.node.as_str()) == part.node())?;
+        room.fold.filter(|_| is_agent && !self.is_excerpt && self.stands(part).is_some_and(|it| it.part != *part))
+    }
+
     /// The path of a message, which follows the arrow between the components, if there is one.
     pub fn way(&self, from: &Part, to: &Part) -> Option<Vec<Point>> {
         let forward = |from: &Part, to: &Part| {
             let exact = self.edges.iter().find(|edge| edge.b == *to && edge.a == *from);
             if let Some(edge) = exact {
                 return Some(edge.points.clone());
+            }
+            if let Some((fold, hub)) = self.fold_of(from).zip(self.find(to).filter(|it| it.look == Look::Hub)) {
+                let (lane, start, end) = (hub.rect.right() + 4.0, fold.center().1, hub.rect.center().1);
+                return Some(vec![(fold.right(), start), (lane, start), (lane, end), (hub.rect.right(), end)]);
             }
             let shared = self.edges.iter().find(|edge| edge.b == *to && is_meant(&edge.a, from))?;
             Some([&[self.stands(from)?.rect.center()], &shared.points[..]].concat())
@@ -259,7 +253,8 @@ impl Picture {
                 return None;
             }
 
-            let (from, to) = (self.stands(from)?.rect, self.stands(to)?.rect);
+            let place = |part: &Part| self.fold_of(part).or_else(|| Some(self.stands(part)?.rect));
+            let (from, to) = (place(from)?, place(to)?);
             (from != to).then(|| vec![from.exit(to.center()), to.exit(from.center())])
         })
     }

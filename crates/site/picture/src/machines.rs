@@ -72,12 +72,7 @@ pub fn picture(nodes: Nodes, started: &[(u32, Part)], wants: &Wants) -> Picture 
     };
     let (you, width) = (Rect::new(EDGE, EDGE, 104.0, picture.target), picture.width - EDGE - LEFT);
     picture.put(&Part::Learner, "You", "", Look::Chip, you);
-    let pods = Rect {
-        x: you.right() + LEFT,
-        w: width - you.right(),
-        h: if wants.has_stuck_pod { HIGH } else { you.h },
-        ..you
-    };
+    let pods = Rect { x: you.right() + LEFT, w: width - you.right(), ..you };
     picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
     let mut y = pods.bottom();
     for (role, least) in [(Role::Empty, 160.0), (Role::Backing, 260.0), (Role::Serving, 260.0)] {

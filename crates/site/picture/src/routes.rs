@@ -3,7 +3,7 @@
 
 use crate::diagram::Sight;
 use crate::layout::{ABOVE, Picture, Point, Rect, distance, legs, towards};
-use crate::objects::band::{Band, Form};
+use crate::objects::band::Band;
 use crate::pods::{Filling, Occupant};
 use crate::press::{Arrow, Control, Node};
 use crate::shapes::sign;
@@ -120,7 +120,7 @@ impl Routes {
                 };
 
                 let (way, wired) = lanes.to_pod(card, room, index);
-                match self.all.last_mut().filter(|last| last.way == way) {
+                match self.all.iter_mut().rfind(|other| other.way == way) {
                     Some(Route { end: End::Pods(pods), traffic: shared, .. }) => {
                         pods.push(pod.name.clone());
                         if matches!(traffic, Traffic::Failing | Traffic::Blocked) {
@@ -214,16 +214,15 @@ impl Lanes<'_> {
 
     /// The place of a card that lines can reach.
     fn card(&self, part: &Part) -> Option<Rect> {
-        self.band
-            .find(part)
-            .filter(|card| card.form != Form::Hidden && card.rect.y <= self.top + 0.5)
-            .map(|card| card.rect)
+        let card = self.band.find(part)?.rect;
+        self.band.way_up(card, card.center().0, self.bus()).map(|_| card)
     }
 
     /// From a card up to the lane, as close to `x` as it gets.
     fn above(&self, card: Rect, x: f32) -> Vec<Point> {
         let x = if (card.x + 16.0..card.right() - 16.0).contains(&x) { x } else { card.center().0 };
-        vec![(x, card.y), (x, self.bus())]
+        let way = |x: f32| self.band.way_up(card, x, self.bus());
+        way(x).or_else(|| way(card.center().0)).unwrap_or_default()
     }
 
     /// From a pod to the lane above the cards; `None` if no lane passes its node.
@@ -247,8 +246,10 @@ impl Lanes<'_> {
     /// The way from a card to a pod, and how many of its points have a line. In a crowd, the line ends at the frame.
     fn to_pod(&self, card: Rect, room: &Filling, occupant: usize) -> (Vec<Point>, usize) {
         let Some(mut rest) = self.below(room, occupant, 0.0) else {
-            let x = card.center().0;
-            return (vec![(x, card.y), (x, card.y - ABOVE), room.area.center()], 2);
+            let mut way = self.above(card, card.center().0);
+            let (wired, (x, _)) = (way.len(), way.pop().unwrap_or_default());
+            way.extend([(x, self.top - ABOVE), room.area.center()]);
+            return (way, wired);
         };
         rest.reverse();
         let way = straightened([self.above(card, rest[0].0), rest].concat());
@@ -268,7 +269,11 @@ impl Lanes<'_> {
         let trunk = ends.iter().flatten().find_map(|way| way.last()).map_or(0.0, |(x, _)| *x);
         let from_card = |part: &Part| {
             let way = self.above(self.card(part)?, trunk);
-            Some(if way[0].0 == trunk { way } else { way.into_iter().map(|(x, y)| (x + 3.0 * aside, y)).collect() })
+            Some(if way[0].0 == trunk || way.len() > 2 {
+                way
+            } else {
+                way.into_iter().map(|(x, y)| (x + 3.0 * aside, y)).collect()
+            })
         };
 
         let [first, second] = ends;
@@ -279,7 +284,7 @@ impl Lanes<'_> {
 }
 
 /// Removes the points at which a way does not turn, and with them any stretch that it walks there and back.
-fn straightened(way: Vec<Point>) -> Vec<Point> {
+pub(crate) fn straightened(way: Vec<Point>) -> Vec<Point> {
     let mut kept: Vec<Point> = Vec::new();
     for point in way {
         while let [.., before, last] = kept[..]

@@ -3,7 +3,7 @@
 use crate::{
     diagram::{Ground, Planner, Sight},
     element::el,
-    layout::{Picture, Point},
+    layout::Point,
     press::{Control, Node},
 };
 use lesson::spotlight::Spotlight;
@@ -62,13 +62,21 @@ impl Still<'_> {
         self.write(&self.draw(shape))
     }
 
+    /// The same for a step of a story, whose pods stay where the `planner` has had them before.
+    pub fn markup_after(&self, planner: &mut Planner, class: &str) -> String {
+        self.write(&self.draw_after(planner, class))
+    }
+
     pub(crate) fn draw(&self, (class, size): Shape) -> Node {
+        self.draw_after(&mut Planner::new(ground(size)), class)
+    }
+
+    fn draw_after(&self, planner: &mut Planner, class: &str) -> Node {
         let objects = self.scene.known.objects.open().unwrap_or_default();
         let mut sight = Sight::new(self.scene, &objects, self.flow, self.spotlight, &[]);
         sight.is_brief = true;
-        // A still cannot scroll, as the steps of a story do on a phone.
-        sight.is_step = !self.spotlight.is_whole_cluster() && Picture::for_room(size).is_wide();
-        let plan = Planner::new(ground(size)).plan(&sight);
+        sight.is_step = !self.spotlight.is_whole_cluster();
+        let plan = planner.plan(&sight);
         let svg = el("svg", &format!("scene {class}")).with("viewBox", &plan.picture.view_box());
 
         svg.with("preserveAspectRatio", "none").kids(plan.draw(&sight))

@@ -68,15 +68,6 @@ impl Lighting {
         Self { parts, boxes, found }
     }
 
-    /// For a step of a story. If a window cannot show both, the card with the caption's facts goes before the part that
-    /// acts, which the caption names anyway.
-    pub fn put_cards_first(&mut self, drawn: &[(Part, Rect)]) {
-        let is_card = |part: &Part| matches!(part, Part::Service { .. } | Part::Object(_) | Part::Other(_));
-        let (cards, others): (Vec<Rect>, Vec<Rect>) =
-            self.boxes.iter().partition(|lit| drawn.iter().any(|(part, area)| area == *lit && is_card(part)));
-        self.boxes = [cards, others].concat();
-    }
-
     /// An arrow stays if the subject is its caller, or if neither of its ends fades.
     pub fn of_arrow(&self, from: &Part, to: &Part) -> Emphasis {
         let of_end = |end: &Part| {

@@ -4,7 +4,7 @@
 use super::{
     labels::{SMALL, STRONG, first_fitting},
     layout::{Density, Look, Picture, Point, Rect, Room, TWO_LINES, Wants},
-    pods::ONE_ROW,
+    pods::PITCH,
 };
 use protocol::{Nodes, Part, Program};
 
@@ -48,9 +48,11 @@ impl Heights {
             Density::Tight if picture.is_flat() => (3.0, title, 8.0),
             Density::Tight => (4.0, title, 11.0),
             Density::Easy if picture.is_roomy(wants) => (12.0, TWO_LINES, 28.0),
-            Density::Easy => (6.0, title.max(28.0), 18.0),
+            Density::Easy => (5.0, title.max(26.0), 17.0),
         };
-        Self { margin, chip, reach, pods: ONE_ROW + wants.more_pods, title }
+        // In a narrow picture, the pods are below each other.
+        let pods = if picture.is_wide() { PITCH } else { 2.0 * title + 2.5 };
+        Self { margin, chip, reach, pods, title }
     }
 
     fn sum(self) -> f32 {

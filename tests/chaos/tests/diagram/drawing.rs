@@ -1,12 +1,10 @@
 //! Reads the drawn elements, as a browser gets them.
 
-use picture::camera::scrolled_to;
-use picture::diagram::{Planner, Sight};
-use picture::layout::{Picture, Point, Rect};
+use picture::diagram::{Plan, Planner, Sight};
+use picture::layout::{Picture, Point};
 use picture::press::{Control, Node};
 use picture::routes::Route;
 use picture::still::ground;
-use picture::subject::Lighting;
 use protocol::Part;
 
 /// How far from a shape a line may end, in pixels.
@@ -38,7 +36,10 @@ pub fn attribute<'a>(node: &'a Node, name: &str) -> &'a str {
 
 impl Drawing {
     pub fn of(sight: &Sight, size: Point) -> Self {
-        let plan = Planner::new(ground(size)).plan(sight);
+        Self::of_plan(Planner::new(ground(size)).plan(sight), sight)
+    }
+
+    pub fn of_plan(plan: Plan, sight: &Sight) -> Self {
         Self {
             elements: plan.draw(sight).iter().flat_map(flatten).collect(),
             routes: plan.routes.all,
@@ -46,27 +47,12 @@ impl Drawing {
         }
     }
 
-    /// The cards in the spotlight of a step that the camera leaves outside a window.
-    pub fn cards_out_of_view(&self, sight: &Sight, window: Point) -> Vec<Part> {
-        let mut drawn = Vec::new();
-        for shape in self.shapes() {
-            if let Some(Control::Part(part)) = &shape.group.action {
-                let [left, top, right, bottom] = shape.bounds();
-                drawn.push((part.clone(), Rect::new(left, top, right - left, bottom - top)));
-            }
-        }
-        let mut lighting = Lighting::new(sight.spotlight, &drawn, &sight.scene.known);
-        lighting.put_cards_first(&drawn);
-
-        let Picture { width, height, is_long, .. } = self.picture;
-        let shown_height = if is_long { window.1 * width / window.0 } else { height };
-        let visible = scrolled_to(&lighting.boxes, Rect::new(0.0, 0.0, width, shown_height));
-
-        drawn.retain(|(part, area)| sight.spotlight.contains(part) && !visible.contains(area.inset(1.0)));
-        let is_card = |part: &Part| {
-            self.shape(&part.to_string()).is_some_and(|it| it.has_class("item") || it.has_class("within"))
-        };
-        drawn.into_iter().map(|(part, _)| part).filter(is_card).collect()
+    /// What you see of a step's subject without scrolling.
+    pub fn subject_in_view(&self, sight: &Sight) -> Vec<&Part> {
+        let parts = self.shapes().filter_map(|shape| shape.group.action.as_ref().and_then(Control::part));
+        parts
+            .filter(|part| !self.picture.is_long && (sight.spotlight.contains(part) || sight.spotlight.is_acting(part)))
+            .collect()
     }
 
     pub fn shapes(&self) -> impl Iterator<Item = Shape<'_>> {

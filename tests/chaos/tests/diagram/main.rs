@@ -4,7 +4,9 @@
 mod causes;
 mod checks;
 mod drawing;
+mod follow;
 mod session;
+mod stillness;
 mod stories;
 mod truth;
 

@@ -2,6 +2,7 @@
 
 use crate::checks;
 use crate::drawing::Drawing;
+use crate::stillness::Panes;
 use crate::truth::{Rules, Truth};
 use calendar::micros::SECOND;
 use lesson::spotlight::Spotlight;
@@ -25,6 +26,7 @@ pub struct Session {
     pub scene: Scene,
     pub objects: ObjectsView,
     flows: Vec<Flow>,
+    panes: Panes,
     /// What was done, for the message of a failure.
     diary: Vec<String>,
     paused: Vec<String>,
@@ -45,6 +47,7 @@ impl Session {
             scene: Scene::default(),
             objects: ObjectsView::default(),
             flows: Vec::new(),
+            panes: Panes::new(),
             diary: vec![format!("seed {seed}")],
             paused: Vec::new(),
             is_worker_off: false,
@@ -81,6 +84,15 @@ impl Session {
                 _ => {}
             }
         }
+        self.watch(&Spotlight::default(), false);
+    }
+
+    /// Checks that nothing has moved since the last frame.
+    pub fn watch(&mut self, spotlight: &Spotlight, calls_etcd: bool) {
+        let mut sight = Sight::new(&self.scene, &self.objects, self.flows.first(), spotlight, &[]);
+        sight.calls_etcd = calls_etcd;
+        let plans = self.panes.watch(&sight);
+        self.panes.forget_absent(&plans);
     }
 
     pub fn wait(&mut self, time: u64) {
@@ -95,7 +107,9 @@ impl Session {
         self.send(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: line.into() }));
         self.pump(FRAME);
 
+        let limit = self.driver.world().now() + 60 * SECOND;
         while self.driver.world().prompts().iter().any(|prompt| prompt.state == PromptState::Running) {
+            assert!(self.driver.world().now() < limit, "it does not end: {line}");
             self.pump(FRAME);
         }
     }

@@ -1,7 +1,7 @@
 //! Compares each caption of the stories and of Follow with the picture that the page shows beside it.
 
 use crate::drawing::Drawing;
-use crate::session::SIZES;
+use crate::stillness::Panes;
 use lesson::spotlight::Spotlight;
 use page::breakage::headless::{Connection, Headless, TICK};
 use page::breakage::{Breakage, Caption, Director, Effect, Ending, FIRST_SEED, Theater};
@@ -19,16 +19,19 @@ use protocol::{
 use std::sync::LazyLock;
 use world::{Driver, Kubernetes};
 
+/// The pane of the Architecture page during a story, on a phone of 390×664.
+const LOW_PHONE: (f32, f32) = (380.0, 340.0);
+
 static FACTS: LazyLock<String> = LazyLock::new(|| {
     std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/diagram/stories.txt")).expect("it is there")
 });
 
 /// A world, and what it has last reported about etcd.
-struct Worker {
-    driver: Driver,
+pub struct Worker {
+    pub driver: Driver,
     unread: Vec<FromWorld>,
     raft: RaftView,
-    keys: KeysView,
+    pub keys: KeysView,
     story: Option<Story>,
 }
 
@@ -51,9 +54,9 @@ impl Connection for Worker {
     }
 }
 
-type Page = Headless<Worker>;
+pub type Page = Headless<Worker>;
 
-fn open(setup: Setup, view: Subscription) -> Page {
+pub fn open(setup: Setup, view: Subscription) -> Page {
     let mut unread = Vec::new();
     let session = Session::fresh(FIRST_SEED, setup).with_etcd(Some(EtcdRelease::CURRENT));
     let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut unread);
@@ -69,13 +72,13 @@ fn open(setup: Setup, view: Subscription) -> Page {
     page
 }
 
-fn send(page: &Page, message: ToWorld) {
+pub fn send(page: &Page, message: ToWorld) {
     page.world.borrow_mut().send(message);
     run(page.wait());
 }
 
 /// Tells a story, and then looks at each caption's moment, as Back does.
-fn frames<T>(page: &Page, name: &str, look: impl Fn(&Caption) -> T) -> Vec<(String, T)> {
+fn frames<T>(page: &Page, name: &str, mut look: impl FnMut(&Caption) -> T) -> Vec<(String, T)> {
     run(Director::new(page).run(Breakage::named(name)));
     let card = page.card();
     assert!(matches!(&card.ending, Ending::Told(end) if end.actor.is_some()), "{card:#?}");
@@ -93,7 +96,7 @@ fn etcd_words(page: &Page, members: &[MemberView]) -> String {
     let worker = page.world.borrow();
     let ring = el("g", "").kids(raft::draw(&Clusters::of(members, &worker.raft), &Overlay::default()));
     let scene = store::Scene::new(&worker.keys, b"", 0);
-    let tables: Vec<String> = store::draw::tables(&scene, None).iter().map(Node::words).collect();
+    let tables: Vec<String> = store::draw::tables(&scene, false).iter().map(Node::words).collect();
     format!("{} {} {}", ring.words(), scene.title, tables.join(" "))
 }
 
@@ -124,59 +127,46 @@ fn contradictions(story: &str, frames: &[(String, String)]) -> Vec<String> {
     found
 }
 
-/// Where the nodes and the components are.
-fn places(drawing: &Drawing) -> Vec<(String, [i32; 4])> {
-    let fixed = drawing.shapes().filter(|shape| ["node", "chip", "hub"].iter().any(|class| shape.has_class(class)));
-    fixed.map(|shape| (shape.name.to_owned(), shape.bounds().map(|edge| edge.round() as i32))).collect()
-}
-
-/// A step in each of the [`SIZES`], and in the low window of a small phone.
-fn draw_step(scene: &Scene, flow: Option<&Flow>, spotlight: &Spotlight, is_brief: bool) -> [Drawing; 4] {
+/// Draws a step in all panes, and returns the words on a laptop. A phone has to show the same subject as a projector.
+fn draw_step(panes: &mut Panes, scene: &Scene, flow: Option<&Flow>, spotlight: &Spotlight, is_brief: bool) -> String {
     let objects = scene.known.objects.open().unwrap_or_default();
     let mut sight = Sight::new(scene, &objects, flow, spotlight, &[]);
     sight.is_step = true;
     sight.is_brief = is_brief;
 
-    [SIZES[0], SIZES[1], SIZES[2], (340.0, 254.0)].map(|size| {
-        let drawing = Drawing::of(&sight, size);
-        assert_eq!(drawing.cards_out_of_view(&sight, size), [], "at {size:?}: {spotlight:?}");
-        drawing
-    })
-}
-
-/// What moves between the steps of a story, and the captions that its diagram contradicts.
-fn faults_of(story: &str, frames: Vec<(String, [Drawing; 4])>) -> Vec<String> {
-    let mut faults = Vec::new();
-    for (caption, drawings) in &frames {
-        for (size, drawing) in drawings.iter().enumerate() {
-            if places(drawing) != places(&frames[0].1[size]) {
-                faults.push(format!("{story}: parts have moved in size {size}: {caption}"));
-            }
-            // A card may appear later, and grow.
-            for card in drawing.shapes().filter(|shape| shape.has_class("item")) {
-                let first = frames.iter().find_map(|(_, drawings)| drawings[size].shape(card.name));
-                if first.is_some_and(|first| first.bounds()[..2] != card.bounds()[..2]) {
-                    let (name, words) = (card.name, drawing.visible_words());
-                    faults.push(format!("{story}: {name} has moved in size {size}: {caption}\n  picture: {words}"));
-                }
-            }
-        }
+    let [projector, laptop, phone] = panes.draw(&sight);
+    for phone in [phone, Drawing::of(&sight, LOW_PHONE)] {
+        let (mut missing, seen) = (projector.subject_in_view(&sight), phone.subject_in_view(&sight));
+        missing.retain(|part| !seen.contains(part));
+        // Its one row for owners has a single ReplicaSet, and the name server borrows it.
+        let is_lent = phone.shape("coredns").is_some();
+        missing.retain(|part| !matches!(part, protocol::Part::Object(it) if is_lent || it.kind == "ReplicaSet"));
+        assert!(missing.is_empty(), "a phone lacks {missing:?}: {}", phone.visible_words());
     }
 
-    let words: Vec<_> =
-        frames.into_iter().map(|(caption, [_, laptop, ..])| (caption, laptop.visible_words())).collect();
-    faults.extend(contradictions(story, &words));
-    faults
+    // A narrow ReplicaSet only shows by its marks how many pods are ready.
+    let sets = laptop.shapes().filter(|shape| shape.has_class("within"));
+    sets.fold(laptop.visible_words(), |words, set| format!("{words} {}", set.description()))
 }
 
-fn pass_seconds(page: &Page) {
+/// Panes that have been open during all that a page has played.
+fn panes_after(page: &Page) -> Panes {
+    let mut panes = Panes::new();
+    for moment in page.moments() {
+        let objects = moment.scene.known.objects.open().unwrap_or_default();
+        panes.watch(&Sight::new(&moment.scene, &objects, moment.flow.as_ref(), &Spotlight::default(), &[]));
+    }
+    panes
+}
+
+pub fn pass_seconds(page: &Page) {
     for _ in 0..4_000 / TICK {
         run(page.wait());
     }
 }
 
 /// Runs the session's command with this number, and returns its story.
-fn follow(page: &Page, number: u64, command: &str) -> Story {
+pub fn follow(page: &Page, number: u64, command: &str) -> Story {
     page.carry_out(Effect::Submit(command.into()));
     pass_seconds(page);
     send(page, ToWorld::Replay(number));
@@ -191,8 +181,11 @@ fn the_diagram_shows_what_each_caption_of_a_followed_command_says() {
 
     for (number, command) in (1..).zip(commands) {
         let shots = page::follow::shots(&follow(page, number, command), &page.kubernetes());
-        let frames = shots.into_iter().map(|shot| (shot.caption, draw_step(&shot.scene, None, &shot.spotlight, false)));
-        faults.extend(faults_of(command, frames.collect()));
+        let mut panes = panes_after(page);
+        let frames = shots
+            .into_iter()
+            .map(|shot| (shot.caption, draw_step(&mut panes, &shot.scene, None, &shot.spotlight, false)));
+        faults.extend(contradictions(command, &frames.collect::<Vec<_>>()));
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
 }
@@ -204,11 +197,13 @@ fn the_diagram_shows_what_each_caption_says_and_keeps_its_parts_in_place() {
 
     for story in ["pod", "image", "plug"].into_iter().chain(outages.iter().map(String::as_str)) {
         let page = &open(Setup::Serving(Nodes::FEW), Subscription::Objects(diagram_query(&Default::default())));
+        let mut panes = None;
         let frames = frames(page, story, |caption| {
+            let panes = panes.get_or_insert_with(|| panes_after(page));
             let moment = page.moments().pop().expect("the story has run");
-            draw_step(&moment.scene, moment.flow.as_ref(), &caption.spotlight(), true)
+            draw_step(panes, &moment.scene, moment.flow.as_ref(), &caption.spotlight(), true)
         });
-        faults.extend(faults_of(story, frames));
+        faults.extend(contradictions(story, &frames));
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
 }

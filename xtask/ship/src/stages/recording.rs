@@ -6,7 +6,8 @@ use anyhow::{Context, Result, ensure};
 use page::breakage::headless::{Connection, Headless, Moment, TICK};
 use page::breakage::{Breakage, Caption, Director, Ending, FIRST_SEED, FRONT_STORIES, Theater};
 use page::player::{Script, Step};
-use picture::still::{SHAPES, Still};
+use picture::diagram::Planner;
+use picture::still::{SHAPES, Still, ground};
 use protocol::{EtcdRelease, FromWorld, ToWorld};
 use serde_json::{Value, json};
 
@@ -68,13 +69,14 @@ fn record(worker: &mut Worker, breakage: Breakage) -> Result<Value> {
 
 /// The captions, and the picture of each for each shape of the pane.
 fn as_json(script: &Script, captions: &[Caption], moments: &[Moment]) -> Result<Value> {
+    let mut planners = SHAPES.map(|(class, size)| (class, Planner::new(ground(size))));
     let mut pictures = Vec::new();
     for caption in captions {
         let shown = moments.iter().rfind(|moment| caption.moment.is_none_or(|held_at| moment.at <= held_at));
         let moment = shown.with_context(|| format!("the caption {:?} has no picture", caption.title))?;
 
         let still = Still { scene: &moment.scene, flow: moment.flow.as_ref(), spotlight: &caption.spotlight() };
-        pictures.push(SHAPES.map(|shape| still.markup(shape)));
+        pictures.push(planners.each_mut().map(|(class, planner)| still.markup_after(planner, class)));
     }
 
     let step = |step: &Step| {

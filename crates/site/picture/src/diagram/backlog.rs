@@ -25,6 +25,8 @@ pub struct Backlog {
     waiting: VecDeque<Waiting>,
     /// The command of the learner's latest change, and its world time.
     change: (u64, u64),
+    /// The latest command that has had words on the diagram.
+    labelled: Option<u64>,
     etcd_request: Option<EtcdRequest>,
 }
 
@@ -35,8 +37,7 @@ struct Waiting {
     scene: Scene,
 }
 
-/// The first request of your latest command for etcd. The store then opens and changes the layout, so the request is only
-/// shown once its arrow is drawn.
+/// The first request of your latest command for etcd. It is only shown once its arrow is drawn.
 struct EtcdRequest {
     message: WireMessage,
     first_shown_at: Option<f64>,
@@ -88,6 +89,20 @@ impl Backlog {
         let has_told =
             frame.console.iter().any(|chunk| chunk.stream.is_output() && (is_late || chunk.command != command));
         self.undrawn_since().is_some_and(|since| has_told || frame.now > since + DELAY_MAX)
+    }
+
+    /// Leaves words only on the main requests of a command: its changes, or else its first read.
+    pub fn label_main_requests(&mut self, messages: &mut [WireMessage]) {
+        let is_yours = |message: &WireMessage| message.from == Part::Learner && has_words(message);
+        let changing: Vec<u64> =
+            messages.iter().filter(|it| is_yours(it) && it.gist.is_change).map(|it| it.root).collect();
+
+        for message in messages.iter_mut().filter(|it| is_yours(it)) {
+            let is_first = self.labelled.replace(message.root) != Some(message.root);
+            if !message.gist.is_change && (!is_first || changing.contains(&message.root)) {
+                message.gist.words.clear();
+            }
+        }
     }
 
     /// Looks for a new request of `etcdctl` in a frame, and returns whether there is one.
@@ -178,6 +193,14 @@ mod tests {
     fn printing(command: u64, now: u64) -> Frame {
         let chunk = ConsoleChunk { terminal: TerminalId(0), stream: Stream::Out, text: "OK\n".into(), command };
         Frame { now, console: vec![chunk], ..Frame::default() }
+    }
+
+    #[test]
+    fn only_the_main_request_of_a_command_has_words() {
+        let read = |command| WireMessage { gist: Gist { words: "get".into(), is_change: false }, ..put(command, 0) };
+        let mut messages = [read(1), put(1, 0), read(1), read(2), read(2)];
+        Backlog::default().label_main_requests(&mut messages);
+        assert_eq!(messages.map(|message| message.gist.words), ["", "put", "", "get", ""]);
     }
 
     #[test]

@@ -45,7 +45,8 @@ mod tests {
     #[test]
     fn only_the_api_server_is_a_partner_of_etcd() {
         let wants = kubernetes::Wants { size: (680.0, 364.0), ..Default::default() };
-        let picture = kubernetes::picture(&["controlplane".into()], protocol::Nodes::FEW, &wants);
+        let mut picture = kubernetes::picture(&["controlplane".into()], protocol::Nodes::FEW, &wants);
+        kubernetes::show_tool(&mut picture, false);
         let of = |name: &str| partners(&name.into(), &picture.edges, &Known::default());
         assert_eq!(of("controlplane"), ["controlplane", "kube-apiserver"].map(Part::from));
         assert_eq!(

@@ -20,9 +20,9 @@ pub struct Sight<'a> {
     pub tells_labels: bool,
     /// Whether to draw the way of `etcdctl` in Kubernetes.
     pub calls_etcd: bool,
-    /// Whether this is a step of a story, whose parts have to keep their places.
+    /// Whether this is a step of a story, whose caption tells the causes.
     pub is_step: bool,
-    /// Whether to leave out what a first look does not need: the addresses of Services, and the control plane's agents.
+    /// Whether to leave out what a first look does not need: the addresses of Services.
     pub is_brief: bool,
     cards: Vec<&'a Card>,
     troubled: Vec<&'a Card>,

@@ -10,7 +10,8 @@ use page::cluster::Scene;
 use protocol::decisions::ObjectName;
 use protocol::facts::{Facts, OwnerFacts, PolicyFacts};
 use protocol::objects::{App, ObjectsView, Workload};
-use protocol::{CauseKind, Destination, Flow, KubernetesNews, PodCause, PodState, Receiver, Routing};
+use protocol::{CauseKind, Destination, Flow, KubernetesNews, PodCause, PodState, PodView, Receiver, Routing};
+use std::sync::Arc;
 
 /// The panes of the front page and of a note in a window of 1366×650, and that of a phone.
 const FRONT: Point = (828.0, 412.0);
@@ -97,13 +98,14 @@ fn the_first_cluster_shows_its_objects_without_scrolling() {
     for size in ROOMS.into_iter().chain([FRONT, (824.0, 268.0)]) {
         let cluster = Cluster::first();
         assert!(!cluster.plan(size).picture.is_long, "{size:?}");
-        assert!(cluster.words(size).contains("selects app=web: 3 endpoints"), "{size:?}");
+        let service = if size == ROOMS[0] { "3 endpoints" } else { "selects app=web: 3 endpoints" };
+        assert!(cluster.words(size).contains(service), "{size:?}");
     }
     assert!(Cluster::first().words(FRONT).contains("ReplicaSet wants 3, counts 3"));
 }
 
 #[test]
-fn a_first_look_has_no_address_and_only_the_agents_that_matter() {
+fn a_first_look_has_no_address_and_only_you_unfold_the_agents() {
     let agent = Program::Kubelet.on(Nodes::FIRST);
     let has_agent = |change: &dyn Fn(&mut Cluster)| {
         let mut cluster = Cluster::first();
@@ -118,8 +120,15 @@ fn a_first_look_has_no_address_and_only_the_agents_that_matter() {
 
     assert!(!has_agent(&|_| ()));
     assert!(has_agent(&|cluster| cluster.unfolded.push(Fold::SystemPods(Nodes::FIRST.into()))));
-    assert!(has_agent(&|cluster| cluster.spotlight = Spotlight::on([Program::Kubelet.all()])));
-    assert!(has_agent(&|cluster| cluster.scene.known.components.retain(|it| it.part != agent)));
+    assert!(!has_agent(&|cluster| cluster.spotlight = Spotlight::on([Program::Kubelet.all()])));
+
+    let mut broken = Cluster::first();
+    broken.scene.known.components.retain(|it| it.part != agent);
+    assert!(broken.words(FRONT).contains("kubelet down"));
+
+    let picture = broken.plan(FRONT).picture;
+    let way = picture.way(&agent, &Program::ApiServer.all()).expect("its messages start at the fold");
+    assert!(picture.placed.iter().all(|it| matches!(it.look, Look::Node(_)) || !crosses(&way, it.rect.inset(1.0))));
 }
 
 #[test]
@@ -186,10 +195,14 @@ fn twelve_workloads_fit_a_laptop_and_unfold_on_request() {
     let mut cluster = Cluster::with_workloads(12);
     let plan = cluster.plan(FRONT);
     assert!(!plan.picture.is_long);
-    assert_eq!(plan.band.shown().filter(|card| card.summary.kind == "Deployment").count(), 12);
-    assert!(plan.rooms.iter().filter(|room| room.room.trunk.is_some()).all(|room| room.slots.len() >= 12));
+    let cards = plan.band.shown().filter(|card| card.summary.kind == "Deployment").count();
+    let words = cluster.words(FRONT);
+    assert!(cards >= 6 && words.contains(&format!("+{}", 12 - cards)) && words.contains("6 more"), "{words}");
 
-    cluster.unfolded.push(Fold::Objects);
+    cluster.unfolded.extend([Fold::Objects, Fold::SystemPods("worker1".into())]);
+    assert_eq!(cluster.plan(FRONT).picture.placed, plan.picture.placed);
+    let is_on_worker = |node: &&Node| node.tag == "desc" && node.text.contains("ready, on worker1");
+    assert_eq!(cluster.elements(FRONT).iter().filter(is_on_worker).count(), 13 + 2);
     assert!(cluster.plan(FRONT).band.cards.iter().all(|card| card.form == Form::Whole));
 }
 
@@ -273,7 +286,11 @@ fn hundreds_of_pods_become_numbers_and_system_pods_a_line() {
     cluster.put(PodView { state: PodState::Failing, ..running_pod("default", "web-y", "worker1") });
 
     let words = cluster.words(LOW);
-    assert!(words.contains("300 pods: 299 ready, 1 failing") && words.contains("2 system pods"), "{words}");
+    assert!(words.contains("298 more") && words.contains("web-y"), "{words}");
+
+    cluster.unfolded.push(Fold::SystemPods("worker1".into()));
+    let words = cluster.words(LOW);
+    assert!(words.contains("302 pods: 301 ready, 1 failing") && words.contains("2 system pods"), "{words}");
 }
 
 #[test]

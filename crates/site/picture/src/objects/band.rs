@@ -1,43 +1,35 @@
-//! The places of the cards. They flow in rows, and those that matter least give up their details first.
+//! The cards below the nodes. In an excerpt, a scene, or once you unfold them, they flow in rows.
 
 use super::choice::{Choice, Rank};
 use super::draw;
+use super::seats::Notice;
 use super::summary::Summary;
+use crate::labels::crosses;
 use crate::layout::{Picture, Point, Rect, TOOLS};
-use crate::press::{Control, Fold, Node};
+use crate::press::{Fold, Node};
 use crate::shapes::{fold, fold_width};
 use lesson::spotlight::Spotlight;
 use protocol::Part;
 use protocol::objects::LinkState;
 
 /// The space between two cards, between two with an arrow, and between two rows.
-const GAP: f32 = 6.0;
-const ARROW: f32 = 24.0;
+pub(super) const GAP: f32 = 6.0;
+pub(super) const ARROW: f32 = 24.0;
 const LANE: f32 = 12.0;
 /// The width that a Service needs for its selector and its endpoints.
-const SERVICE_MIN: f32 = 256.0;
+pub(super) const SERVICE_MIN: f32 = 256.0;
 /// The height of a row of cards with two lines.
 pub const ROW: f32 = 56.0;
-/// In a story: the most cards that all stay whole, the width of a Service, and its height below its title.
-const STEADY_MAX: usize = 8;
-const STEADY_SERVICE: Point = (352.0, 18.0);
 
 /// How much of a card is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Form {
     Whole,
+    /// As much as its seat has room for.
+    Fitted,
     /// Only its name and the marks of its pods.
     Name,
     Hidden,
-}
-
-/// The heights that the cards can have.
-#[derive(Clone, Copy, Debug)]
-pub struct Budget {
-    /// Without taking room from anything else.
-    pub spare: f32,
-    /// If the components and the pods are as small as they can be.
-    pub most: f32,
 }
 
 /// A card with its place.
@@ -65,9 +57,12 @@ pub struct Band {
     pub cards: Vec<Laid>,
     pub arrows: Vec<Arrow>,
     /// The button for what is left out, with its words.
-    more: Option<(Rect, String)>,
-    is_unfolded: bool,
-    target: f32,
+    pub(super) more: Option<(Rect, String)>,
+    /// What that button shows instead, where it has little room.
+    pub(super) more_words: Option<String>,
+    pub(super) notice: Option<(Rect, Notice)>,
+    pub(super) is_unfolded: bool,
+    pub(super) target: f32,
     pub height: f32,
 }
 
@@ -92,10 +87,10 @@ struct Packing {
 
 impl Band {
     /// Places the cards for a picture, below its origin. If they are unfolded, all are whole, however long that gets.
-    pub fn arrange(choice: &Choice, picture: &Picture, budget: Budget, is_unfolded: bool) -> Self {
+    pub fn arrange(choice: &Choice, picture: &Picture, most: f32, is_unfolded: bool) -> Self {
         let mut packer = Packer::new(choice, picture, is_unfolded);
-        if !is_unfolded && !packer.is_steady() {
-            packer.fit(budget);
+        if !is_unfolded {
+            packer.fit(most);
         }
 
         let Packing { rects, more, height } = packer.pack();
@@ -110,7 +105,7 @@ impl Band {
         };
         let arrows: Vec<Arrow> = choice.ties.iter().filter_map(arrow).collect();
         let lowest = arrows.iter().flat_map(|arrow| &arrow.way).map(|point| point.1 + 1.0).fold(height, f32::max);
-        Self { cards, arrows, more, is_unfolded, target: picture.target, height: lowest }
+        Self { cards, arrows, more, is_unfolded, target: picture.target, height: lowest, ..Self::default() }
     }
 
     /// Moves the band to its place in the picture.
@@ -126,9 +121,16 @@ impl Band {
         self
     }
 
-    /// Whether every card that is more than `Minor` shows at least its name.
-    pub fn has_all_of(&self, choice: &Choice) -> bool {
-        self.cards.iter().zip(&choice.cards).all(|(laid, card)| laid.form != Form::Hidden || card.rank == Rank::Minor)
+    /// The way from a card up to the height `y`: from its top at `x`, or else beside the cards above it.
+    pub fn way_up(&self, card: Rect, x: f32, y: f32) -> Option<Vec<Point>> {
+        let middle = card.center().1;
+        let beside = |edge: f32, lane: f32| vec![(edge, middle), (lane, middle), (lane, y)];
+        let ways = [
+            vec![(x, card.y), (x, y)],
+            beside(card.x, (card.x - 8.0).max(0.5)),
+            beside(card.right(), card.right() + 4.0),
+        ];
+        ways.into_iter().find(|way| self.shown().all(|other| !crosses(way, other.rect.inset(0.5))))
     }
 
     pub fn shown(&self) -> impl Iterator<Item = &Laid> {
@@ -144,8 +146,9 @@ impl Band {
         let mut drawn: Vec<Node> = self.shown().map(|card| draw::card(card, self.target, spotlight)).collect();
         if let Some((at, words)) = &self.more {
             let label = if self.is_unfolded { "Show fewer objects".into() } else { format!("Show {words}") };
-            drawn.push(fold(*at, Fold::Objects, &label, words, self.is_unfolded));
+            drawn.push(fold(*at, Fold::Objects, &label, self.more_words.as_ref().unwrap_or(words), self.is_unfolded));
         }
+        drawn.extend(self.notice.as_ref().map(|(at, notice)| draw::notice(notice, *at)));
         drawn
     }
 }
@@ -180,90 +183,21 @@ impl<'a> Packer<'a> {
 
         let forms = vec![Form::Whole; choice.cards.len()];
         let tools = if picture.is_excerpt { 0.0 } else { TOOLS.0 };
-        let mut packer = Self { choice, sizes, forms, width, tools, target, is_unfolded };
-        if packer.is_steady() {
-            packer.reserve_widths();
-        }
-        packer
-    }
-
-    /// Among many cards, it matters more that those of a step are whole than that they keep their places.
-    fn is_steady(&self) -> bool {
-        self.choice.is_steady && self.choice.cards.len() <= STEADY_MAX
-    }
-
-    /// Gives each card whose words change the width that it may come to need.
-    fn reserve_widths(&mut self) {
-        let mut room = self.width;
-        for (card, [(width, _), _]) in self.choice.cards.iter().zip(&mut self.sizes) {
-            match card.summary.part() {
-                Some(Part::Service { .. }) => *width = STEADY_SERVICE.0.min(room),
-                Some(_) if card.summary.counts_pods() => {
-                    *width = draw::WIDTH_MAX.min(self.width);
-                }
-                _ => {}
-            }
-            // Visitors share a row with their Service, which is the next card.
-            let is_visitors = matches!(card.summary.control, Some(Control::Arrow(_)));
-            room = if is_visitors { (self.width - *width - ARROW).floor() } else { self.width };
-        }
+        Self { choice, sizes, forms, width, tools, target, is_unfolded }
     }
 
     fn with(&self, form: Form) -> impl Iterator<Item = usize> {
         (0..self.forms.len()).filter(move |at| self.forms[*at] == form)
     }
 
-    /// The height of the cards that have at least this rank, if they are whole.
-    fn height_down_to(&mut self, rank: Rank) -> f32 {
-        let essential = |card: &super::choice::Candidate| if card.rank <= rank { Form::Whole } else { Form::Hidden };
-        let forms = std::mem::replace(&mut self.forms, self.choice.cards.iter().map(essential).collect());
-        let height = self.pack().height;
-        self.forms = forms;
-        height
-    }
-
-    /// Reduces cards until they fit. The most important one stays whole, and none in the spotlight is hidden.
-    fn fit(&mut self, Budget { spare, most }: Budget) {
-        let most = most.max(ROW);
-        let modest = spare.max(self.height_down_to(Rank::Changing)).clamp(ROW, most);
-        let cards = &self.choice.cards;
-        let is_first = |at: &usize| (cards[*at].rank >= Rank::Main, cards[*at].rank == Rank::Visited, cards[*at].rank);
-        let first = (0..cards.len()).filter(|at| cards[*at].summary.style.is_some()).min_by_key(is_first);
-        let steps = [
-            (Rank::Minor, Form::Name, 0.0),
-            (Rank::Minor, Form::Hidden, modest),
-            (Rank::Main, Form::Name, modest),
-            (Rank::Changing, Form::Name, most),
-            (Rank::Main, Form::Hidden, most),
-            (Rank::Troubled, Form::Name, most),
-            (Rank::Changing, Form::Hidden, most),
-            (Rank::Named, Form::Name, most),
-            (Rank::Troubled, Form::Hidden, most),
-        ];
-
-        for (rank, form, limit) in steps {
-            // The first card of a rank keeps its details as long as it is essential.
-            let mut ranked: Vec<usize> = (0..cards.len()).filter(|at| cards[*at].rank == rank).collect();
-            if matches!(rank, Rank::Troubled | Rank::Named) && !ranked.is_empty() {
-                ranked.remove(0);
+    /// Reduces the cards in the spotlight to their names until they fit, from the last to the second.
+    fn fit(&mut self, most: f32) {
+        let named: Vec<usize> = (0..self.forms.len()).filter(|at| self.choice.cards[*at].rank == Rank::Named).collect();
+        for index in named.into_iter().skip(1).rev() {
+            if self.pack().height <= most.max(ROW) {
+                break;
             }
-            for index in ranked.into_iter().rev().filter(|at| Some(*at) != first || rank == Rank::Minor) {
-                if limit > 0.0 && self.pack().height <= limit {
-                    break;
-                }
-                self.forms[index] = form;
-            }
-        }
-
-        // A name server at rest is not worth a row of its own.
-        let is_idle_server =
-            |card: &&super::choice::Candidate| card.rank == Rank::Minor && card.summary.kind.is_empty();
-        if cards.last().filter(is_idle_server).is_some() {
-            let (last, with) = (cards.len() - 1, self.pack().height);
-            let before = std::mem::replace(&mut self.forms[last], Form::Hidden);
-            if with <= self.pack().height.max(TOOLS.1) {
-                self.forms[last] = before;
-            }
+            self.forms[index] = Form::Name;
         }
     }
 
@@ -273,10 +207,6 @@ impl<'a> Packer<'a> {
 
     /// Uses the whole width, unless it takes less height to end the rows before the tools.
     fn pack(&self) -> Packing {
-        if self.is_steady() {
-            let (order, rects) = self.steady_rows();
-            return self.shelve(&order, rects, self.width);
-        }
         let (whole, narrow) = (self.pack_within(self.width), self.pack_within(self.width - self.tools));
         if narrow.height < whole.height { narrow } else { whole }
     }
@@ -304,32 +234,6 @@ impl<'a> Packer<'a> {
         self.shelve(&order, rects, limit)
     }
 
-    /// The order and the places of the cards in a story. The traffic has the first row, even if there is none yet, so
-    /// whatever appears moves no owner.
-    fn steady_rows(&self) -> (Vec<usize>, Vec<Rect>) {
-        let is_service = |index: usize| self.choice.cards[index].summary.kind == "Service";
-        let is_traffic = |index: &usize| {
-            let is_tied = self.with(Form::Whole).any(|other| is_service(other) && self.is_tied(*index, other));
-            is_service(*index) || is_tied && !self.choice.cards[*index].summary.counts_pods()
-        };
-        let (mut order, mut below): (Vec<usize>, Vec<usize>) = self.with(Form::Whole).partition(is_traffic);
-        let mut rects = self.rows(&order, self.width);
-        if let Some(at) = self.stranded_lead(&order, &rects) {
-            order.rotate_left(at);
-            rects = self.rows(&order, self.width);
-        }
-
-        let fitting = order.iter().take_while(|index| rects[**index].y == 0.0).count();
-        below.extend(order.split_off(fitting));
-        let top = order.first().map_or(0.0, |first| rects[*first].h).max(self.target + STEADY_SERVICE.1) + GAP;
-        let lower = self.rows(&below, self.width);
-        for index in below {
-            rects[index] = Rect { y: top + lower[index].y, ..lower[index] };
-            order.push(index);
-        }
-        (order, rects)
-    }
-
     /// The position of the Service that has lines, unless it is in the first row, which alone they reach.
     fn stranded_lead(&self, order: &[usize], rects: &[Rect]) -> Option<usize> {
         order.iter().position(|index| Some(*index) == self.choice.lead && rects[*index].y > 0.0)
@@ -353,17 +257,7 @@ impl<'a> Packer<'a> {
 
     /// The words of the button for what is left out.
     fn more(&self) -> Option<String> {
-        let cards = || self.choice.cards.iter().zip(&self.forms);
-        let hidden = cards().filter(|(_, form)| **form == Form::Hidden).count();
-        let has_lost =
-            |(card, form): (&super::choice::Candidate, &Form)| *form != Form::Whole && card.rank < Rank::Minor;
-        // The tab Objects has the minor ones anyway.
-        match hidden {
-            _ if self.is_unfolded => Some("fewer".into()),
-            _ if !cards().any(has_lost) => None,
-            0 => Some("details".into()),
-            _ => Some(format!("{hidden} more")),
-        }
+        if self.is_unfolded { Some("fewer".into()) } else { self.forms.contains(&Form::Name).then(|| "details".into()) }
     }
 
     /// The places of whole cards. Those of a row have one height.

@@ -45,8 +45,6 @@ pub struct Choice {
     pub ties: Vec<Tie>,
     /// The index of the one Service whose lines are drawn. Those of several would share their lanes.
     pub lead: Option<usize>,
-    /// Whether the cards have to keep their places while their words and ranks change, as in a story.
-    pub is_steady: bool,
 }
 
 /// The Service whose lines are drawn: one in the spotlight, the one with visitors, one in trouble, or the first.
@@ -83,7 +81,7 @@ impl Choice {
 
         let spaces = || sight.objects.spaces.iter();
         let mut apps: Vec<&App> = spaces().flat_map(|space| &space.apps).collect();
-        if !sight.is_step && sight.cast().is_none() {
+        if sight.cast().is_none() {
             apps.sort_by_key(|app| !app.services.iter().any(|card| Some(Part::of(&card.subject)) == lead));
         }
         apps.into_iter().for_each(|app| chooser.app(app));
@@ -108,7 +106,7 @@ impl Choice {
 
         sight.objects.links.iter().for_each(|link| chooser.tie(link));
         let lead = lead.and_then(|lead| chooser.index_of(&lead));
-        Self { lead, is_steady: sight.is_step, ..chooser.choice }
+        Self { lead, ..chooser.choice }
     }
 
     /// Leaves out the cards that neither the spotlight nor the visitors ask for.
@@ -121,7 +119,6 @@ impl Choice {
             cards: kept.iter().map(|index| self.cards[*index].clone()).collect(),
             ties: self.ties.iter().filter_map(tie).collect(),
             lead: self.lead.and_then(moved),
-            is_steady: self.is_steady,
         }
     }
 }
@@ -142,10 +139,6 @@ impl Chooser<'_> {
             Health::Busy => usual.min(Rank::Changing),
             _ => usual,
         };
-        // It would move from step to step, to wherever the others leave room.
-        if rank == Rank::Minor && self.sight.is_step {
-            return None;
-        }
         let subject = summary.part().and_then(Part::subject);
         if rank != Rank::Named && subject.is_some_and(|subject| is_system_namespace(&subject.namespace)) {
             return None;
@@ -207,7 +200,7 @@ impl Chooser<'_> {
         let state = if all_fail { LinkState::Broken } else { LinkState::Carries };
         self.choice.ties.extend(visitors.map(|from| Tie { from, to: service, state }));
         for address in view.routing.iter().flat_map(|routing| routing.dead_addresses()).take(3) {
-            let dead = self.add(Summary::of_dead_address(address, self.sight), rank);
+            let dead = self.add(Summary::of_dead_address(address), rank);
             self.choice.ties.extend(dead.map(|to| Tie { from: service, to, state: LinkState::Broken }));
         }
     }

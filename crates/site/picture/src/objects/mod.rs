@@ -4,6 +4,8 @@
 pub mod band;
 pub mod choice;
 mod draw;
+mod fitted;
 pub mod geometry;
 pub mod look;
+pub mod seats;
 pub mod summary;

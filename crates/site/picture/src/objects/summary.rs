@@ -41,6 +41,8 @@ pub struct Line {
     /// An object within the card, and what it is called there.
     pub inner: Option<(Part, String)>,
     pub words: String,
+    /// Fewer words for a narrow card, if there are any.
+    pub brief: String,
     pub health: Health,
     pub marks: Vec<Mark>,
     /// A reading and its target.
@@ -48,8 +50,8 @@ pub struct Line {
 }
 
 impl Line {
-    fn new(words: String, health: Health) -> Self {
-        Self { inner: None, words, health, marks: Vec::new(), gauge: None }
+    pub(super) fn new(words: String, health: Health) -> Self {
+        Self { inner: None, words, brief: String::new(), health, marks: Vec::new(), gauge: None }
     }
 
     fn plain(words: String) -> Self {
@@ -95,13 +97,6 @@ impl Summary {
     /// Its own part, and those within it.
     pub fn parts(&self) -> impl Iterator<Item = &Part> {
         self.part().into_iter().chain(self.lines.iter().filter_map(|line| Some(&line.inner.as_ref()?.0)))
-    }
-
-    /// Whether it has marks for pods, or would if it were scaled up.
-    pub fn counts_pods(&self) -> bool {
-        !self.marks.is_empty()
-            || self.style == Some(Style::NAME_SERVER)
-            || matches!(self.kind.as_str(), "Deployment" | "StatefulSet" | "ReplicaSet")
     }
 
     /// Any object, in the words of the view of the objects.
@@ -210,16 +205,16 @@ impl Summary {
         summary.marks = repeat_n(Mark::Ready, view.pods.len().min(MARKS_MAX)).collect();
 
         let mut words = count(view.pods.len(), "endpoint");
-        let mut more = None;
+        let (mut more, mut brief) = (None, String::new());
         if let Some(Facts::Service(facts)) = card.map(|card| &card.facts) {
             let unready = facts.endpoint_count.saturating_sub(facts.ready_count) as usize;
             summary.marks.extend(repeat_n(Mark::Unready, unready.min(MARKS_MAX)));
             if unready > 0 {
                 words = format!("{} of {} ready", view.pods.len(), count(view.pods.len() + unready, "endpoint"));
             }
-            // Beside the visitors on a phone, the selector would cut off the numbers that a story is about.
-            let tells_labels = sight.tells_labels && !(sight.is_step && sight.is_visited(view));
-            let selection = look::selection(&facts.selector).filter(|_| tells_labels || facts.endpoint_count == 0);
+            brief.clone_from(&words);
+            let selection =
+                look::selection(&facts.selector).filter(|_| sight.tells_labels || facts.endpoint_count == 0);
             words = selection.map_or(words.clone(), |selection| format!("{selection}: {words}"));
             more = ports(facts);
             if !sight.is_brief || !matches!(facts.address, ServiceAddress::ClusterIp(_)) {
@@ -230,7 +225,7 @@ impl Summary {
             card.map(|card| &card.facts),
             Some(Facts::Service(ServiceFacts { address: ServiceAddress::Alias(_), .. }))
         ) {
-            summary.lines.push(Line { marks: summary.marks.clone(), ..Line::plain(words) });
+            summary.lines.push(Line { marks: summary.marks.clone(), brief, ..Line::plain(words) });
         }
         summary.lines.extend(more.map(Line::plain));
 
@@ -251,7 +246,7 @@ impl Summary {
         if view.trouble.is_empty() {
             summary.about = format!("leads to {}", count(view.receivers().len(), "pod"));
         }
-        // A further line would push the cards below it away. The card stays red, and its lines show what fails.
+        // The caption tells the trouble, which would displace the numbers that it is about. The card stays red.
         if sight.is_step && !summary.trouble.is_empty() {
             summary.about = std::mem::take(&mut summary.trouble);
         }
@@ -259,11 +254,9 @@ impl Summary {
     }
 
     /// An address in the rules for a Service that nothing has any more.
-    pub fn of_dead_address(address: &str, sight: &Sight) -> Self {
-        // Outside a story, the Service says this.
-        let aside = if sight.is_step { "still in the rules".into() } else { String::new() };
+    pub fn of_dead_address(address: &str) -> Self {
         let lines = vec![Line::new("its pod is gone".into(), Health::Bad)];
-        Self { aside, lines, health: Health::Missing, ..Self::titled(None, None, "", address.to_owned()) }
+        Self { lines, health: Health::Missing, ..Self::titled(None, None, "", address.to_owned()) }
     }
 
     pub fn of_visitors(flow: &Flow) -> Self {
@@ -334,6 +327,8 @@ fn count_of(owner: &Card, group: &PodGroup, is_among_others: bool, known: &Known
             line.marks.extend(repeat_n(Mark::Missing, missing.min(MARKS_MAX)));
             line.marks.retain(|mark| *mark != Mark::Done);
             line.words = look::tally(facts);
+            // The marks show how many are ready.
+            line.brief = format!("wants {}, counts {}", facts.wanted, facts.counted);
             if facts.counted != facts.wanted || facts.ready < facts.counted {
                 line.health = Health::Busy;
             }

@@ -1,23 +1,22 @@
-//! The places of the pods in a room. They get as much detail as fits, and a pod in trouble keeps its cause the longest.
+//! Pods that flow through a room. They get as much detail as fits, and a pod in trouble keeps its cause the longest.
 
 use super::occupant::{Contents, Kind, Occupant};
 use super::words;
 use crate::labels::{SMALL, STRONG, fit, width, wrap};
 use crate::layout::{Picture, Rect, Room};
-use crate::objects::look::Mark;
 use crate::workers::DOTS;
 use protocol::objects::Health;
 
 /// The height of a line of a tile, and that of a tile with a name and one more line.
 pub const LINE: f32 = 15.0;
-const TILE: f32 = 38.0;
+pub const TILE: f32 = 38.0;
 /// The space below a row of tiles, through which the traffic reaches them.
 const RAIL: f32 = 10.0;
 /// The height of a room for one row of tiles.
 pub const ONE_ROW: f32 = TILE + RAIL;
 /// The width of the mark before a name.
 pub const INDENT: f32 = 23.0;
-const GAP: f32 = 6.0;
+pub const GAP: f32 = 6.0;
 /// The room for the revision after a name.
 const BADGE: f32 = 26.0;
 /// With more pods than this, none has a tile of its own.
@@ -50,7 +49,7 @@ const ATTEMPTS: [(Detail, f32); 8] = [
 ];
 
 /// A place in a room.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Slot {
     pub rect: Rect,
     /// The height at which a line passes below it.
@@ -61,6 +60,8 @@ pub struct Slot {
     pub lines: Vec<(String, Health)>,
     /// For a tile that the pods of a workload share: its name.
     pub workload: Option<String>,
+    /// Whether it counts the pods that have no seat.
+    pub is_count: bool,
 }
 
 /// A room with its pods in their places.
@@ -70,6 +71,8 @@ pub struct Filling {
     pub contents: Contents,
     /// The part of the room that is left for the pods by its caption.
     pub area: Rect,
+    /// The part that is left to say what is wrong with the node.
+    pub for_cause: Rect,
     /// Empty if the pods are too many for tiles.
     pub slots: Vec<Slot>,
     /// The size of a pod that is only a mark.
@@ -95,27 +98,23 @@ pub fn caption(contents: &Contents) -> String {
     }
 }
 
-/// The lines of the cause above the pods of a node. A node in a crowd has no room for them.
-pub fn cause_lines(room: &Room, contents: &Contents) -> Vec<String> {
-    match &contents.cause {
-        Some(cause) if room.fold.is_some() && room.pods.h >= 2.0 * LINE => {
-            wrap(cause, STRONG, room.pods.w - 4.0, if room.trunk.is_some() { 3 } else { 2 })
-        }
-        _ => Vec::new(),
-    }
-}
-
-fn cause_height(room: &Room, contents: &Contents) -> f32 {
-    match cause_lines(room, contents).len() {
-        0 => 0.0,
-        lines => LINE * lines as f32 + 2.0,
-    }
-}
-
 impl Filling {
+    pub(super) fn empty(picture: &Picture, room: &Room, contents: Contents) -> Self {
+        let (area, for_cause, slots) = (room.pods, Rect::default(), Vec::new());
+        let Picture { target, is_excerpt, .. } = *picture;
+        Self { room: room.clone(), contents, area, for_cause, slots, cell: cell(picture), target, is_excerpt }
+    }
+
+    /// What is wrong with the node; empty unless all of it fits below the pods.
+    pub fn cause_lines(&self) -> Vec<String> {
+        let (cause, room) = (self.contents.cause.as_deref().unwrap_or_default(), self.for_cause);
+        let lines = wrap(cause, STRONG, room.w - 4.0, usize::MAX);
+        let has_whole_words = cause.split(' ').all(|word| width(word, STRONG) <= room.w - 4.0);
+        if has_whole_words && LINE * lines.len() as f32 <= room.h { lines } else { Vec::new() }
+    }
+
     pub fn of(picture: &Picture, room: &Room, contents: Contents) -> Self {
-        let above = cause_height(room, &contents);
-        let mut area = Rect { y: room.pods.y + above, h: room.pods.h - above, ..room.pods };
+        let mut area = room.pods;
         if room.node.is_empty() {
             let beside = width(&caption(&contents), SMALL) + 8.0;
             let is_low = area.w > 2.0 * beside + 40.0;
@@ -129,27 +128,7 @@ impl Filling {
         let flow = Flow { occupants: &contents.occupants, area, picture, has_rails: room.trunk.is_some() };
         let attempts = flow.attempts().filter(|_| area.h > DOTS).filter_map(|attempt| flow.slots(attempt));
         let slots = attempts.into_iter().find(|slots| flow.height(slots) <= area.h + 0.5).unwrap_or_default();
-        Self {
-            room: room.clone(),
-            area,
-            slots,
-            cell: cell(picture),
-            target: picture.target,
-            is_excerpt: picture.is_excerpt,
-            contents,
-        }
-    }
-
-    /// The heights that the pods of a worker need: to keep their names and causes, and to say everything.
-    pub fn needs(picture: &Picture, room: &Room, contents: &Contents) -> (f32, f32) {
-        let flow = Flow { occupants: &contents.occupants, area: room.pods, picture, has_rails: true };
-        let heights =
-            || ATTEMPTS.into_iter().filter_map(|attempt| Some((attempt.0, flow.height(&flow.slots(attempt)?))));
-        let lowest = |detail: Detail| {
-            heights().filter(|(of, _)| *of <= detail).map(|(_, height)| height).reduce(f32::min).unwrap_or(ONE_ROW)
-        };
-        let above = cause_height(room, contents);
-        (above + lowest(Detail::Workload), above + lowest(Detail::Notes))
+        Self { area, slots, ..Self::empty(picture, room, contents) }
     }
 
     /// The least height in which the pods of a room say everything.
@@ -220,7 +199,7 @@ impl Flow<'_> {
             } else {
                 let name = fit(&occupant.pod.workload, STRONG, 96.0);
                 let rect = Rect::new(0.0, 0.0, width(&name, STRONG) + 15.0 + cell(self.picture), self.picture.target);
-                slots.push(Slot { rect, rail: 0.0, occupants: vec![index], lines: Vec::new(), workload: Some(name) });
+                slots.push(Slot { rect, occupants: vec![index], workload: Some(name), ..Slot::default() });
             }
         }
 
@@ -248,9 +227,7 @@ impl Flow<'_> {
         };
         let more: Vec<&(String, Health)> =
             occupant.alarm.iter().chain(occupant.notes.iter().filter(is_kept).take(2)).collect();
-        // `kubectl` calls a deleted pod `Completed` for a moment, which would sound like a success.
-        let is_gone = occupant.kind == Kind::Trace || (occupant.mark == Mark::Leaving && occupant.alarm.is_some());
-        let has_status = detail <= Detail::Status && !is_gone;
+        let has_status = detail <= Detail::Status && !occupant.is_gone();
 
         let status =
             if has_status && occupant.alarm.is_some() { width(&occupant.pod.status, SMALL) + 28.0 } else { 0.0 };
@@ -271,7 +248,7 @@ impl Flow<'_> {
             lines.extend(wrap(words, SMALL, room, 2).into_iter().map(|line| (line, *health)));
         }
         let h = if lines.is_empty() { self.picture.target } else { TILE + LINE * (lines.len() as f32 - 1.0) };
-        Slot { rect: Rect::new(0.0, 0.0, w, h), rail: 0.0, occupants: vec![index], lines, workload: None }
+        Slot { rect: Rect::new(0.0, 0.0, w, h), occupants: vec![index], lines, ..Slot::default() }
     }
 
     /// Moves the tiles into rows that are `gap` apart.

@@ -1,20 +1,22 @@
 //! The shapes of the pods in a room.
 
-use super::arrange::{Filling, INDENT, LINE, Slot, caption, cause_lines, text_indent};
-use super::occupant::{Kind, Occupant};
+use super::arrange::{Filling, INDENT, LINE, Slot, caption, text_indent};
+use super::occupant::{Contents, Kind, Occupant};
 use super::words;
 use crate::element::el;
 use crate::labels::{SMALL, STRONG, first_fitting, fit, width};
-use crate::layout::{Point, Rect};
+use crate::layout::{Point, Rect, TWO_LINES};
 use crate::objects::look::{Mark, count, health_class};
 use crate::press::{Fold, Node};
 use crate::shapes::{button, fold, fold_width, part, path_at, rect, sign, text};
 use crate::state::State;
-use crate::workers::DOTS;
+use crate::workers::{DOTS, LABELS};
 use protocol::objects::Health;
 
 /// The least width of a tile with a badge for its revision.
 const BADGED: f32 = 140.0;
+/// A tile below this width has no room for the ending of a name.
+const NARROW: f32 = 104.0;
 
 pub fn mark(mark: Mark, at: Point) -> Node {
     path_at(&format!("mark {}", mark.class()), mark.shape(), at)
@@ -41,15 +43,24 @@ impl Filling {
             if occupants.is_empty() && self.contents.more == 0 && !has_frame {
                 return hints(room.pods);
             }
-            drawn.push(text("caption", (room.pods.x + 2.0, room.pods.y + 13.0), &caption(&self.contents)));
+            if self.area != room.pods {
+                drawn.push(text("caption", (room.pods.x + 2.0, room.pods.y + 13.0), &caption(&self.contents)));
+            }
         }
-        drawn.extend(room.fold.filter(|_| !self.contents.system.is_empty()).map(|line| self.fold(line)));
+        let Contents { system, folded_agents, is_unfolded, .. } = &self.contents;
+        let has_fold = !system.is_empty() || !folded_agents.is_empty() || (*is_unfolded && !self.is_excerpt);
+        drawn.extend(room.fold.filter(|_| has_fold).map(|line| self.fold(line)));
         drawn.extend(self.cause());
 
         let (across, down) = ((self.area.w / self.cell) as usize, (self.area.h / self.cell) as usize);
         if self.area.h <= DOTS {
             drawn.extend(self.dots());
-        } else if occupants.is_empty() && !self.is_excerpt && !room.node.is_empty() && self.area.h >= 2.0 * LINE {
+        } else if occupants.is_empty()
+            && self.contents.cause.is_none()
+            && !self.is_excerpt
+            && !room.node.is_empty()
+            && self.area.h >= 2.0 * LINE
+        {
             let (x, y) = self.area.center();
             drawn.push(text(
                 "caption middle",
@@ -68,10 +79,11 @@ impl Filling {
 
     fn cause(&self) -> Option<Node> {
         let label = format!("{}: {}", self.room.node, self.contents.cause.as_ref()?);
+        let lines = Some(self.cause_lines()).filter(|lines| !lines.is_empty())?;
         let mut group = el("g", "").with("role", "img").with("aria-label", &label);
 
-        let Rect { x, y, .. } = self.room.pods;
-        for (index, words) in (0_u8..).zip(cause_lines(&self.room, &self.contents)) {
+        let Rect { x, y, .. } = self.for_cause;
+        for (index, words) in (0_u8..).zip(lines) {
             group.kids.push(text("fact is-busy", (x + 2.0, y + 11.0 + LINE * f32::from(index)), &words));
         }
         Some(group)
@@ -80,13 +92,41 @@ impl Filling {
     /// The button for the system pods of a node, which ends at the right.
     fn fold(&self, line: Rect) -> Node {
         let (node, system) = (&self.room.node, &self.contents.system);
-        let (all, number) = (count(system.len(), "system pod"), system.len());
-        let (short, least) = (format!("{number} system"), format!("+{number}"));
-        let words = first_fitting(&[&all, &short, &least], SMALL, line.w - fold_width(""));
+        let yours = if self.area.h > 0.0 { 0 } else { self.contents.occupants.len() };
+        let number = system.len() + yours;
+        let all = count(number, if yours > 0 { "pod" } else { "system pod" });
+        let mut label = format!("{all} on {node}");
+        let mut wordings =
+            [all.clone(), if yours > 0 { all } else { format!("{number} system") }, format!("+{number}")];
+
+        let broken = self.contents.folded_agents.iter().zip(LABELS).find(|(state, _)| state.is_broken());
+        if let Some((state, agent)) = broken {
+            label += &format!(", whose {agent} is {}", state.word());
+            wordings[0] = format!("{agent} {}", state.word());
+            wordings[1] = agent.into();
+        }
+        let words = first_fitting(&wordings.each_ref().map(String::as_str), SMALL, line.w - fold_width(""));
         let w = fold_width(words).max(self.target);
 
         let at = Rect { x: line.right() - w, w, ..line };
-        fold(at, Fold::SystemPods(node.clone()), &format!("{all} on {node}"), words, self.contents.is_unfolded)
+        fold(at, Fold::SystemPods(node.clone()), &label, words, self.contents.is_unfolded)
+            .kids_after(broken.map(|(state, _)| sign(*state, (at.right() + 6.0, at.center().1))))
+    }
+
+    /// The number of pods without a seat, above a bar with their states. It unfolds all pods of its node.
+    fn counter(&self, Slot { rect: at, occupants, .. }: &Slot) -> Vec<Node> {
+        let (node, number) = (&self.room.node, occupants.len());
+        let wordings = [format!("{number} more"), format!("+{number}")];
+        let words = first_fitting(&[&wordings[0], &wordings[1]], SMALL, at.w - fold_width(""));
+
+        let marks = occupants.iter().map(|index| self.contents.occupants[*index].mark).collect();
+        let mut drawn = shares(marks, Rect::new(at.x + 4.0, at.bottom() - 5.0, at.w - 8.0, 4.0));
+        drawn.push(if node.is_empty() {
+            text("caption", (at.x + 4.0, at.center().1 + 3.0), words)
+        } else {
+            fold(*at, Fold::SystemPods(node.clone()), &format!("{} on {node}", count(number, "more pod")), words, false)
+        });
+        drawn
     }
 
     /// A square for each pod, or a bar if there are too many. A sign marks a node with a failing pod.
@@ -145,6 +185,9 @@ impl Filling {
     }
 
     fn slot(&self, slot: &Slot) -> Vec<Node> {
+        if slot.is_count {
+            return self.counter(slot);
+        }
         let occupants = || slot.occupants.iter().map(|index| &self.contents.occupants[*index]);
         let at = slot.rect;
         let mut drawn = Vec::new();
@@ -177,7 +220,7 @@ fn hints(room: Rect) -> Vec<Node> {
         ];
         lines.map(line).into()
     } else if room.w > 190.0 {
-        vec![text("click-hint end", (room.right() - 4.0, room.y + 18.0), "Select a part to look inside")]
+        vec![text("click-hint end", (room.right() - 4.0, room.y + 18.0), "Select any part or arrow")]
     } else {
         Vec::new()
     }
@@ -213,11 +256,13 @@ fn group(occupant: &Occupant, look: &str, at: Rect) -> Node {
 
 fn tile(occupant: &Occupant, Slot { rect: at, lines, .. }: &Slot) -> Node {
     let pod = &occupant.pod;
-    let y = if lines.is_empty() { at.center().1 } else { at.y + 12.0 };
+    let is_low = at.h < TWO_LINES;
+    let y = if is_low { at.center().1 } else { at.center().1 - 7.5 * lines.len() as f32 + 0.5 };
     let mut group = group(occupant, " tile", *at).kid(mark(occupant.mark, (at.x + 12.5, y)));
 
     let mut room = at.w - INDENT - 4.0;
-    if occupant.latest_revision > 0 && at.w >= BADGED.min(width(&pod.workload, STRONG) + 95.0) {
+    let has_cause_beside = is_low && !lines.is_empty();
+    if occupant.latest_revision > 0 && !has_cause_beside && at.w >= BADGED.min(width(&pod.workload, STRONG) + 95.0) {
         let words = format!("v{}", pod.revision);
         let wide = width(&words, STRONG) + 6.0;
         let badge = Rect::new(at.right() - wide - 5.0, y - 7.5, wide, 15.0);
@@ -226,6 +271,8 @@ fn tile(occupant: &Occupant, Slot { rect: at, lines, .. }: &Slot) -> Node {
     }
     let name = if occupant.kind == Kind::Container {
         fit(&pod.name, STRONG, room)
+    } else if (at.w < NARROW || has_cause_beside) && words::without_hash(pod).is_some() {
+        fit(&pod.workload, STRONG, room)
     } else {
         words::shortened(pod, occupant.shares_prefix, room)
     };
@@ -238,7 +285,12 @@ fn tile(occupant: &Occupant, Slot { rect: at, lines, .. }: &Slot) -> Node {
     for (number, (words, health)) in (1_u8..).zip(lines) {
         let class =
             if *health == Health::Plain { "pod-word".into() } else { format!("pod-word {}", health_class(*health)) };
-        group = group.kid(text(&class, (at.x + text_indent(at.w), y + 4.5 + LINE * f32::from(number)), words));
+        let used = width(&name, STRONG) + 6.0;
+        if !is_low {
+            group = group.kid(text(&class, (at.x + text_indent(at.w), y + 4.5 + LINE * f32::from(number)), words));
+        } else if room - used > 40.0 {
+            group = group.kid(text(&class, (at.x + INDENT + used, y + 4.5), &fit(words, SMALL, room - used)));
+        }
     }
     group
 }

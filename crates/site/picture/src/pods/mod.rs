@@ -3,11 +3,13 @@
 mod arrange;
 mod draw;
 mod occupant;
+mod seats;
 mod words;
 
 pub use arrange::{Filling, ONE_ROW, Slot};
 pub use draw::{mark, shares};
 pub use occupant::{Census, Contents, Kind, Occupant};
+pub use seats::PITCH;
 
 use crate::layout::Picture;
 use protocol::{Part, PodView};

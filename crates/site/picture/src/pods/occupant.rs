@@ -2,7 +2,7 @@
 
 use super::is_own;
 use crate::diagram::Sight;
-use crate::layout::Room;
+use crate::layout::{Room, TWO_LINES};
 use crate::objects::look::Mark;
 use crate::press::Fold;
 use crate::state::State;
@@ -41,6 +41,8 @@ pub struct Occupant {
     pub shares_prefix: bool,
     /// Whether a NetworkPolicy selects it.
     pub is_fenced: bool,
+    /// Whether a caption is about this very pod.
+    pub is_named: bool,
 }
 
 /// Everything that determines the content of a room.
@@ -54,6 +56,8 @@ pub struct Contents {
     pub more: u64,
     /// What is wrong with the node or with one of its components.
     pub cause: Option<String>,
+    /// The states of [`Program::ON_EVERY_NODE`], if they are folded with the system pods.
+    pub folded_agents: Vec<State>,
 }
 
 /// What all rooms need to know about the whole cluster.
@@ -111,7 +115,7 @@ impl<'a> Census<'a> {
         let known = &self.sight.scene.known;
         let is_unfolded = self.sight.unfolded.contains(&Fold::SystemPods(room.node.clone())) && room.fold.is_some();
         let cause = self.sight.cause(&Part::Node(room.node.clone())).map(str::to_owned);
-        let has_room = if cause.is_some() { room.pods.h >= super::ONE_ROW } else { room.pods.h > 0.0 };
+        let has_room = room.fold.is_none() || room.pods.h >= TWO_LINES;
         let stands_out =
             |pod: &&Arc<PodView>| has_room && (self.sight.names(&pod.part()) || pod.state == PodState::Failing);
 
@@ -120,12 +124,9 @@ impl<'a> Census<'a> {
         let has_notes = shown.len() <= NOTED_MAX;
         let mut occupants: Vec<Occupant> = shown.into_iter().map(|pod| self.occupant(pod, has_notes)).collect();
 
-        // A story's room does not grow, and the trace from an earlier story must not cost a new or failing pod its tile.
-        let has_failing = occupants.iter().any(|occupant| occupant.mark == Mark::Failing);
-        let is_full = self.sight.is_step && (has_failing || !self.rolling.is_empty());
         // A trace keeps the place that its pod had.
         let is_trace = |pod: &&PodView| pod.node == room.node && known.pod(&pod.namespace, &pod.name).is_none();
-        for pod in known.deleted.iter().filter(is_trace).filter(|_| has_notes && !is_full) {
+        for pod in known.deleted.iter().filter(is_trace).filter(|_| has_notes) {
             let is_later = |other: &Occupant| {
                 is_own(&other.pod) || (&other.pod.namespace, &other.pod.name) > (&pod.namespace, &pod.name)
             };
@@ -135,7 +136,8 @@ impl<'a> Census<'a> {
         }
         occupants.extend(known.containers_on(&room.node).iter().map(|it| Occupant::of_container(it, self.sight)));
 
-        Contents { occupants, system, is_unfolded, cause, more: if room.node.is_empty() { known.more } else { 0 } }
+        let more = if room.node.is_empty() { known.more } else { 0 };
+        Contents { occupants, system, is_unfolded, cause, more, folded_agents: Vec::new() }
     }
 
     fn occupant(&self, pod: Arc<PodView>, has_notes: bool) -> Occupant {
@@ -156,6 +158,7 @@ impl<'a> Census<'a> {
             notes: if has_notes { self.notes(&pod) } else { Vec::new() },
             latest_revision: if self.rolling.iter().any(|other| are_siblings(other, &pod)) { latest } else { 0 },
             shares_prefix: has_notes && self.workloads.iter().any(is_namesake),
+            is_named: self.sight.is_step && self.sight.spotlight.targets.contains(&Target::Part(pod.part())),
             is_fenced: self.policy_of(&pod).is_some(),
             ..Occupant::plain(pod.clone(), Kind::Pod, mark)
         }
@@ -288,12 +291,22 @@ impl<'a> Census<'a> {
     }
 }
 
-const DELETED: &str = "you deleted it";
+pub(super) const DELETED: &str = "you deleted it";
 
 impl Occupant {
     fn plain(pod: Arc<PodView>, kind: Kind, mark: Mark) -> Self {
         let (alarm, notes) = Default::default();
-        Self { pod, kind, mark, alarm, notes, latest_revision: 0, shares_prefix: false, is_fenced: false }
+        Self {
+            pod,
+            kind,
+            mark,
+            alarm,
+            notes,
+            latest_revision: 0,
+            shares_prefix: false,
+            is_fenced: false,
+            is_named: false,
+        }
     }
 
     fn of_container(container: &ContainerView, sight: &Sight) -> Self {
@@ -315,6 +328,11 @@ impl Occupant {
     /// `None` unless it is a pod that exists.
     pub fn part(&self) -> Option<Part> {
         (self.kind == Kind::Pod).then(|| self.pod.part())
+    }
+
+    /// Whether its status is left out. `kubectl` calls a deleted pod `Completed` for a moment, which sounds like a success.
+    pub(super) fn is_gone(&self) -> bool {
+        self.kind == Kind::Trace || (self.mark == Mark::Leaving && self.alarm.is_some())
     }
 
     pub(super) fn is_sibling_of(&self, other: &Self) -> bool {

@@ -11,7 +11,7 @@ mod tests;
 
 use super::{Ground, Plan, Sight};
 use crate::layout::{EDGE, Picture};
-use crate::objects::band::{Band, Budget};
+use crate::objects::band::Band;
 use crate::objects::choice::{self, Choice};
 use crate::pods::{Census, Contents, Filling, Kind, Occupant};
 use crate::routes::Routes;
@@ -95,8 +95,7 @@ impl Excerpt {
             ..Picture::default()
         };
 
-        let budget = Budget { spare: strip.h, most: strip.h };
-        Band::arrange(&choice, &room, budget, sight.unfolded.contains(&crate::press::Fold::Objects))
+        Band::arrange(&choice, &room, strip.h, sight.unfolded.contains(&crate::press::Fold::Objects))
     }
 }
 

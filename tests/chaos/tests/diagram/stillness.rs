@@ -1,0 +1,118 @@
+//! Watches the diagram over time: no node, component or arrow moves, and pods and cards keep their places.
+
+use crate::drawing::Drawing;
+use crate::session::{SIZES, Session};
+use calendar::micros::SECOND;
+use lesson::spotlight::{Spotlight, named};
+use picture::diagram::{Plan, Planner, Sight};
+use picture::layout::{Picture, Point};
+use picture::still::ground;
+use protocol::{Part, Program};
+use std::collections::BTreeMap;
+
+/// A diagram that stays open in each of the [`SIZES`].
+pub struct Panes([Pane; 3]);
+
+struct Pane {
+    size: Point,
+    planner: Planner,
+    first: Option<Picture>,
+    /// The top left corners of cards, and of pods with their nodes.
+    places: BTreeMap<(Part, String), Point>,
+}
+
+impl Panes {
+    pub fn new() -> Self {
+        Self(SIZES.map(|size| Pane { size, planner: Planner::new(ground(size)), first: None, places: BTreeMap::new() }))
+    }
+
+    /// Panics if something has moved.
+    pub fn watch(&mut self, sight: &Sight) -> [Plan; 3] {
+        self.0.each_mut().map(|pane| pane.watch(sight))
+    }
+
+    pub fn draw(&mut self, sight: &Sight) -> [Drawing; 3] {
+        self.watch(sight).map(|plan| Drawing::of_plan(plan, sight))
+    }
+
+    /// Lets what is not drawn now come back in another place, as a pod may after it was folded into the count.
+    pub fn forget_absent(&mut self, plans: &[Plan; 3]) {
+        for (pane, plan) in self.0.iter_mut().zip(plans) {
+            pane.places = places(plan);
+        }
+    }
+}
+
+impl Pane {
+    fn watch(&mut self, sight: &Sight) -> Plan {
+        let (plan, size) = (self.planner.plan(sight), self.size);
+        let mut map = plan.picture.clone();
+        picture::kubernetes::show_tool(&mut map, false);
+        assert_eq!(*self.first.get_or_insert_with(|| map.clone()), map, "the map has changed at {size:?}");
+
+        for (key, place) in places(&plan) {
+            assert_eq!(*self.places.entry(key.clone()).or_insert(place), place, "{key:?} has moved at {size:?}");
+        }
+        plan
+    }
+}
+
+fn places(plan: &Plan) -> BTreeMap<(Part, String), Point> {
+    let mut places = BTreeMap::new();
+    for card in plan.band.shown() {
+        places.extend(card.summary.part().map(|part| ((part.clone(), String::new()), (card.rect.x, card.rect.y))));
+    }
+    for filling in plan.rooms.iter().filter(|filling| !filling.room.node.is_empty()) {
+        for slot in filling.slots.iter().filter(|slot| !slot.is_count) {
+            let pod = filling.contents.occupants[slot.occupants[0]].part();
+            places.extend(pod.map(|pod| ((pod, filling.room.node.clone()), (slot.rect.x, slot.rect.y))));
+        }
+    }
+    places
+}
+
+#[test]
+fn nothing_moves_for_the_commands_of_the_architecture_page_or_for_a_highlight() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/notes/15-cluster-architecture.md");
+    let note = std::fs::read_to_string(path).expect("it is there");
+    let blocks: Vec<&str> = note.split("```").filter_map(|block| block.strip_prefix("run web\n")).collect();
+    assert!(blocks.len() >= 20, "{blocks:?}");
+
+    let subjects =
+        [Program::Kubelet.on("controlplane"), named("coredns"), Part::Pods(None), Part::service("default", "website")];
+    let mut session = Session::open(sample::seed());
+    session.run("P=/etc/kubernetes/pki/etcd");
+    session.run("export ETCDCTL_CACERT=$P/ca.crt ETCDCTL_CERT=$P/server.crt ETCDCTL_KEY=$P/server.key");
+    for block in blocks {
+        for line in block.replace("\\\n", "").lines().take_while(|line| !line.starts_with("---")) {
+            session.run(line);
+        }
+        for subject in &subjects {
+            session.wait(SECOND / 2);
+            session.watch(&Spotlight::on([subject.clone()]), block.contains("etcdctl"));
+        }
+    }
+    assert!(session.scene.known.pods.iter().any(|pod| pod.workload == "hello"));
+}
+
+#[test]
+fn nothing_moves_in_a_rollout_of_more_pods_than_seats() {
+    let mut session = Session::open(sample::seed());
+    for change in ["scale deploy web --replicas=20", "set image deploy web nginx=nope", "scale deploy web --replicas=2"]
+    {
+        session.run(&format!("kubectl {change}"));
+        session.wait(6 * SECOND);
+    }
+}
+
+#[test]
+#[should_panic(expected = "has moved")]
+fn a_diagram_without_a_memory_is_noticed() {
+    let (mut scene, _) = picture::poster::first_scene();
+    let (mut panes, objects, spotlight) = (Panes::new(), Default::default(), Spotlight::default());
+    panes.watch(&Sight::new(&scene, &objects, None, &spotlight, &[]));
+
+    scene.known.pods.remove(0);
+    panes.0[0].planner = Planner::new(ground(SIZES[0]));
+    panes.watch(&Sight::new(&scene, &objects, None, &spotlight, &[]));
+}
