@@ -1,15 +1,11 @@
 //! The buttons of an inside: commands that make its component act.
 
 use super::state::Inside;
-use crate::base::layout::{Breakage, Layout};
 use crate::link::world_link::InsidesFacet;
 use crate::views::rows::Rows;
 use leptos::prelude::*;
-use picture::insides::slide::{part_of, switch};
 use picture::insides::suggestions::{self, Situation, Suggestion};
-use picture::panel::faults;
-use protocol::Fault;
-use protocol::decisions::{Report, Target};
+use protocol::decisions::Report;
 
 /// Commands that make the component act, in one row with the children.
 #[component]

@@ -25,7 +25,7 @@ use crate::views::{
 use actions::Suggestions;
 use leptos::{html, prelude::*};
 use lesson::data::Island;
-use picture::insides::{Lesson, profile::profile, suggestions::Situation};
+use picture::insides::{profile::profile, suggestions::Situation};
 use protocol::decisions::{Component, Target};
 use slide::{Setting, Slide};
 use state::Inside;
@@ -44,15 +44,7 @@ pub(crate) fn lazy_lesson_inside(target: Target) -> LazyView {
 #[component]
 fn LessonInside(target: Target) -> impl IntoView {
     let component = target.component;
-    let world = InsidesFacet::from_context();
-    let lesson = Memo::new(move |_| {
-        // A new world begins with a new phase.
-        world.phase.track();
-        Lesson { subject: world.shown.subject.get(), began_at: world.began_at() }
-    });
-    let mut inside = Inside::of_figure(target, Pane::Cluster);
-    inside.lesson = Some(lesson);
-    inside.allows_example.set(false);
+    let inside = Inside::of_figure(target, Pane::Cluster).for_lesson();
 
     view! {
         <section class="lesson-inside" aria-label="Inside the component">
@@ -68,7 +60,7 @@ fn Insides() -> impl IntoView {
     let layout: Layout = expect_context();
     mark_page("shows-inside");
 
-    let inside = Inside::of_closeup();
+    let inside = Inside::of_closeup().for_any_step();
     // While the inside closes, it has no target.
     let component = Memo::new(move |last: Option<&Component>| {
         inside.target.read().as_ref().map(|target| target.component).or(last.copied()).unwrap_or(Component::Etcd)
@@ -171,7 +163,7 @@ pub(crate) fn lazy_latest_decision(target: Target) -> LazyView {
 /// What a component has last done, in a sentence for its panel.
 #[component]
 fn LatestDecision(target: Target) -> impl IntoView {
-    let inside = Inside::of_figure(target, Pane::Cluster);
+    let inside = Inside::of_figure(target, Pane::Cluster).for_any_step();
     let words = Memo::new(move |_| {
         let slide = inside.slide(picture::insides::LAST_STAGE);
         let when = if slide.example.is_some() { Some("For example".to_owned()) } else { slide.age };

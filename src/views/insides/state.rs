@@ -2,7 +2,7 @@
 
 use crate::base::layout::{Layout, Pane};
 use crate::base::shown::Closeup;
-use crate::link::world_link::InsidesFacet;
+use crate::link::world_link::{InsidesFacet, Narrator};
 use crate::views::hooks::Overridable;
 use leptos::prelude::*;
 use page::reading::overview::part_of;
@@ -25,7 +25,7 @@ pub struct Inside {
     /// The name of the controller that you have chosen, which stays while others act.
     pub controller: Overridable<Option<String>>,
     /// The lesson whose picture it is.
-    pub lesson: Option<Memo<Lesson>>,
+    lesson: Option<Memo<Lesson>>,
     pub target: Signal<Option<Target>>,
     on_target: Callback<Target>,
 }
@@ -40,6 +40,24 @@ impl Inside {
     pub fn of_figure(target: Target, pane: Pane) -> Self {
         let own = RwSignal::new(Some(target));
         Self::new(own.into(), Callback::new(move |target| own.set(Some(target))), pane)
+    }
+
+    /// Leaves out what the cluster and the lesson's preparation have done by themselves.
+    pub fn for_lesson(self) -> Self {
+        let world = InsidesFacet::from_context();
+        let lesson = Memo::new(move |_| {
+            // A new world begins with a new phase.
+            world.phase.track();
+            Lesson { subject: world.shown.subject.get(), began_at: world.began_at() }
+        });
+        self.allows_example.set(false);
+        Self { lesson: Some(lesson), ..self }
+    }
+
+    /// The same, if you are at a step.
+    pub fn for_any_step(self) -> Self {
+        let narrator = InsidesFacet::from_context().shown.narrator.get_untracked();
+        if narrator == Some(Narrator::Step) { self.for_lesson() } else { self }
     }
 
     /// The world reports on `target` while `pane` is visible.
@@ -87,7 +105,7 @@ impl Inside {
     /// What there is to see at a stage of the decision.
     pub fn slide(self, stage: usize) -> Slide {
         let selection = self.controller.get().or_else(|| self.selection.get());
-        let lesson = self.lesson.map(|lesson| lesson.get());
+        let lesson = self.lesson.filter(|_| !self.allows_example.get()).map(|lesson| lesson.get());
         let choice = Choice {
             selection: selection.as_deref(),
             allows_example: self.allows_example.get(),
