@@ -82,6 +82,7 @@ pub fn Workbench() -> impl IntoView {
             class:playground=move || layout.is_playground()
             class:without-cluster=is_about_another_cluster
             class:has-panel=move || world.shown.panel.with(Option::is_some)
+            class:has-store=move || world.shown.panel.get() == Some(Panel::Store)
             class:telling=move || world.shown.panel.get() == Some(Panel::Story)
             class:has-reserve=move || layout.place_of_panel() == Some(PanelPlace::Reserved)
             class:split=is_split

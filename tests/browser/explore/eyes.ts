@@ -167,7 +167,7 @@ function makeEyes() {
   /** What may give the panes and the diagram other sizes: the page, its section, the window, the layout and the machines. */
   function arrangement(): string {
     const bench = document.querySelector('main');
-    const layout = [...(bench?.classList ?? [])].filter((name) => !['has-panel', 'telling'].includes(name));
+    const layout = [...(bench?.classList ?? [])].filter((name) => !['has-panel', 'has-store', 'telling'].includes(name));
     const hasEditor = bench?.dataset.room === 'document';
     const others = all('.banner, .pane, .presented, .no-picture, .of-lesson, .lent, .poster').map((it) => it.className);
     const task = all('.task-slot').map((it) => it.textContent);
