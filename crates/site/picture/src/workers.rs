@@ -51,7 +51,7 @@ impl Heights {
             Density::Easy => (5.0, title.max(26.0), 17.0),
         };
         // In a narrow picture, the pods are below each other.
-        let pods = if picture.is_wide() { PITCH } else { 2.0 * title + 2.5 };
+        let pods = if picture.is_wide() { PITCH - 2.0 } else { 2.0 * title + 2.5 };
         Self { margin, chip, reach, pods, title }
     }
 
