@@ -68,7 +68,7 @@ test('the next page gets a cluster that works', async ({ site, page }) => {
   expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
 });
 
-test('on a phone, an inside tells what happens without it, with caption and picture in view', async ({ site, page }) => {
+test('on a phone, the panel of a component tells what happens without it, with caption and picture in view', async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('./?inside=scheduler');
   await button(page, 'What happens without it?').click(SLOW);

@@ -1,6 +1,6 @@
 // What a click on the diagram answers. After a change of wording, run with `--update-snapshots`, and read the difference
 // in `references`: each sentence there has to be true of its part.
-import type { Locator, Page } from '@playwright/test';
+import type { Locator } from '@playwright/test';
 import { button, expect, hold, type Site, test, violations } from '../support/site';
 
 /** The facts of a panel that neither time nor chance changes. */
@@ -19,48 +19,53 @@ function linesOf(answer: Locator, selector: string): Promise<string[]> {
 
 async function readPanel(panel: Locator): Promise<string[]> {
   await expect(panel.locator('dt, .panel-body > .quiet, .object-details .quiet').first()).toBeAttached();
-  const words = await linesOf(panel, 'h3, .about p, .about > a, .partners li, p.quiet');
+  const title = ((await panel.getAttribute('aria-label')) ?? '').replace(/ details$/, '');
+  const words = await linesOf(panel, '.about p, .about > a, .partners li, p.quiet');
   const facts = await panel.locator('dt').evaluateAll((all) => all.map((it) => [it.textContent ?? '', it.nextElementSibling?.textContent ?? '']));
 
-  await panel.getByRole('button', { name: 'Close the details' }).click();
-  return [...words, ...facts.filter(([name]) => STEADY_FACTS.test(name)).map((fact) => fact.join(': '))];
+  return [title, ...words, ...facts.filter(([name]) => STEADY_FACTS.test(name)).map((fact) => fact.join(': '))];
 }
 
 /** The latest decision depends on the moment, so only an example and an outage count. */
 async function readInside(inside: Locator): Promise<string[]> {
-  const words = await linesOf(inside, 'h2, .about p, .about > a, .in-example, .in-slide > .in-empty, :is(.in-down, .in-empty) ~ .player .player-text');
-  await inside.getByRole('button', { name: 'Back to the diagram' }).click();
+  await expect(inside.locator('.in-body, .in-empty').first()).toBeVisible();
+  await expect(inside).not.toContainText('Waiting for data');
+  const words = await linesOf(inside, '.in-example, .in-slide > .in-empty, :is(.in-down, .in-empty) ~ .player .player-text');
+  await inside.getByRole('button', { name: 'Back to the picture' }).click();
   return words;
 }
 
-/** Clicks each part. Replicas with the same answer count once. */
-async function clickParts({ page, inside }: Site, selector = '[data-component]'): Promise<string[]> {
-  const panel = page.locator('.panel');
+/** Clicks each part, and looks inside if it can. Replicas with the same answer count once. */
+async function clickParts({ page, panel, inside }: Site, selector = '[data-component]'): Promise<string[]> {
   const names = await page.locator(`.diagram ${selector}`).evaluateAll((all) => all.map((it) => it.getAttribute('data-component')));
 
   const answers = new Set<string>();
   for (const name of names) {
     // The middle of a Deployment's card can belong to its ReplicaSet.
     await page.locator(`.diagram [data-component="${name}"]`).click({ position: { x: 12, y: 10 } });
-    await expect(panel.or(inside).getByRole('link', { name: 'Read the note' })).toBeVisible();
-    await expect(panel.or(inside)).not.toContainText('Waiting for data');
+    await expect(panel.getByRole('link', { name: 'Read the note' })).toBeVisible();
+    await expect(panel).not.toContainText('Waiting for data');
 
-    const lines = (await inside.isVisible()) ? await readInside(inside) : await readPanel(panel);
+    const lines = await readPanel(panel);
+    if (await button(page, 'Look inside').isVisible()) {
+      await button(page, 'Look inside').click();
+      lines.push(...(await readInside(inside)));
+    }
+    await button(page, 'Close the details').click();
     answers.add(masked([`# ${name}`, ...lines].join('\n')));
   }
   return [...answers].sort();
 }
 
-async function clickArrows(page: Page): Promise<string[]> {
-  const card = page.getByRole('region', { name: 'Arrow' });
-
+async function clickArrows({ page, panel }: Site): Promise<string[]> {
   const answers = new Set<string>();
   for (const arrow of await page.locator('.diagram :is(.edge, .visitors)').all()) {
     // The middle of a bent arrow is not on its line.
     await arrow.dispatchEvent('click');
-    await expect(card).toBeVisible();
-    answers.add(`# ${(await linesOf(card, '[aria-live] :is(strong, p, a)')).join('\n').replace(' Read the note', '')}`);
-    await card.press('Escape');
+    await expect(panel).toBeVisible();
+    answers.add(`# ${(await linesOf(panel, 'h2, .panel-lead, a')).join('\n')}`);
+    await page.keyboard.press('Escape');
+    await expect(panel).toBeHidden();
   }
   return [...answers].sort();
 }
@@ -74,7 +79,7 @@ async function clickEverything(site: Site): Promise<string[]> {
   }
   await expect(site.page.locator('.diagram [data-component^="pod kube-system/kube-proxy"]')).toHaveCount(3);
 
-  return [...(await clickArrows(site.page)), ...(await clickParts(site))];
+  return [...(await clickArrows(site)), ...(await clickParts(site))];
 }
 
 const compare = (answers: string[], reference: string) => expect(`${answers.join('\n\n')}\n`).toMatchSnapshot(reference);
@@ -105,7 +110,7 @@ test.describe('every target of the diagram has a true answer', () => {
     const parts = ['node worker1', 'pod default/waiting', 'service default/website', 'Deployment web'];
     compare(await clickParts(site, `:is(${parts.map((name) => `[data-component="${name}"]`)})`), 'clicks-without-etcd.txt');
 
-    await site.component('etcd controlplane').click();
+    await site.lookInside('etcd controlplane');
     await expect(site.inside).toContainText('It is stopped. Without it, nothing can be stored');
   });
 });
@@ -124,8 +129,8 @@ test('each controller has a sentence, its note, and a command that makes it act'
     ['Node', 'node-controller', 'Stop a kubelet', /3 live nodes .* saw 2/],
   ] as const) {
     await page.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: new RegExp(`^${name}\\b`) }).click();
-    await expect(site.inside.locator('.about')).toContainText(`The ${name} controller`, { ignoreCase: true });
-    await expect(site.inside.getByRole('link', { name: 'Read the note' })).toHaveAttribute('href', new RegExp(`/notes/${note}$`));
+    await expect(site.panel.locator('.about')).toContainText(`The ${name} controller`, { ignoreCase: true });
+    await expect(site.panel.getByRole('link', { name: 'Read the note' })).toHaveAttribute('href', new RegExp(`/notes/${note}$`));
 
     await button(page, command).click();
     await expect(site.inside.locator('.player-text')).toContainText(deed, { timeout: 180_000 });
@@ -144,9 +149,9 @@ test('beside the architecture, each inside fits and is about the application', a
   for (const name of ['kube-apiserver', 'etcd', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'container-runtime', 'kube-proxy', 'coredns']) {
     await page.locator(`.overview-section:has([data-parts~="${name}"]) .look-inside`).click();
     await expect(site.inside.locator('.in-example'), name).toContainText('web');
-    const hidden = () => site.inside.locator('.in-intro, .in-body').evaluateAll((all) => all.map((it) => it.scrollHeight - it.clientHeight));
+    const hidden = () => site.inside.locator('.in-body').evaluateAll((all) => all.map((it) => it.scrollHeight - it.clientHeight));
     await expect.poll(hidden, name).toEqual([0]);
-    await button(page, 'Back to the diagram').click();
+    await button(page, 'Back to the picture').click();
   }
 });
 

@@ -14,7 +14,7 @@ test('a Service with the wrong selector is seen to lead nowhere, and its panel s
   const panel = page.getByRole('region', { name: 'service default/shop details' });
   await expect(panel).toContainText('app=shop');
   await expect(panel).toContainText(/Why no traffic arrives\s*no running pod is selected/);
-  expect(await violations(page, '.cluster')).toEqual([]);
+  expect(await violations(page, '.cluster, .panel-place')).toEqual([]);
   await site.outputOf(`kubectl patch service shop -p '{"spec":{"selector":{"app":"web"}}}'`);
   await expect(shop).toContainText('leads to 3 pods');
 });
@@ -27,15 +27,17 @@ test('a command is replayed as a story, and the diagram shows each moment', { ta
   await page.getByRole('button', { name: 'Follow kubectl create deployment api' }).click();
   const story = page.getByRole('region', { name: /^Follow kubectl create deployment api/ });
   await expect(story).toContainText('kubectl asks the API server to create the Deployment api');
-  await expect(page.getByRole('region', { name: 'Inside the component' })).toContainText(/kube-apiserver.*deployments/s);
-  await button(page, 'Show the diagram').click();
+  await story.getByRole('button', { name: 'Look inside' }).click();
+  await expect(site.inside).toContainText(/kube-apiserver.*deployments/s);
+  await button(page, 'Back to the picture').click();
+  await expect(site.component('kube-apiserver')).toBeVisible();
   await expect(pods).toHaveCount(0);
   for (const caption of ['etcd stores it', 'creates a ReplicaSet', 'creates two pods']) {
-    await page.keyboard.press('ArrowRight');
+    await story.press('ArrowRight');
     await expect(story).toContainText(caption);
   }
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Pending$/ })).toHaveCount(2);
-  expect(await violations(page, '.cluster')).toEqual([]);
+  expect(await violations(page, '.cluster, .panel-place')).toEqual([]);
   await page.keyboard.press('Escape');
   await expect(story).toBeHidden();
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
@@ -129,11 +131,10 @@ test('an arrow says what it carried, and a switch cuts the power of a node', asy
   await site.outputOf('kubectl run solo --image=nginx');
   await button(page, 'Explain the arrows').press('Enter');
   await button(page, 'Next arrow').press('Enter');
-  const card = page.getByRole('region', { name: 'Arrow', exact: true });
-  await expect(card).toContainText(/scheduler → API server.*bind pod to worker/);
-  expect(await violations(page, '.cluster')).toEqual([]);
+  await expect(site.panel).toContainText(/scheduler → API server.*bind pod to worker/);
+  expect(await violations(page, '.cluster, .panel-place')).toEqual([]);
   await page.keyboard.press('Escape');
-  await expect(card).toBeHidden();
+  await expect(site.panel).toBeHidden();
 
   await button(page, 'Switch worker2 off').click();
   await expect(site.component('worker2')).toContainText('no power');

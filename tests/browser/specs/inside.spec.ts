@@ -59,10 +59,10 @@ test('a key tells its history with differences, and a lease runs down', async ({
   const row = (name: string) => keys.getByRole('table', { name: 'Keys' }).getByRole('row', { name: new RegExp(`^${name} `) });
   await expect(row('flat')).toContainText(/one.*written/);
   await keys.getByRole('button', { name: key }).press('Enter');
-  const change = keys.getByRole('group', { name: 'What revision 3 changed' });
+  const change = site.panel.getByRole('group', { name: 'What revision 3 changed' });
   await expect(change.getByRole('deletion')).toHaveText(/"replicas": 1/);
   await expect(change.getByRole('insertion')).toHaveText(/"replicas": 3/);
-  await expect(keys.getByRole('group', { name: 'What revision 2 changed' })).toBeVisible();
+  await expect(site.panel.getByRole('group', { name: 'What revision 2 changed' })).toBeVisible();
 
   await site.outputOf("id=$(etcdctl lease grant 30 | awk '{print $2}'); etcdctl put lock mine --lease=$id");
   const left = keys.getByRole('progressbar', { name: /^Time left of lease/ });
@@ -103,7 +103,7 @@ test('the views have no violations and fit, also on a phone', async ({ site, pag
   await expect(raft.getByRole('table', { name: /^Logs side by side/ })).toContainText('put /registry/a');
   const keys = await view(page);
   await keys.getByRole('button', { name: '/registry/a', exact: true }).click();
-  await expect(keys.getByRole('group', { name: 'What revision 3 changed' }).getByRole('deletion')).toHaveText(/one/);
+  await expect(site.panel.getByRole('group', { name: 'What revision 3 changed' }).getByRole('deletion')).toHaveText(/one/);
   for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 664 }]) {
     await page.setViewportSize(viewport);
     expect(await violations(page), `${viewport.width} wide`).toEqual([]);

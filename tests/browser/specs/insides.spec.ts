@@ -1,28 +1,38 @@
 // The inside of each component: the ways in and out, its commands, and what it says about them.
 import type { Page } from '@playwright/test';
 import { player, playToEnd, savePicture } from '../support/player';
-import { button, excess, expect, test, violations } from '../support/site';
+import { button, excess, expect, type Site, test, violations } from '../support/site';
 
 const SLOW = { timeout: 60_000 };
 
-/** The name of each component on the small map, words of its definition, and its note. */
+/** Each component in an address and in the diagram, words of its definition, and its note. */
 const COMPONENTS = [
-  ['API server', 'checks each request', 'kube-apiserver'],
-  ['etcd', 'stores each object under a key', 'key-value-store'],
-  ['controllers', 'compares the desired state', 'kube-controller-manager'],
-  ['scheduler', 'finds the nodes where the pod fits', 'kube-scheduler'],
-  ['kubelet', 'assigned to its node', 'kubelet'],
-  ['runtime', 'pulls the images', 'container-runtime'],
-  ['kube-proxy', 'writes kernel rules', 'kube-proxy'],
-  ['CoreDNS', 'name server', 'cluster-dns'],
+  ['apiserver', 'kube-apiserver', 'checks each request', 'kube-apiserver'],
+  ['etcd', 'controlplane', 'stores each object under a key', 'key-value-store'],
+  ['controllers', 'kube-controller-manager', 'compares the desired state', 'kube-controller-manager'],
+  ['scheduler', 'kube-scheduler', 'finds the nodes where the pod fits', 'kube-scheduler'],
+  ['kubelet', 'kubelet worker1', 'assigned to its node', 'kubelet'],
+  ['runtime', 'container runtime worker1', 'pulls the images', 'container-runtime'],
+  ['kube-proxy', 'kube-proxy worker1', 'writes kernel rules', 'kube-proxy'],
+  ['coredns', 'coredns', 'name server', 'cluster-dns'],
 ] as const;
 
-const onMap = (page: Page, name: string) =>
-  page.getByRole('group', { name: 'Map of the cluster' }).getByRole('button', { name, exact: true });
+/** Goes to the address of another inside, as Forward does. Unlike a click, that leaves the choice of a node to the inside. */
+async function turnTo({ page, inside }: Site, name: string) {
+  await button(page, 'Back to the picture').click();
+  await expect(inside).toBeHidden();
+  await button(page, 'Close the details').click();
+
+  await page.evaluate((name) => {
+    history.pushState(null, '', `${location.pathname}?inside=${name}`);
+    dispatchEvent(new PopStateEvent('popstate'));
+  }, name);
+}
+
 const caption = (page: Page) => page.locator('.insides .player-caption');
 
 for (const [path, subject] of [['./', /web/], ['notes/taking-it-apart', /dns/]] as const) {
-  test(`each inside at ${path} begins with its definition, its note and an example`, async ({ site, page }) => {
+  test(`each inside at ${path} begins with an example, and has its definition and its note in the panel`, async ({ site, page }) => {
     await page.setViewportSize({ width: 1366, height: 650 });
     await site.open(`${path}?inside=apiserver`);
     await expect(site.inside.locator('.in-example')).toBeVisible(SLOW);
@@ -32,38 +42,35 @@ for (const [path, subject] of [['./', /web/], ['notes/taking-it-apart', /dns/]] 
       const tab = page.getByRole('tab', { name: 'Cluster', exact: true });
       if (size.width < 860 && path !== './') await tab.click();
 
-      for (const [name, definition, note] of COMPONENTS) {
-        await onMap(page, name).click();
-        const link = site.inside.getByRole('link', { name: 'Read the note' });
-        await expect(link).toHaveAttribute('href', new RegExp(`/notes/${note}$`));
-        for (const shown of [site.inside.locator('.about p', { hasText: definition }), site.inside.getByText('Without it,'), link]) {
-          await expect(shown, name).toBeInViewport({ ratio: 0.99 });
-        }
+      for (const [name, , definition, note] of COMPONENTS) {
+        await turnTo(site, name);
+        await expect(site.panel.getByRole('link', { name: 'Read the note' })).toHaveAttribute('href', new RegExp(`/notes/${note}$`));
+        await expect(site.panel.locator('.about p', { hasText: definition }), name).toBeInViewport({ ratio: 0.99 });
+        await expect(site.panel, name).toContainText('Without it,');
 
         await expect(site.inside.locator('.in-example'), name).toContainText(subject, SLOW);
         await expect(site.inside.locator('.in-slide'), name).not.toContainText(/minions|watch daemonsets|9153|2000001000/);
       }
     }
-    expect(await violations(page, '.insides')).toEqual([]);
+    expect(await violations(page, '.insides, .panel')).toEqual([]);
   });
 }
 
-test('a box grows into its inside, whose presentation has no text under 16 px', async ({ site, page }) => {
+test('the presentation of an inside has no text under 16 px', async ({ site, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
-  await page.emulateMedia({ reducedMotion: 'no-preference' });
-  await site.open('./');
-  await site.component('kube-scheduler').click(SLOW);
-  await expect(site.inside).toHaveCSS('animation-name', 'in-grow', SLOW);
   await page.emulateMedia({ reducedMotion: 'reduce' });
-  await expect(site.inside).toHaveCSS('animation-name', 'none');
+  await site.open('./');
+  await site.lookInside('kube-scheduler');
 
   await site.inside.getByRole('button', { name: /^Present/ }).click();
   await expect(page.locator('.presented')).toBeVisible();
-  for (const [name] of COMPONENTS) {
-    await onMap(page, name).click();
+  for (const [name, part] of COMPONENTS) {
+    await button(page, 'Back to the picture').click();
+    await page.locator(`.diagram [data-component="${part}"]`).click();
+    await button(page, 'Look inside').click();
     await expect(site.inside.locator('.in-example'), name).toBeVisible(SLOW);
 
-    const small = await site.inside.locator('.in-page *').evaluateAll((all) => {
+    const small = await page.locator(':is(.in-page, .panel) *').evaluateAll((all) => {
       const size = (it: Element) => parseFloat(getComputedStyle(it).fontSize) * ((it as SVGTextElement).getScreenCTM?.()?.a ?? 1);
       return all.filter((it) => !it.childElementCount && it.textContent && it.checkVisibility() && size(it) < 15.99).map((it) => it.textContent);
     });
@@ -92,18 +99,18 @@ test('an example goes stage by stage, and gives way to what you do', async ({ si
   await expect(caption(page)).toContainText('No node passes the filters', SLOW);
   await expect(site.inside).not.toContainText('An example');
 
-  await onMap(page, 'kubelet').press('Enter');
+  await turnTo(site, 'kubelet');
   await expect(picture).toContainText(/Volumes.*mounted.*Ready/);
 });
 
-test('a click opens an inside with an address, and Escape and Back return', async ({ site, page }) => {
+test('an inside has an address, and Escape and Back return', async ({ site, page }) => {
   const fetched: string[] = [];
   page.on('request', (request) => fetched.push(request.url()));
   const hasCode = () => fetched.some((url) => url.endsWith('_insides.wasm'));
   await site.ready('./');
   expect(hasCode()).toBe(false);
 
-  await site.component('kubelet worker2').click();
+  await site.lookInside('kubelet worker2');
   await expect(site.inside.getByRole('combobox', { name: 'Node' })).toHaveValue('worker2', SLOW);
   await expect(page).toHaveURL(/\?inside=kubelet\/worker2$/);
   expect(hasCode()).toBe(true);
@@ -112,11 +119,13 @@ test('a click opens an inside with an address, and Escape and Back return', asyn
   await node.selectOption('worker1');
   await expect(node.locator('[selected]')).toHaveText('worker1');
   await expect(node).toHaveValue('worker1');
+  await expect(site.panel).toHaveAccessibleName('kubelet worker1 details');
   await page.keyboard.press('Escape');
+  await expect(site.inside).toBeHidden();
   await expect(site.component('kubelet worker1')).toBeFocused();
 
-  await site.component('kube-scheduler').click();
-  await button(page, 'Stop').click();
+  await site.lookInside('kube-scheduler');
+  await button(page, 'Stop the scheduler').click();
   await expect(caption(page)).toContainText('new pods stay Pending');
   await page.goBack();
   await expect(site.inside).toBeHidden();
@@ -131,16 +140,16 @@ test('each inside tells what its component does about a command, without scrolli
   await site.ready('./?inside=apiserver');
 
   for (const [component, command, sentence] of [
-    ['API server', 'Ask as a stranger', 'No rule allows the user stranger to list secrets'],
+    ['apiserver', 'Ask as a stranger', 'No rule allows the user stranger to list secrets'],
     ['etcd', 'Change a label', /you.*namespaces\/default/],
     ['controllers', 'Scale to 5', /wanted 5 pods for web-\w+ and saw 3, so it created 2 pods/],
     ['scheduler', 'Ask for 64 CPUs', 'No node passes the filters'],
     ['kubelet', 'Fail a probe', /fails its readiness probe.*404/],
     ['runtime', 'Run two containers', 'runs 2 containers'],
-    ['CoreDNS', 'In another namespace', 'tried kube-dns.kube-system with one search domain after another'],
+    ['coredns', 'In another namespace', 'tried kube-dns.kube-system with one search domain after another'],
     ['kube-proxy', 'Scale to 4', 'one of 4 endpoints'],
   ] as const) {
-    await onMap(page, component).click();
+    await turnTo(site, component);
     await button(page, command).click();
     await expect(caption(page)).toContainText(sentence, SLOW);
 
@@ -152,20 +161,24 @@ test('each inside tells what its component does about a command, without scrolli
   expect((await savePicture(page, 'PNG')).name).toMatch(/^[a-z]+(-[a-z\d]+)+\.png$/);
 });
 
-test('etcd has one view, in which a write reaches a majority', async ({ site, page }) => {
+test('inside etcd, a write reaches a majority, and its members are one press away', async ({ site, page }) => {
   await site.ready();
-  await site.component(await site.leader()).click();
-  await expect(page.getByRole('tab', { name: 'etcd', selected: true })).toBeVisible();
+  const leader = await site.leader();
+  await site.lookInside(leader);
   await button(page, 'Put a key').click();
   await expect(site.inside).toContainText(/✓\s*etcd-0.*✓\s*etcd-1.*✓\s*etcd-2.*Committed/);
 
-  await button(page, 'Kill').press('Enter');
+  await button(page, `Kill ${leader}`).press('Enter');
   await expect(caption(page)).toContainText('The other members are a majority');
-  await expect(button(page, 'Restart')).toBeFocused();
-  expect(await violations(page, '.insides')).toEqual([]);
+  await expect(button(page, `Restart ${leader}`)).toBeFocused();
+  expect(await violations(page, '.insides, .panel')).toEqual([]);
 
   await button(page, 'Members and Raft').press('Enter');
   await expect(page.getByRole('group', { name: 'Members on a ring' })).toBeVisible();
+  await button(page, 'Back to the picture').press('Enter');
+  await expect(site.inside).toBeFocused();
+
+  await page.getByRole('tab', { name: 'etcd', exact: true }).click();
   await button(page, 'Writes').press('Enter');
   await expect(site.inside).toBeFocused();
 });

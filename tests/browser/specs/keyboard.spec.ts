@@ -19,15 +19,14 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
   await page.keyboard.press('Shift+Tab');
   await tabTo(page, member, 'Shift+Tab');
   await page.keyboard.press('Enter');
-  await site.inside.getByRole('button', { name: 'Log and faults' }).press('Enter');
   const panel = page.getByRole('region', { name: `${member} details` });
   await expect(panel).toBeVisible();
   for (const action of ['Kill', 'Restart']) {
-    const button = panel.getByRole('button', { name: action, exact: true, disabled: false });
+    const button = panel.getByRole('button', { name: `${action} ${member}`, exact: true, disabled: false });
     await expect(button).toBeEnabled();
     await button.focus();
     await page.keyboard.press('Enter');
-    // The button is disabled or disappears, but the focus must not return to the top of the page.
+    // The button turns into its opposite, and the focus must not return to the top of the page.
     await expect(button).toBeHidden();
     await expect(panel.locator(':focus')).toHaveCount(1);
   }
@@ -41,8 +40,6 @@ test('the diagram is one tab stop, and a panel that a key opens gets the focus',
   await expect(page.locator('.diagram [tabindex="0"]')).toBeFocused();
   await tabTo(page, 'kubelet worker1', 'ArrowRight');
   await page.keyboard.press('Enter');
-  await expect(site.inside).toBeFocused();
-  await site.inside.getByRole('button', { name: 'Log and faults' }).press('Enter');
   await expect(page.getByRole('region', { name: 'kubelet worker1 details' }).locator(':focus')).toHaveCount(1);
   await page.keyboard.press('Escape');
   await expect(site.component('kubelet worker1')).toBeFocused();

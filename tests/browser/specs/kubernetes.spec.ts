@@ -47,7 +47,7 @@ test('a deployment becomes pods on the diagram, and a dead kubelet a node that i
   await expect(panel).toContainText(/worker[12]/);
   await expect(panel).toContainText(/10\.244\.[12]\.\d+/);
   await expect(panel).toContainText('nginx');
-  await expect(panel.getByRole('button', { name: 'Kill', exact: true })).toHaveCount(0);
+  await expect(panel.getByRole('button', { name: /^(Kill|Stop|More)/ })).toHaveCount(0);
   await panel.getByRole('button', { name: 'Close the details' }).click();
   await expect(pod).toBeFocused();
 
@@ -93,22 +93,23 @@ test('a component is cut off and connected again by keys alone', async ({ site, 
   await page.getByRole('tab', { name: 'Diagram', exact: true }).focus();
   await arrowTo(page, 'kube-scheduler');
   await page.keyboard.press('Enter');
-  await button(page, 'Log and faults').press('Enter');
   const panel = page.getByRole('region', { name: 'kube-scheduler details' });
+  await panel.getByRole('button', { name: 'More', exact: true }).press('Enter');
   await expect(panel.getByRole('button', { name: 'Cut off', exact: true })).toBeVisible();
   for (const [action, state] of [
     ['Cut off', 'cut off'],
     ['Reconnect', 'running'],
     ['Pause', 'paused'],
     ['Resume', 'running'],
-    ['Stop', 'stopped'],
-    ['Restart', 'running'],
+    ['Stop the scheduler', 'stopped'],
+    ['Restart the scheduler', 'running'],
     // The kubelet restarts it.
-    ['Kill', 'running'],
+    ['Kill the scheduler', 'running'],
   ]) {
     await panel.getByRole('button', { name: action, exact: true }).focus();
     await page.keyboard.press('Enter');
     await expect.poll(() => site.saysOf('kube-scheduler'), { message: action }).toContain(state);
+    await expect(page.locator('.panel:focus-within'), action).toBeVisible();
   }
 });
 

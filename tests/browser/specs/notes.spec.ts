@@ -62,7 +62,7 @@ test('a page that fails to load can be tried again, and then its terms and its q
 
   const term = page.locator('.term').first();
   await term.click();
-  await expect(page.locator('.term + .term-note')).toHaveText((await term.getAttribute('title')) ?? '');
+  await expect(page.locator('.term ~ .term-note:last-child')).toHaveText(`${await term.textContent()} ${await term.getAttribute('title')}`);
   await expect(term).toHaveAttribute('aria-expanded', 'true');
   await term.press('Enter');
   await expect(page.locator('.term-note')).toHaveCount(0);

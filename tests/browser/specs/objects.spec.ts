@@ -87,11 +87,14 @@ test('the view is one tab stop, and the details offer their commands', async ({ 
   for (const key of ['ArrowDown', 'ArrowRight', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
   const details = page.getByRole('region', { name: 'Deployment web details' });
   await details.getByRole('button', { name: 'YAML' }).press('Enter');
-  await expect(details).toContainText('replicas: 3');
+  const yaml = page.getByRole('region', { name: 'The YAML of Deployment web' });
+  await expect(yaml).toContainText('replicas: 3');
   await site.outputOf('kubectl scale deployment web --replicas=2');
-  await expect(details).toContainText('replicas: 2');
-  await details.getByRole('button', { name: 'kubectl get deployment web -o yaml' }).click();
+  await expect(yaml).toContainText('replicas: 2');
+  await yaml.getByRole('button', { name: 'kubectl get deployment web -o yaml' }).click();
   await expect(site.input).toHaveValue('kubectl get deployment web -o yaml');
+  await button(page, 'Back to the picture').press('Enter');
+  await expect(details.getByRole('button', { name: 'YAML', exact: true })).toBeFocused();
   await details.getByRole('button', { name: 'In etcd' }).press('Enter');
   await expect(details).toContainText('/registry/deployments/default/web');
   await page.keyboard.press('Escape');
@@ -165,7 +168,7 @@ test('a pod has the same panel in both views, until you leave the page', async (
   await page.getByRole('button', { name: /^pod default\/web-/ }).first().click();
   const panel = page.getByRole('region', { name: /^pod default\/web-.* details$/ });
   await panel.getByRole('button', { name: 'YAML' }).click();
-  await expect(panel).toContainText('kind: Pod');
+  await expect(page.getByRole('region', { name: /^The YAML of Pod web-/ })).toContainText('kind: Pod');
   const view = await objects(page);
   await expect(view.getByRole('button', { name: /^Pod web-/, expanded: true })).toHaveCount(1);
   await view.getByRole('button', { name: /^Pod web-/, expanded: false }).first().click();
@@ -174,13 +177,15 @@ test('a pod has the same panel in both views, until you leave the page', async (
   await expect(panel).toBeHidden();
 });
 
-test('the panel leaves its instruction in sight, and Kill does not take the place of Restart', async ({ site, page }) => {
+test('the panel leaves its instruction in sight, and a double click on Restart does not stop the kubelet again', async ({ site, page }) => {
   await site.ready('tour');
   const instruction = page.locator('.pane-notes p').filter({ hasText: 'click the kubelet' });
   await instruction.evaluate((text) => text.scrollIntoView({ block: 'end' }));
   await site.act('kubelet worker1', 'Stop');
   await expect(instruction).toBeInViewport({ ratio: 0.9 });
-  await site.act('kubelet worker1', 'Restart');
-  await expect(button(page, 'Kill')).toBeEnabled();
-  await expect(page.locator('.panel-faults button:hover')).toHaveCount(0);
+
+  await button(page, 'Restart the kubelet').click();
+  await button(page, 'Stop the kubelet').dispatchEvent('click', { detail: 2 });
+  await expect.poll(() => site.outputOf('ssh worker1 systemctl is-active kubelet')).toEqual(['active']);
+  await expect(button(page, 'Stop the kubelet')).toBeVisible();
 });

@@ -29,13 +29,13 @@ test('the picture follows the text, the text follows a click, and commands run i
   await expect(page.locator('.diagram')).toBeInViewport({ ratio: 0.99 });
 
   await page.locator('.diagram').getByRole('button', { name: /^pod default/ }).first().click();
-  await expect(page.locator('.pane-console .panel').getByText('Running').first()).toBeInViewport({ ratio: 1 });
+  await expect(site.panel.getByText('Running').first()).toBeInViewport({ ratio: 1 });
   await expect(page.getByRole('heading', { name: 'The scheduler picks a node' })).toBeInViewport();
 
   const scheduler = page.locator('.diagram').getByRole('button', { name: /^kube-scheduler/ });
   await page.keyboard.press('Escape');
   await scheduler.press('Enter');
-  await expect(page.getByRole('heading', { name: 'The scheduler picks a node' })).toBeFocused();
+  await expect(page.locator('#the-scheduler-picks-a-node:focus, .panel:focus-within')).toBeVisible();
   await page.keyboard.press('Escape');
   await expect(scheduler).toBeFocused();
 
@@ -56,7 +56,7 @@ test('the picture follows the text, the text follows a click, and commands run i
   await expectTwoPages(page);
 });
 
-test('on a phone, a tap in the diagram leads to the section of its part', async ({ site, page }) => {
+test('on a phone, a tap in the diagram explains its part, and turns the text to its section', async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open(PATH);
   await expect(page.getByRole('button', { name: 'Print' })).toBeInViewport({ ratio: 0.99, timeout: 60_000 });
@@ -64,6 +64,9 @@ test('on a phone, a tap in the diagram leads to the section of its part', async 
   await page.getByRole('tab', { name: 'Cluster', exact: true }).click();
   await expect(page.locator('.diagram .pod').first()).toBeVisible({ timeout: 60_000 });
   await page.locator('.diagram').getByRole('button', { name: /^kube-scheduler/ }).click();
+  await expect(site.panel.getByText('finds the nodes where the pod fits')).toBeInViewport();
+
+  await page.getByRole('tab').first().click();
   await expect(page.getByRole('heading', { name: 'The scheduler picks a node' })).toBeInViewport();
 });
 

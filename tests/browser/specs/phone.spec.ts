@@ -22,7 +22,6 @@ test('reading, watching and typing are a tap apart', { tag: '@gate' }, async ({ 
   await page.getByRole('tab', { name: 'Cluster' }).tap();
   const leader = await site.leader();
   await site.component(leader).tap();
-  await button(page, 'Log and faults').tap();
   await expect(page.getByRole('region', { name: `${leader} details` })).toBeVisible();
   await page.getByRole('tab', { name: 'Console' }).tap();
   expect(await site.outputOf('etcdctl put phone yes')).toEqual(['OK']);

@@ -80,7 +80,7 @@ test('a link restores the layout, the inside, its step and the pause', async ({ 
   await site.ready('./');
   await page.getByRole('link', { name: /^Teach/ }).click();
   await expect(page.getByRole('group', { name: 'Stories' }).getByRole('button', { name: 'Kill a pod' })).toBeVisible();
-  await site.component('kube-scheduler').click();
+  await site.lookInside('kube-scheduler');
   const stages = site.inside.locator('.player');
   await next(stages);
   await button(page, 'Pause time').click();
@@ -102,7 +102,7 @@ test('a link restores the layout, the inside, its step and the pause', async ({ 
   await room.close();
 });
 
-test('Follow leaves the console its room, keeps the path on the map, and ends with your next command', async ({ site, page }) => {
+test('Follow leaves the console its room, numbers its arrows, and ends with your next command', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.open('tour');
   await expect(site.input).toBeEditable();
@@ -112,9 +112,25 @@ test('Follow leaves the console its room, keeps the path on the map, and ends wi
 
   const follow = player(page, /^Follow .*kubectl run solo/);
   await next(follow);
-  await expect(page.getByRole('group', { name: 'Map of the cluster' }).locator('.map-number')).toHaveCount(2);
+  await expect(page.locator('.diagram .follow-number')).toHaveText(['1', '2']);
+  await expect(follow).toContainText(/creates \/registry\/pods\/default\/solo.*spec.nodeName: not set/);
+  expect((await savePicture(page, 'SVG')).content.toString()).toMatch(/>1<\/text>.*>2<\/text>/s);
   expect(await consoleHeight(page)).toBe(height);
 
   await site.run('kubectl get pods');
   await expect(follow).toBeHidden();
+  await expect(page.locator('.follow-number')).toHaveCount(0);
+});
+
+test('Follow says where a refused request has ended', async ({ site, page }) => {
+  await site.open('tour');
+  await expect(site.input).toBeEditable();
+  await site.outputOf('kubectl get secrets --as=jane');
+  await page.getByRole('button', { name: /^Follow: / }).last().click();
+
+  const follow = player(page, /^Follow .*kubectl get secrets/);
+  await next(follow);
+  await expect(follow).toContainText(/ends at authorization.*Nothing was written/);
+  await follow.getByRole('button', { name: 'Look inside' }).click();
+  await expect(site.inside).toContainText('fails with 403');
 });

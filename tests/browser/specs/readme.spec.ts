@@ -23,8 +23,8 @@ test("the README's three things work, and a command confirms each", { tag: '@gat
   expect(await site.outputOf('etcdctl get color')).toEqual(['color', 'blue']);
 
   await site.component('etcd-2').click();
-  await expect(button(page, 'Kill')).toBeInViewport({ ratio: 1 });
-  await button(page, 'Kill').click();
+  await expect(button(page, 'Kill etcd-2')).toBeInViewport({ ratio: 1 });
+  await button(page, 'Kill etcd-2').click();
   await expect.poll(() => site.saysOf('etcd-2')).toContain('stopped');
 
   await door(page, 'Architecture').click();

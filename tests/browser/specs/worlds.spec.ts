@@ -84,7 +84,7 @@ test('on a control plane etcd is a static pod that asks for its certificates', a
   await expect(site.log).toContainText('code 1');
 
   const member = await site.inspect('etcd controlplane');
-  await expect(member.getByRole('button', { name: 'Kill', exact: true })).toBeVisible();
+  await expect(member.getByRole('button', { name: 'Kill etcd', exact: true })).toBeVisible();
 
   await page.reload();
   await site.answers();

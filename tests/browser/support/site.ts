@@ -25,6 +25,8 @@ export class Site {
   readonly screen: Locator;
   /** The inside of a component, which has the place of the diagram. */
   readonly inside: Locator;
+  /** The panel of whatever is selected. */
+  readonly panel: Locator;
 
   constructor(readonly page: Page) {
     this.input = page.getByRole('textbox', { name: 'Console input' });
@@ -32,6 +34,7 @@ export class Site {
     this.cluster = page.locator('.cluster-name');
     this.screen = page.getByRole('region', { name: 'Console screen' });
     this.inside = page.getByRole('region', { name: 'Inside the component' });
+    this.panel = page.getByRole('region', { name: / details$/ });
   }
 
   /** Opens a route, by default a page about etcd. The path is relative to the site's base address. */
@@ -82,7 +85,7 @@ export class Site {
   /** The button of a component on the diagram. */
   component(name: string): Locator {
     const buttons = this.page.getByRole('button', { name: new RegExp(`^${escaped(name)}(?![\\w-])`) });
-    return buttons.and(this.page.locator(':not(.question-part)'));
+    return buttons.and(this.page.locator(':not(.question-part, .in-slide *, .panel *)'));
   }
 
   /** Opens the panel of a component. */

@@ -1,0 +1,68 @@
+// A click selects, and the panel answers in view. crates/site/page/tests/page/shown.rs has the rules of what is shown.
+import { player } from '../support/player';
+import { button, expect, test, violations } from '../support/site';
+import { expectTask, readOn, taskBar } from '../support/task';
+
+const WHOLE = { ratio: 0.99 };
+const SCREENS = { laptop: { width: 1366, height: 650 }, phone: { width: 390, height: 664 } };
+const PAGES = [
+  { path: '', part: 'kube-scheduler' },
+  { path: 'etcd', part: 'etcd-1' },
+  { path: 'notes/cluster-architecture', part: 'kube-scheduler' },
+  { path: 'notes/taking-it-apart', part: 'kube-apiserver', hasTask: true },
+];
+
+test.use({ viewport: SCREENS.laptop, contextOptions: { reducedMotion: 'reduce' } });
+
+for (const [screen, size] of Object.entries(SCREENS)) {
+  for (const { path, part, hasTask } of PAGES) {
+    const tag = path === 'etcd' && screen === 'phone' ? ['@gate'] : [];
+
+    test(`on a ${screen}, /${path} has a part, its first sentence and its buttons in view`, { tag }, async ({ site, page }) => {
+      await page.setViewportSize(size);
+      await site.open(`./${path}`);
+      if (hasTask) {
+        await expectTask(page, 'open', 120_000);
+        await readOn(page);
+      }
+      if (screen === 'phone' && path === 'etcd') await button(page, 'The members').click();
+      // A lesson has its picture and its task above the console.
+      if (screen === 'phone' && path.startsWith('notes/')) await page.getByRole('tab', { name: hasTask ? 'Console' : 'Cluster' }).click();
+
+      const panel = await site.inspect(part);
+      // Beside the text of Architecture, the section explains a component, and the panel begins with what it has done.
+      const isExplained = screen === 'laptop' && path.endsWith('architecture');
+      await expect(panel.locator(isExplained ? '.panel-now' : '.about > p:first-child')).toBeInViewport(WHOLE);
+      await expect(panel.locator('.panel-buttons', { hasText: 'Look inside' })).toBeInViewport(WHOLE);
+      await expect(site.component(part)).toBeInViewport(WHOLE);
+      // Nothing lies over it.
+      await site.component(part).click({ trial: true });
+      if (hasTask) await expect(taskBar(page).locator('.task-title')).toBeInViewport(WHOLE);
+      expect(await violations(page)).toEqual([]);
+    });
+  }
+}
+
+test('on Architecture, Back returns from a component to where you were reading', { tag: '@gate' }, async ({ site, page }) => {
+  await site.ready('notes/cluster-architecture');
+  const text = page.locator('#text-pane');
+  await text.evaluate((text) => (text.scrollTop = 300));
+
+  await site.inspect('kube-proxy worker1');
+  await expect(page.locator('[data-parts^="kube-proxy"]')).toBeInViewport();
+  await page.goBack();
+  await expect(text).toHaveJSProperty('scrollTop', 300);
+});
+
+test('after Follow, the next chapter of the etcd story has its own picture', async ({ site, page }) => {
+  await site.ready('notes/how-etcd-works#chapter-a-service-keeps-etcd-running');
+  await site.run('./etcdctl put color blue');
+  await page.getByRole('button', { name: /^Follow: .*put color/ }).click();
+  await expect(page.locator('.raft-ring .is-step').first()).toBeVisible();
+
+  await page.getByRole('navigation', { name: 'Chapters' }).getByRole('link', { name: /Programs share their keys/ }).click();
+  await site.answers();
+  await expect(page.locator('.etcd-figure .store')).toBeInViewport();
+  await expect(page.locator('.raft-ring:visible')).toHaveCount(0);
+  await expect(player(page, /^Follow /)).toBeHidden();
+});
