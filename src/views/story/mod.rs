@@ -43,6 +43,12 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
     let player = PlayerLink::new(Memo::new(move |_| follow::script(&told, &lookup.read(), request.read().as_ref())));
     let target = follow_insides(world, player, follow::insides(&story));
     player.focus();
+    // On a phone's front page, you have scrolled down to the console.
+    if untrack(|| layout.is_front() || layout.is_etcd()) {
+        request_animation_frame(|| {
+            document().query_selector(".pane-cluster").ok().flatten().iter().for_each(dom::keep_in_sight)
+        });
+    }
 
     let command = StoredValue::new((story.command, story.text.clone()));
     Effect::new(move || {

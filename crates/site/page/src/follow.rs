@@ -103,11 +103,16 @@ pub fn shots(story: &Story, now: &Known) -> Vec<Shot> {
         shots.push(Shot {
             caption: step.caption.clone(),
             scene: Scene { members: step.members.clone(), known: known.clone() },
-            spotlight: spotlight(step),
+            spotlight: spotlight(step, &[]),
             wire: step.wire.clone(),
             way: way.clone(),
             calls_etcd,
         });
+    }
+
+    // The last step is a figure of the whole way.
+    if let Some((shot, step)) = shots.last_mut().zip(story.steps.last()) {
+        shot.spotlight = spotlight(step, &way);
     }
     shots
 }
@@ -144,18 +149,22 @@ fn ends(step: &StoryStep, known: &Known) -> Vec<(Part, Option<Part>)> {
 }
 
 /// The parts and objects of a step, with the ends of its messages, so that you see where they come from.
-fn spotlight(step: &StoryStep) -> Spotlight {
+fn spotlight(step: &StoryStep, way: &[Stretch]) -> Spotlight {
     let objects = step.subjects.iter().map(Part::of);
     let leg = step.leg.iter().flat_map(|leg| [Some(leg.from.clone()), leg.to.clone()]).flatten();
     let ends = step.wire.iter().flat_map(|message| [message.from.clone(), message.to.clone()]);
+    let passed = way.iter().filter(|stretch| stretch.to.is_some()).map(|stretch| stretch.from.clone());
 
     let mut parts = Vec::new();
-    for part in step.about.iter().cloned().chain(actor(step)).chain(objects).chain(leg).chain(ends) {
+    for part in step.about.iter().cloned().chain(actor(step)).chain(objects).chain(leg).chain(ends).chain(passed) {
         if !parts.contains(&part) {
             parts.push(part);
         }
     }
-    Spotlight { acting: step.about.first().cloned(), ..Spotlight::on(parts) }
+
+    // An API server that acts lights its arrow to etcd, which an answer does not use.
+    let is_answer = matches!(step.about[..], [Part::Process(..), Part::Learner]);
+    Spotlight { acting: step.about.first().filter(|_| !is_answer).cloned(), ..Spotlight::on(parts) }
 }
 
 /// The revision that the store has at a step, on the most advanced member that the step is about.

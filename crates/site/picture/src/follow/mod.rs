@@ -65,7 +65,7 @@ pub fn draw(written: &Written, request: Option<&ApiRequest>) -> Option<Node> {
     match written {
         Written::Untold | Written::Awaited(_) => None,
         Written::Nothing if request.is_some_and(is_open) => note("etcd has confirmed no write."),
-        Written::Nothing => note("Nothing was written to etcd's keys."),
+        Written::Nothing => note("Nothing was written to the store."),
         Written::Unreadable(revision) => note(&format!("This is revision {revision}, which etcd cannot show now.")),
         Written::Change(change) => Some(draw_change(change)),
     }

@@ -22,7 +22,7 @@ pub fn draw<A>(picture: &Picture, way: &[Stretch]) -> Vec<Node<A>> {
         let points = match (edge, picture.stands(&stretch.from)) {
             (Some(edge), _) => edge.points.clone(),
             (None, Some(placed)) => {
-                vec![(placed.rect.x, placed.rect.bottom()), (placed.rect.right(), placed.rect.bottom())]
+                vec![(placed.rect.x, placed.rect.bottom()), (placed.rect.x + SIZE, placed.rect.bottom())]
             }
             (None, None) => continue,
         };
@@ -76,13 +76,15 @@ fn edge_of<'a>(picture: &'a Picture, Stretch { from, to, .. }: &Stretch) -> Opti
 /// The place near the middle of a line that covers least.
 fn free_place(picture: &Picture, line: &[Point], taken: &[Rect]) -> Rect {
     let mut best = (f32::MAX, Rect::new(0.0, 0.0, SIZE, SIZE));
-    for share in [0.5, 0.4, 0.6, 0.25, 0.75] {
+    for share in [0.5, 0.4, 0.6, 0.25, 0.75, 0.1, 0.9] {
         let (x, y) = along(line, share);
-        for row in [0.0, 0.7, 1.75, 2.8, 3.85] {
+        for row in [0.0, 0.7, 1.75, 2.8, 3.85, 4.9, 5.95] {
             for (right, down) in [(1.0, 0.0), (-1.0, 0.0), (0.0, -1.0), (0.0, 1.0)] {
                 let place = Rect::centered((x + right * row * SIZE, y + down * row * SIZE), SIZE, SIZE);
                 let cost = row + 6.0 * (share - 0.5).abs() + harm(picture, place.inset(0.5), taken);
-                if cost < best.0 {
+                // Away from its line, a number has to continue a row.
+                let is_attached = row < 1.0 || taken.iter().any(|other| other.overlaps(place.inset(-2.0)));
+                if is_attached && cost < best.0 {
                     best = (cost, place);
                 }
             }

@@ -24,7 +24,7 @@ pub(super) fn of(story: &Story, index: usize, written: &Written, request: Option
     match (&step.about[..], written) {
         ([Part::Learner, ..], _) if index > 0 => "Your command sends a request of its own for each change.",
         ([Part::Learner, ..], _) => {
-            "Your command only talks to the API server, which first checks who you are and whether you may do this."
+            "Every request goes to the API server, which first checks who you are and whether you may do this."
         }
         ([_, Part::Learner], _) if step.write.is_none() => "The request ends here, at the API server.",
         ([_, Part::Member(_)], _) if step.write.is_none() => {

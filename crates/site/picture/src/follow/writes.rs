@@ -3,7 +3,7 @@
 use super::fields::{self, Line, Object};
 use page::follow::is_among_members;
 use protocol::store::{History, VersionView};
-use protocol::{KeysQuery, KeysView, Part, Program, Story, StoryStep, WireKind};
+use protocol::{KeysQuery, KeysView, Part, Program, Story, StoryStep};
 
 /// The most lines of a step.
 const LINES_MAX: usize = 4;
@@ -158,7 +158,7 @@ fn of_members(story: &Story) -> Vec<Written> {
         if step.about.first() == Some(&Part::Learner) {
             (before, can_write) = (now, false);
         }
-        can_write |= step.wire.iter().any(|message| message.gist.is_change || message.kind == WireKind::Append);
+        can_write |= step.wire.iter().any(|message| message.gist.is_change);
 
         all.push(match before.zip(now) {
             Some((before, now)) if now == before && step.about.get(1) == Some(&Part::Learner) => Written::Nothing,

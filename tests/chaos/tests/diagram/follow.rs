@@ -1,0 +1,153 @@
+//! Compares the lines that Follow shows with what the store has at their revisions.
+
+use crate::session::SIZES;
+use crate::stories::{Page, follow, open, pass_seconds, send};
+use json::Value;
+use page::breakage::Theater;
+use picture::diagram::{Planner, Sight};
+use picture::element::Node;
+use picture::follow::{self as drawn, Change, Lookup, Verb, Written, numbers};
+use protocol::{KeysQuery, Nodes, Setup, Story, Subscription, ToWorld};
+
+/// The value of a key at a revision.
+fn stored(page: &Page, key: &[u8], revision: i64) -> Option<String> {
+    let query = KeysQuery { key: Some(key.to_vec()), more_versions: 9, ..KeysQuery::default() };
+    let history = page.world.borrow().driver.world().still_store(&query).view.history?;
+    history.versions.into_iter().find(|version| version.revision <= revision)?.value
+}
+
+/// The field with a name such as `spec.containers[db].image`, found with a real parser.
+fn field(value: &Value, name: &str) -> Option<String> {
+    if name.is_empty() {
+        return Some(value.as_str().map_or_else(|| value.to_string(), str::to_owned));
+    }
+    if let Some((id, rest)) = name.strip_prefix('[').and_then(|name| name.split_once(']')) {
+        let items = value.as_array()?;
+        let has_id = |item: &&Value| {
+            ["/name", "/addresses/0"].iter().any(|at| item.pointer(at).and_then(Value::as_str) == Some(id))
+        };
+        return field(items.iter().find(has_id).or_else(|| items.get(id.parse::<usize>().ok()?))?, rest);
+    }
+    let name = name.trim_start_matches('.');
+    let (key, rest) = name.split_at(name.find(['.', '[']).unwrap_or(name.len()));
+    field(value.get(key)?, rest)
+}
+
+fn check_lines(page: &Page, change: &Change) {
+    let [before, after] = [change.revisions.0 - 1, change.revisions.1].map(|at| stored(page, &change.key, at));
+    assert_eq!((before.is_none(), after.is_none()), (change.verb == Verb::Created, change.verb == Verb::Deleted));
+    assert!(change.verb == Verb::Deleted || change.lines.iter().any(|line| line.before != line.after), "{change:?}");
+
+    for line in &change.lines {
+        let read = |text: &Option<String>| match change.key.starts_with(b"/registry/") {
+            true => field(&json::from_str(text.as_ref()?).expect("it is an object"), &line.name),
+            false => text.clone(),
+        };
+        assert_eq!((&line.before, &line.after), (&read(&before), &read(&after)), "{}", line.name);
+    }
+}
+
+/// Each step adds its number to the diagram, and leaves the earlier ones where they are.
+fn check_numbers(page: &Page, story: &Story) {
+    for size in SIZES {
+        let mut planner = Planner::new(picture::still::ground(size));
+        let mut earlier = Vec::new();
+        for (number, shot) in (1..).zip(page::follow::shots(story, &page.kubernetes())) {
+            let objects = shot.scene.known.objects.open().unwrap_or_default();
+            let mut sight = Sight::new(&shot.scene, &objects, None, &shot.spotlight, &[]);
+            sight.is_step = true;
+
+            let layers = numbers::draw(&planner.plan(&sight).picture, &shot.way);
+            let place = |disc| (Node::words(disc), crate::drawing::attribute(disc, "transform").to_owned());
+            let discs: Vec<_> = layers[1].kids.iter().map(place).collect();
+            assert!(discs.starts_with(&earlier), "{} at {size:?}: {discs:?} after {earlier:?}", shot.caption);
+            assert_eq!(discs.last().map(|(words, _)| words.clone()), Some(format!("{number}")), "{}", shot.caption);
+            earlier = discs;
+        }
+    }
+}
+
+/// Everything that the player says about a story, which it finds out as the page does.
+fn tell(page: &Page, story: &Story) -> String {
+    let mut lookup = Lookup::new(story);
+    while let Some(query) = lookup.query(story) {
+        send(page, ToWorld::Subscribe(Subscription::Keys(query.clone())));
+        // The world repeats a report whenever the store has changed.
+        for _ in 0..2 {
+            lookup.take(story, &page.world.borrow().keys);
+        }
+        assert_ne!(lookup.query(story), Some(query));
+    }
+    let report = drawn::gatekeeper(story).map(|target| page.world.borrow().driver.world().inside(&target));
+    let request = report.and_then(|report| drawn::request_in(report, story));
+
+    let mut told = String::new();
+    for (index, step) in drawn::script(story, &lookup, request.as_ref()).steps.iter().enumerate() {
+        assert!(!step.text.is_empty(), "{}", step.title);
+        if let Written::Change(change) = lookup.written(index) {
+            check_lines(page, change);
+        }
+        let words = drawn::draw(lookup.written(index), request.as_ref()).map(|it| it.words()).unwrap_or_default();
+        told += &format!("{}\n    {}\n", step.spoken(), words.replace("  ", " "));
+    }
+    told
+}
+
+fn check(page: &Page, number: u64, command: &str, expected: &[&str]) -> Story {
+    let story = follow(page, number, command);
+    let told = tell(page, &story);
+    println!("{command}\n{told}");
+
+    let mut rest = told.as_str();
+    for phrase in expected {
+        rest = rest.split_once(phrase).unwrap_or_else(|| panic!("{command} lacks {phrase}")).1;
+    }
+    for unwanted in ["cannot show", "resourceVersion", "managedFields", "uid", "generation"] {
+        assert!(!told.contains(unwanted), "{command} has {unwanted}");
+    }
+    story
+}
+
+#[test]
+fn each_line_about_an_object_is_in_the_store_at_its_revision() {
+    let commands: [(&str, &[&str]); 7] = [
+        (
+            "kubectl run db --image=redis",
+            &["image: redis", "nodeName: not set", "+ spec.nodeName: worker", "Pending → Running"],
+        ),
+        (
+            "kubectl scale deployment web --replicas=4",
+            &["replicas: 3 → 4", "replicas: 3 → 4", "not set", "→ Running", "true"],
+        ),
+        ("kubectl expose deployment web --name=second --port=80", &["clusterIP: 10.", "app: web", "ready: true"]),
+        (
+            "kubectl delete $(kubectl get pods -l app=web -o name | head -1)",
+            &["+ metadata.deletionTimestamp", "deletes /registry/pods"],
+        ),
+        ("kubectl get pods", &["A read", "Nothing was written"]),
+        ("kubectl create deployment no --image=nginx --as=jane", &["ends at authorization", "Nothing was written"]),
+        ("kubectl set image deployment web nginx=httpd", &["→ httpd", "creates /registry/replicasets", "image: httpd"]),
+    ];
+
+    let page = &open(Setup::Serving(Nodes::FEW), Subscription::Nothing);
+    let stories: Vec<Story> =
+        (1..).zip(commands).map(|(number, (line, says))| check(page, number, line, says)).collect();
+    for story in &stories {
+        check_numbers(page, story);
+    }
+}
+
+#[test]
+fn each_line_about_a_plain_key_is_in_the_store_until_that_is_compacted() {
+    let page = &open(Setup::default(), Subscription::Nothing);
+    pass_seconds(page);
+
+    let first = check(page, 1, "etcdctl put color blue", &["committed", "creates color + value: blue", "answers"]);
+    check(page, 2, "etcdctl put color red", &["blue → red"]);
+    check(page, 3, "etcdctl get color", &["Nothing was written"]);
+    check(page, 4, "etcdctl del color", &["deletes color − value: red"]);
+    check(page, 5, "etcdctl del color", &["Nothing was written"]);
+
+    follow(page, 6, "etcdctl compact 4");
+    assert!(tell(page, &first).contains("revision 2, which etcd cannot show now"));
+}
