@@ -4,7 +4,7 @@ use crate::arrows;
 use crate::component::{Family, is_meant};
 use crate::element::{Node, el};
 use crate::labels::crosses;
-use crate::layout::{Edge, Look, Picture, Point, Rect, along, tenths};
+use crate::layout::{Edge, Look, Picture, Placed, Point, Rect, along, tenths};
 use page::follow::Stretch;
 use protocol::Part;
 
@@ -21,8 +21,10 @@ pub fn draw<A>(picture: &Picture, way: &[Stretch]) -> Vec<Node<A>> {
         let edge = edge_of(picture, stretch);
         let points = match (edge, picture.stands(&stretch.from)) {
             (Some(edge), _) => edge.points.clone(),
-            (None, Some(placed)) => {
-                vec![(placed.rect.x, placed.rect.bottom()), (placed.rect.x + SIZE, placed.rect.bottom())]
+            (None, Some(Placed { rect, look, .. })) => {
+                // A worker has its name and its switch at the bottom.
+                let y = if matches!(look, Look::Node(_)) { rect.y } else { rect.bottom() };
+                vec![(rect.x, y), (rect.x + SIZE, y)]
             }
             (None, None) => continue,
         };
