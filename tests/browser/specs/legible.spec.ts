@@ -67,7 +67,7 @@ test('the first cluster is legible through a rollout, a stuck rollout and a lost
   await site.act('kubelet worker1', 'Stop');
   await expect.poll(() => site.saysOf('worker1'), { timeout: 90_000 }).toContain('notready');
   const [panel, diagram] = await Promise.all(['.panel', '#pane-cluster'].map((part) => page.locator(part).boundingBox()));
-  expect(panel!.y).toBeGreaterThanOrEqual(diagram!.y + diagram!.height);
+  expect(panel!.x + panel!.width).toBeLessThanOrEqual(diagram!.x);
   await check(page, 'lost');
 });
 
