@@ -26,10 +26,10 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   await site.outputOf('etcdctl put greeting "Hello, etcd"');
   await page.getByRole('button', { name: /^Follow: .*put greeting/ }).first().click();
   await page.getByRole('region', { name: /^Follow / }).getByRole('button', { name: 'List all messages' }).click();
-  const waterfall = page.getByRole('region', { name: /^Trace of/ });
+  const waterfall = page.getByRole('region', { name: 'Messages details' });
   await expect(waterfall).toBeVisible();
   for (const name of MEMBERS) await expect(waterfall).toContainText(name);
-  // The waterfall has the focus, so Escape returns to the output.
+  // The waterfall has the focus, so Escape returns to the player.
   await page.keyboard.press('Escape');
   await expect(waterfall).toBeHidden();
 
@@ -38,7 +38,6 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   await page.getByRole('button', { name: 'Run in console' }).first().click();
   await expect(site.log).toContainText('etcd-v3.6');
 
-  // Follow has opened the picture of the members.
   await page.getByRole('tab', { name: 'Diagram' }).click();
   const absent = ['kube-apiserver', 'kube-scheduler', 'kube-controller-manager', 'kubelet', 'kube-proxy', 'container runtime'];
   for (const name of [...MEMBERS, ...absent]) {
