@@ -52,7 +52,10 @@ async function clickParts({ page, panel, inside }: Site, selector = '[data-compo
       lines.push(...(await readInside(inside)));
     }
     await button(page, 'Close the details').click();
-    answers.add(masked([`# ${name}`, ...lines].join('\n')));
+
+    // Chance decides whether the lost node had a pod of CoreDNS.
+    const steady = lines.filter((line) => !(name?.includes('/coredns-') && line.endsWith('Node is not ready')));
+    answers.add(masked([`# ${name}`, ...steady].join('\n')));
   }
   return [...answers].sort();
 }
