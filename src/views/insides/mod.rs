@@ -165,6 +165,11 @@ pub(crate) fn lazy_latest_decision(target: Target) -> LazyView {
 fn LatestDecision(target: Target) -> impl IntoView {
     let inside = Inside::of_figure(target, Pane::Cluster).for_any_step();
     let words = Memo::new(move |_| {
+        // The panel itself says that a process is down, and what follows from that.
+        if inside.report.get()?.process.is_some_and(|it| it.power != protocol::Power::Running || it.is_cut_off) {
+            return None;
+        }
+
         let slide = inside.slide(picture::insides::LAST_STAGE);
         let when = if slide.example.is_some() { Some("For example".to_owned()) } else { slide.age };
         Some((when, slide.sentence?.text))

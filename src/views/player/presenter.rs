@@ -17,7 +17,7 @@ use protocol::ClockControl;
 use web_sys::KeyboardEvent;
 
 /// What scrolls or has keys of its own.
-const INDEPENDENT: &str = "dialog, .panel, .cm-editor, .pane-notes";
+const INDEPENDENT: &str = "dialog, .panel, .cm-editor, .pane-notes > :not(.panel-place)";
 const FIELDS: &str = "input, textarea, select, [role=slider], [role=tab], [role=separator]";
 
 #[wasm_split(picture, fallible)]
