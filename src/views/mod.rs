@@ -18,6 +18,7 @@ pub mod mechanism;
 pub mod new_cluster;
 pub mod objects;
 pub mod panel;
+pub mod panel_frame;
 pub mod player;
 pub mod prompt;
 pub mod prose;

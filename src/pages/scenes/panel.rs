@@ -6,7 +6,7 @@ use crate::base::shown::{Panel, Selection, ShownEvent, ShownLink};
 use crate::base::{flow::FlowLink, paint::use_painter};
 use crate::link::world_link::PanelFacet;
 use crate::views::about::About;
-use crate::views::panel::{InPanel, PanelFrame};
+use crate::views::panel_frame::{InPanel, PanelFrame};
 use leptos::{either::Either, html, prelude::*};
 use lesson::scene::Act;
 use page::scene::{Event, Phase};

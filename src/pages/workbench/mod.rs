@@ -33,7 +33,7 @@ use crate::views::{
     files::{Hub, lazy_transfers},
     hooks::in_next_frame,
     lending::{LentPanes, LentSlot},
-    panel::PanelSlot,
+    panel_frame::PanelSlot,
     task_bar::{TaskPlace, TaskSlot},
     timeline::Timeline,
 };

@@ -9,7 +9,8 @@ use crate::views::{
     diagram::lazy_arrow_panel,
     etcd_view::{lazy_key_panel, lazy_store_panel},
     fault_line::lazy_fault_line,
-    panel::{PanelSlot, lazy_controller_panel, lazy_part_panel},
+    panel::{lazy_controller_panel, lazy_part_panel},
+    panel_frame::PanelSlot,
 };
 use leptos::prelude::*;
 use page::shown::Shown;

@@ -6,7 +6,7 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::{Followed, WaterfallFacet};
-use crate::views::panel::PanelFrame;
+use crate::views::panel_frame::PanelFrame;
 use leptos::{either::Either, prelude::*};
 use page::time::duration;
 use picture::waterfall::{Row, rows};

@@ -5,7 +5,7 @@ use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::shown::{Selection, ShownEvent};
 use crate::base::{dom, route::Route, router::Router};
 use crate::link::world_link::DiagramFacet;
-use crate::views::panel::PanelFrame;
+use crate::views::panel_frame::PanelFrame;
 use leptos::{either::Either, prelude::*};
 use leptos_use_interval_fn::use_interval_fn;
 use picture::explanation::{self, Message, Traffic};

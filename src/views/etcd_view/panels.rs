@@ -9,7 +9,7 @@ use crate::base::shown::{Closeup, ShownEvent};
 use crate::link::world_link::EtcdFacet;
 use crate::views::{
     closeup::{CloseupButton, CloseupFrame},
-    panel::PanelFrame,
+    panel_frame::PanelFrame,
 };
 use leptos::{
     html::{Div, Span},

@@ -1,17 +1,14 @@
-//! The panel: its frame, and what it has for a component or an object.
+//! What the panel has for a component or an object.
 
 mod actions;
 mod commands;
-mod frame;
 mod now;
 mod object;
 mod part;
 mod partners;
 mod pods;
-mod sight;
 mod watches;
 
-pub use frame::{InPanel, PanelFrame, PanelSlot};
 pub(crate) use now::lazy_log;
 pub(crate) use object::lazy_yaml;
 pub(crate) use part::{lazy_controller_panel, lazy_part_panel};

@@ -2,7 +2,7 @@
 
 use super::actions::{Faults, MainFaults, RareFaults};
 use super::object::{Causes, Details, Sections};
-use super::{PanelFrame, commands::Commands, now::Now, partners::Partners, pods::Pods, watches::Watches};
+use super::{commands::Commands, now::Now, partners::Partners, pods::Pods, watches::Watches};
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{
     component::{Family, is_meant, target_of, title},
@@ -10,7 +10,9 @@ use crate::base::{
     lazy::{Lazy, LazyView, wasm_split},
 };
 use crate::link::world_link::{Narrator, PanelFacet, Scene};
-use crate::views::{about::About, closeup::CloseupButton, insides::lazy_latest_decision, mechanism::Offers};
+use crate::views::{
+    about::About, closeup::CloseupButton, insides::lazy_latest_decision, mechanism::Offers, panel_frame::PanelFrame,
+};
 use leptos::{either::EitherOf4, prelude::*};
 use picture::insides::suggestions::Situation;
 use picture::panel::{away, commands::Section, is_group, summary};

@@ -12,7 +12,7 @@ pub use save::SaveMenu;
 use crate::base::shown::Panel;
 use crate::base::{dom, flow::FlowLink};
 use crate::link::world_link::{Playback, PlayerFacet};
-use crate::views::{hooks::after, panel::InPanel};
+use crate::views::{hooks::after, panel_frame::InPanel};
 use leptos::prelude::*;
 use page::player::{Direction, Effect as PlayerEffect, Event, Player, Script};
 

@@ -287,9 +287,8 @@ impl<T: Theater> Director<T> {
         let has_stepped_down =
             |members: &[MemberView]| members.iter().any(|member| is_old(member) && member.role != Role::Leader);
         ensure(self.members_reach(&has_stepped_down).await?, "The old leader has not stepped down.")?;
-        let at = self
-            .run_line(self.command(&format!("put {STORY_KEY} yellow"), self.position_of(&self.leader()?)))
-            .await?;
+        let at =
+            self.run_line(self.command(&format!("put {STORY_KEY} yellow"), self.position_of(&self.leader()?))).await?;
         let text = format!(
             "Your write of “red” never got OK, and {} has stepped down. The new leader commits “yellow”.",
             old.name

@@ -1,6 +1,7 @@
 //! What every panel has: a title, a text that scrolls, buttons that stay in place, and the ways to close it.
 
-use super::sight;
+mod sight;
+
 use crate::base::island::{Mount, Place};
 use crate::base::shown::ShownEvent;
 use crate::base::{
