@@ -24,7 +24,7 @@ fn StandingFault() -> impl IntoView {
     let is_shown = Memo::new(move |_| line.read().is_some());
     Effect::new(move || {
         if is_shown.get() {
-            crate::base::layout::mark_page("has-fault");
+            crate::base::layout::mark_page("has-strip");
         }
     });
 

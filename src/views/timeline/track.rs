@@ -1,8 +1,9 @@
 //! The track: a slider over the marks, and what you can do at an earlier moment.
 
-use crate::base::{dom, paint::use_painter};
+use crate::base::{dom, layout::mark_page, paint::use_painter};
 use crate::link::world_link::TimelineFacet;
 use crate::views::hooks::use_width;
+use crate::views::panel_frame::InPanel;
 use crate::views::story::TRACK;
 use leptos::{prelude::*, svg};
 use page::time::seconds_text;
@@ -11,6 +12,8 @@ use picture::timeline::{axis::Axis, words};
 use protocol::timeline::Timeline;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent};
 
+/// The id of the buttons for an earlier moment.
+const PAST: &str = "timeline-past";
 /// Within this many pixels, a mark attracts the pointer.
 const REACH: f64 = 9.0;
 
@@ -65,6 +68,7 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
         match report.with_untracked(|report| moved(report, cursor.get_untracked(), &event.key())) {
             Some(at) if !event.alt_key() => world.look_at(at),
             _ if event.key() == "Enter" => follow(),
+            _ if event.key() == " " && super::looks_back(world) => dom::focus(PAST),
             _ => return,
         }
         event.prevent_default();
@@ -93,6 +97,13 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
         cursor.get_untracked().into_iter().for_each(|at| world.continue_from(at));
         dom::focus(TRACK);
     };
+    let is_past = Memo::new(move |_| super::looks_back(world));
+    Effect::new(move || {
+        if is_past.get() {
+            mark_page("has-strip");
+        }
+    });
+
     view! {
         <div class="timeline-track">
             <div
@@ -119,27 +130,32 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
                 on:keydown=press_by_key
             ></svg>
         </div>
-        <div class="timeline-past" role="group" aria-label="Earlier moment" hidden=move || !super::looks_back(world)>
-            <p>{move || said.get()}</p>
-            <button
-                type="button"
-                class="button small"
-                hidden=move || command.get().is_none()
-                on:click=move |_| follow()
-            >
-                "Follow this command"
-            </button>
-            <button
-                type="button"
-                class="button small"
-                title="What came later is put aside, and you can bring it back"
-                on:click=resume
-            >
-                "Continue from here"
-            </button>
-            <button type="button" class="button small primary" on:click=move |_| back_to_now(world)>
-                "Back to now"
-            </button>
-        </div>
+        // There, it takes no room from the picture, which has to stay as it was at that moment.
+        <Show when=move || is_past.get()>
+            <InPanel>
+                <div class="timeline-past" role="group" aria-label="Earlier moment" id=PAST tabindex="-1">
+                    <p>{move || said.get()}</p>
+                    <button
+                        type="button"
+                        class="button small"
+                        hidden=move || command.get().is_none()
+                        on:click=move |_| follow()
+                    >
+                        "Follow this command"
+                    </button>
+                    <button
+                        type="button"
+                        class="button small"
+                        title="What came later is put aside, and you can bring it back"
+                        on:click=resume
+                    >
+                        "Continue from here"
+                    </button>
+                    <button type="button" class="button small primary" on:click=move |_| back_to_now(world)>
+                        "Back to now"
+                    </button>
+                </div>
+            </InPanel>
+        </Show>
     }
 }

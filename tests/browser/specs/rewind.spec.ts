@@ -13,7 +13,8 @@ test('the cluster goes back by keys alone, stands still, and takes another turn'
   await tabTo(page, 'Moment', 'Shift+Tab');
   await page.keyboard.press('ArrowLeft');
   await expect(track(page)).toHaveAttribute('aria-valuetext', /Before etcdctl put color blue/);
-  expect(await violations(page, '.timeline')).toEqual([]);
+  expect(await violations(page, '.timeline, .timeline-past')).toEqual([]);
+  await page.keyboard.press('Space');
   await tabTo(page, 'Continue from here');
   await page.keyboard.press('Enter');
   await expect(button(page, 'Next message')).toBeVisible();
