@@ -3,20 +3,22 @@
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{dom, escape::close_on_escape};
 use crate::link::world_link::PanelFacet;
+use crate::views::panel_frame::sight;
 use leptos::prelude::*;
 
 /// The button that closes the visible closeup. Escape does the same.
 #[component]
 pub fn WayBack() -> impl IntoView {
     let world = PanelFacet::from_context();
-    let opener = StoredValue::new_local(document().active_element());
+    let opener = StoredValue::new_local(document().active_element().filter(|it| it.tag_name() == "BUTTON"));
 
     let close = move || {
         let opener = opener.get_value();
         world.shown.send(ShownEvent::CloseupClosed);
         request_animation_frame(move || {
             dom::focus_first("#view-diagram [tabindex='0']");
-            opener.iter().for_each(dom::focus_element);
+            let selected = sight::button(world.shown.part.get_untracked().as_ref());
+            [selected, opener].iter().flatten().for_each(dom::focus_element);
         });
     };
     // In a presentation, the key ends that first.

@@ -71,7 +71,15 @@ pub fn Quiz(
     let verdict = link.select(move |quizzes| quizzes.verdict(index).clone());
     let repetition = link.select(move |quizzes| quizzes.repetition(index));
 
-    let check = move |_| link.send(Event::Check { quiz: index, chosen: chosen.get_untracked() });
+    let answer = NodeRef::<leptos::html::P>::new();
+    let check = move |_| {
+        link.send(Event::Check { quiz: index, chosen: chosen.get_untracked() });
+        request_animation_frame(move || {
+            if let Some(answer) = answer.try_get_untracked().flatten() {
+                dom::keep_in_sight(&answer);
+            }
+        });
+    };
     let judgment = move || {
         let (sentence, reasons) = match verdict.get() {
             Verdict::Unchecked => return None,
@@ -87,7 +95,7 @@ pub fn Quiz(
     view! {
         <Choices question chosen />
         <button type="button" class="button" on:click=check>"Check the answer"</button>
-        <p class="verdict" class:right=is_right class:wrong=is_wrong role="status">{judgment}</p>
+        <p class="verdict" class:right=is_right class:wrong=is_wrong role="status" node_ref=answer>{judgment}</p>
         {move || repetition.get().map(|when| view! { <p class="quiz-hint comes-back">{describe(when)}</p> })}
     }
 }

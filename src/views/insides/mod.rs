@@ -44,7 +44,7 @@ pub(crate) fn lazy_lesson_inside(target: Target) -> LazyView {
 #[component]
 fn LessonInside(target: Target) -> impl IntoView {
     let component = target.component;
-    let inside = Inside::of_figure(target, Pane::Cluster).for_lesson();
+    let inside = Inside::of_figure(target, Pane::Cluster).for_lesson(true.into());
 
     view! {
         <section class="lesson-inside" aria-label="Inside the component">

@@ -25,7 +25,7 @@ pub struct Inside {
     /// The name of the controller that you have chosen, which stays while others act.
     pub controller: Overridable<Option<String>>,
     /// The lesson whose picture it is.
-    lesson: Option<Memo<Lesson>>,
+    lesson: Signal<Option<Lesson>>,
     pub target: Signal<Option<Target>>,
     on_target: Callback<Target>,
 }
@@ -42,22 +42,22 @@ impl Inside {
         Self::new(own.into(), Callback::new(move |target| own.set(Some(target))), pane)
     }
 
-    /// Leaves out what the cluster and the lesson's preparation have done by themselves.
-    pub fn for_lesson(self) -> Self {
+    /// While `applies`, leaves out what the cluster and the lesson's preparation have done by themselves.
+    pub fn for_lesson(self, applies: Signal<bool>) -> Self {
         let world = InsidesFacet::from_context();
         let lesson = Memo::new(move |_| {
             // A new world begins with a new phase.
             world.phase.track();
-            Lesson { subject: world.shown.subject.get(), began_at: world.began_at() }
+            applies.get().then(|| Lesson { subject: world.shown.subject.get(), began_at: world.began_at() })
         });
-        self.allows_example.set(false);
-        Self { lesson: Some(lesson), ..self }
+        Effect::new(move || self.allows_example.set(!applies.get()));
+        Self { lesson: lesson.into(), ..self }
     }
 
-    /// The same, if you are at a step.
+    /// The same, while you are at a step.
     pub fn for_any_step(self) -> Self {
-        let narrator = InsidesFacet::from_context().shown.narrator.get_untracked();
-        if narrator == Some(Narrator::Step) { self.for_lesson() } else { self }
+        let narrator = InsidesFacet::from_context().shown.narrator;
+        self.for_lesson(Memo::new(move |_| narrator.get() == Some(Narrator::Step)).into())
     }
 
     /// The world reports on `target` while `pane` is visible.
@@ -93,7 +93,7 @@ impl Inside {
         let selection = Overridable::until(move || latest.get());
         let controller = Overridable::until(move || target.get());
 
-        Self { report, shown, allows_example, selection, controller, lesson: None, target, on_target }
+        Self { report, shown, allows_example, selection, controller, lesson: Signal::stored(None), target, on_target }
     }
 
     /// An example is a moment of the past, at which most controllers had nothing to do.
@@ -105,7 +105,7 @@ impl Inside {
     /// What there is to see at a stage of the decision.
     pub fn slide(self, stage: usize) -> Slide {
         let selection = self.controller.get().or_else(|| self.selection.get());
-        let lesson = self.lesson.filter(|_| !self.allows_example.get()).map(|lesson| lesson.get());
+        let lesson = self.lesson.get().filter(|_| !self.allows_example.get());
         let choice = Choice {
             selection: selection.as_deref(),
             allows_example: self.allows_example.get(),

@@ -1,6 +1,6 @@
 //! What every panel has: a title, a text that scrolls, buttons that stay in place, and the ways to close it.
 
-mod sight;
+pub mod sight;
 
 use crate::base::island::{Mount, Place};
 use crate::base::shown::ShownEvent;

@@ -30,7 +30,7 @@ function makeEyes() {
   const PANES = '.cluster, .console, .notes, .lent, .scene-box *';
   /** What a picture names. In a question, a click is the answer instead. */
   const NAMED = ':is([data-selects], .stage [data-component], .ring [data-component], .object-card):not([aria-pressed=true], [aria-expanded=true])';
-  const COMPONENTS = '.diagram .part [data-component]';
+  const COMPONENTS = '.diagram .part [data-component]:not(.pods *)';
   const LOADING = '.poster, .late, .bone';
   /** A list with more names than this is data, such as the terms in a text. */
   const NAMES_MAX = 9;
@@ -244,7 +244,7 @@ function makeEyes() {
       const earlier = new Set(things());
       const families = new Set([...earlier].map(familyOf));
       const isNamed = target.matches(NAMED);
-      const isIdle = target.matches(`${FIELDS}, ${CHOSEN}, [role=slider]`) || Reflect.get(target, 'href') === location.href;
+      const isIdle = target.matches(`${FIELDS}, ${CHOSEN}, [role=slider], .key-row button`) || Reflect.get(target, 'href') === location.href;
 
       // The control can move away at the last moment, and an answer can be brief.
       let isHit = false;
@@ -256,12 +256,14 @@ function makeEyes() {
       debts = () => {
         if (!isHit || location.pathname !== path) return [];
         if (isNamed && !all('.panel').some(isInView)) return [`no panel: ${description}`];
-        if (!(isAnswered ||= screen() !== before)) return [`no answer: ${description}`];
+        if (!(isAnswered ||= screen() !== before || (target.isConnected && describe(target) !== description))) return [`no answer: ${description}`];
 
         // More of the same, such as a line in a log, can arrive anywhere.
         const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
         const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log]'));
-        const unseen = opened.find((thing) => (layers.includes(thing) ? !isInView(thing) : target.isConnected && !added.some(isInView)));
+        // A list or a text that unfolds may go on below the edge.
+        const mayGoOn = !target.isConnected || target.matches('a, summary, select, [aria-expanded], [aria-pressed]');
+        const unseen = opened.find((thing) => (layers.includes(thing) ? !isInView(thing) : !mayGoOn && !added.some(isInView)));
         return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
       };
     },

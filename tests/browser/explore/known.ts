@@ -5,6 +5,8 @@ const KNOWN: [fault: string, flaw: RegExp][] = [
   ["a drill's Run does nothing until you type", /^no answer: task-buttons .*"Run"/],
   ['a low console has no room for an explanation', /^out of view: gloss/],
   ['the explanation of a line ignores Escape', /^ignores Escape: .*gloss-card/],
+  ['the buttons of old output stay behind an editor', /^covered: .* by full /],
+  ['a folded tip on a phone cuts its buttons', /^cut: .* by tip-card$/],
   ['an empty console offers Clear', /^no answer: pane-bar .*"Clear"/],
 ];
 

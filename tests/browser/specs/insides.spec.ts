@@ -32,10 +32,10 @@ async function turnTo({ page, inside }: Site, name: string) {
 const caption = (page: Page) => page.locator('.insides .player-caption');
 
 for (const [path, subject] of [['./', /web/], ['notes/taking-it-apart', /dns/]] as const) {
-  test(`each inside at ${path} begins with an example, and has its definition and its note in the panel`, async ({ site, page }) => {
+  test(`each inside at ${path} has an example, and its definition and its note in the panel`, async ({ site, page }) => {
     await page.setViewportSize({ width: 1366, height: 650 });
     await site.open(`${path}?inside=apiserver`);
-    await expect(site.inside.locator('.in-example')).toBeVisible(SLOW);
+    await expect(site.inside.locator('.in-toggle')).toBeVisible(SLOW);
 
     for (const size of [{ width: 1366, height: 650 }, { width: 390, height: 664 }]) {
       await page.setViewportSize(size);
@@ -48,6 +48,8 @@ for (const [path, subject] of [['./', /web/], ['notes/taking-it-apart', /dns/]] 
         await expect(site.panel.locator('.about p', { hasText: definition }), name).toBeInViewport({ ratio: 0.99 });
         await expect(site.panel, name).toContainText('Without it,');
 
+        // Beside a step, an inside waits for your object instead.
+        if (path !== './') await button(page, 'Show an example').click();
         await expect(site.inside.locator('.in-example'), name).toContainText(subject, SLOW);
         await expect(site.inside.locator('.in-slide'), name).not.toContainText(/minions|watch daemonsets|9153|2000001000/);
       }

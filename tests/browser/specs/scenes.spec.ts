@@ -131,12 +131,12 @@ test('you can go back to the failure of a scene, which is legible at three sizes
   await scene.getByRole('button', { name: 'Scale to 3 pods' }).click();
   await expect(bar(page)).toHaveAttribute('data-state', 'wrong', SLOW);
   await moment.press('Home');
-  await expect(drawing).toHaveAccessibleName(/not created yet/);
+  await expect(drawing.getByRole('img')).toHaveAccessibleName(/not created yet/);
   await moment.press('End');
-  await expect(drawing).toHaveAccessibleName(/requests failed until.*got requests before it listened.*failed request/);
+  await expect(drawing.getByRole('img')).toHaveAccessibleName(/requests failed until.*got requests before it listened.*failed request/);
 
   await button(page, 'Show the failure').click();
-  await expect(drawing).toHaveAccessibleName(/counts as ready, but does not listen/);
+  await expect(drawing.getByRole('img')).toHaveAccessibleName(/counts as ready, but does not listen/);
   await expect(bar(page)).toContainText(/The picture shows the cluster \d+ seconds ago/);
   expect(await violations(page)).toEqual([]);
 
@@ -144,7 +144,7 @@ test('you can go back to the failure of a scene, which is legible at three sizes
     await page.setViewportSize({ width, height });
     await expect(async () => {
       await scene.evaluate((figure) => figure.scrollIntoView());
-      await expect(drawing.first()).toHaveAccessibleName(/does not listen/, { timeout: 1_000 });
+      await expect(drawing.first().getByRole('img')).toHaveAccessibleName(/does not listen/, { timeout: 1_000 });
       expect(await drawing.first().evaluate(figureFlaws)).toEqual([]);
       await expect(drawing.first().locator('text:not(.mechanism *)', { hasText: /…$/ })).toHaveCount(0);
     }).toPass(SLOW);
