@@ -409,7 +409,9 @@ impl Layout {
         } else if !untrack(move || self.shows(pane)) {
             self.notes_fill.set(false);
             if !untrack(move || self.shows(pane)) {
-                self.purpose.set(Purpose::Read);
+                // The picture on its own has no text to go back to, so the console comes beside it.
+                let is_alone = !self.router.embedded && self.router.route.get_untracked() == Route::Cluster;
+                self.purpose.set(if is_alone && pane == Pane::Console { Purpose::Teach } else { Purpose::Read });
             }
         }
     }

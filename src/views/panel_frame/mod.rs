@@ -86,6 +86,13 @@ pub fn PanelFrame(
         }
     });
 
+    // What a button changes begins at the top of the text.
+    let to_top = move |_| {
+        if let Some(body) = body.try_get_untracked().flatten() {
+            body.set_scroll_top(0);
+        }
+    };
+
     view! {
         <section class=format!("panel {}", family.class()) aria-label=format!("{title} details") node_ref=root>
             <div class="panel-head">
@@ -100,7 +107,7 @@ pub fn PanelFrame(
             <div class="panel-body" tabindex="0" role="group" aria-label="What it is and does" node_ref=body>
                 {children()}
             </div>
-            <div class="panel-buttons">{buttons.run()}</div>
+            <div class="panel-buttons" on:click=to_top>{buttons.run()}</div>
         </section>
     }
 }

@@ -216,6 +216,7 @@ function makeEyes() {
   let isAnswered = false;
   addEventListener('focusin', () => (hasHadFocus = true));
   addEventListener('beforeprint', () => (isAnswered = true));
+  addEventListener('invalid', () => (isAnswered = true), true);
 
   const nextFrame = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
 

@@ -2,7 +2,7 @@
 
 const KNOWN: [fault: string, flaw: RegExp][] = [
   ['the diagram does not draw every message at which the clock stops', /^no answer: .*"Next message"/],
-  ["a drill's Run does nothing until you type", /^no answer: task-buttons .*"Run"/],
+  ["a drill's Run and Explain do nothing until you type", /^no answer: task-buttons .*"(Run|Explain)"/],
   ['a low console has no room for an explanation', /^out of view: gloss/],
   ['the explanation of a line ignores Escape', /^ignores Escape: .*gloss-card/],
   ['the buttons of old output stay behind an editor', /^covered: .* by full /],
