@@ -315,3 +315,11 @@ fn the_diagram_looks_like_its_references() {
     sight.is_step = true;
     crate::reference::check("diagram-step", &Planner::new(ground(FRONT)).plan(&sight).draw(&sight));
 }
+
+#[test]
+fn a_picture_without_a_strip_has_no_cards() {
+    let cluster = Cluster::first();
+    let picture = Picture { strip: None, ..cluster.plan(FRONT).picture };
+    let band = Band::seated(&Choice::of(&cluster.sight(), false), &picture, None, &mut Seating::default());
+    assert!(band.cards.is_empty());
+}

@@ -108,7 +108,9 @@ fn seats_of(choice: &Choice, picture: &Picture, strip: Rect, seating: &mut Seati
 impl Band {
     /// Places the cards in the strip of a picture. A `notice` takes the end of its last row.
     pub fn seated(choice: &Choice, picture: &Picture, notice: Option<Notice>, seating: &mut Seating) -> Self {
-        let (strip, target) = (picture.strip.unwrap_or_default(), picture.target);
+        let target = picture.target;
+        // The essay's cluster has no room for cards at first.
+        let Some(strip) = picture.strip else { return Self { target, ..Self::default() } };
         let seats = seats_of(choice, picture, strip, seating);
         let last_row = Rect { y: strip.bottom() - PITCH + BETWEEN, w: strip.w - TOOLS.0, h: target, ..strip };
         let mut taken: Vec<Rect> = seats.iter().flatten().copied().collect();
