@@ -50,7 +50,7 @@ const SCENES = {
     about: 'the front page with its traffic',
     goal: 15,
     path: '',
-    prepare: (page) => expect(page.getByRole('img', { name: /^Visitors of .*errors/ })).toBeVisible(),
+    prepare: (page) => expect(page.getByRole('img', { name: /^Visitors of .*all OK/ })).toBeVisible(),
     act: (page) => page.waitForTimeout(STEADY),
   },
   pods: {
