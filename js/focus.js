@@ -29,7 +29,9 @@ export const keepFocus = () => {
     const isDropped = document.activeElement === document.body || document.activeElement === last;
     if (isUsable || !isDropped || !document.hasFocus()) return;
 
-    const holder = [...ancestors, document.querySelector('main')].find(canHoldFocus);
+    // A card or a player takes the focus itself, and has keys that need it.
+    const holders = [...ancestors, document.querySelector('main')].filter(canHoldFocus);
+    const holder = holders.find((it) => it.matches('section[tabindex]')) ?? holders[0];
     if (holder) parkFocus(holder);
   };
   // The views get a frame to do better.
