@@ -1,13 +1,14 @@
 //! How far a request has come. It is only a record, and decides nothing.
 
 use json::Value;
-use kube_api::{Reason, Status};
+use kube_api::{Reason, Status, Words};
 use kube_runtime::decisions::field_changes;
 use protocol::decisions::{ApiStage, FieldChange, Grant};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Progress {
     pub(crate) stage: ApiStage,
+    pub(crate) kind: Words,
     pub(crate) grant: Option<Grant>,
     pub(crate) mutations: Option<Vec<FieldChange>>,
     /// The revision at which etcd has stored it.
@@ -17,7 +18,7 @@ pub(crate) struct Progress {
 impl Default for Progress {
     /// A request that has not been processed yet waits for etcd's current revision.
     fn default() -> Self {
-        Self { stage: ApiStage::Storage, grant: None, mutations: None, revision: None }
+        Self { stage: ApiStage::Storage, kind: Words::default(), grant: None, mutations: None, revision: None }
     }
 }
 

@@ -10,6 +10,7 @@ use sim::Micros;
 
 pub(super) static ACCOUNTS: Controller = Controller {
     account: "service-account-controller",
+    kind: "Namespace",
     workers: 1,
     seeds: &[],
     enqueue: |view, change, enqueued| enqueue(view, change, &kinds::SERVICE_ACCOUNTS, "default", enqueued),
@@ -18,6 +19,7 @@ pub(super) static ACCOUNTS: Controller = Controller {
 
 pub(super) static ROOT_CA: Controller = Controller {
     account: "root-ca-cert-publisher",
+    kind: "Namespace",
     workers: 1,
     seeds: &[],
     enqueue: |view, change, enqueued| enqueue(view, change, &kinds::CONFIG_MAPS, BUNDLE, enqueued),

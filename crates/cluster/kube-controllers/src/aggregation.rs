@@ -7,8 +7,14 @@ use kube_runtime::client::{Change, key, kinds, selects};
 use kube_types::{LabelSelector, List, PolicyRule, Typed};
 use sim::Micros;
 
-pub(super) static CONTROLLER: Controller =
-    Controller { account: "clusterrole-aggregation-controller", workers: 5, seeds: &[], enqueue, sync };
+pub(super) static CONTROLLER: Controller = Controller {
+    account: "clusterrole-aggregation-controller",
+    kind: "ClusterRole",
+    workers: 5,
+    seeds: &[],
+    enqueue,
+    sync,
+};
 
 fn selectors(role: &Object) -> List<'_, LabelSelector<'_>> {
     role.as_cluster_role().aggregation_rule().cluster_role_selectors()

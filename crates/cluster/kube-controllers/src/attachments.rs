@@ -11,7 +11,8 @@ use kube_types::Typed;
 use sha2::{Digest, Sha256};
 use sim::Micros;
 
-pub(super) static CONTROLLER: Controller = Controller { account: VOICE, workers: 1, seeds: &[], enqueue, sync };
+pub(super) static CONTROLLER: Controller =
+    Controller { account: VOICE, kind: "PersistentVolume", workers: 1, seeds: &[], enqueue, sync };
 
 const VOICE: &str = "attachdetach-controller";
 /// How long it waits for a driver before it reports a failure, in seconds (`csiTimeout`).

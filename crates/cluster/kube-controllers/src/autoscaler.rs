@@ -17,7 +17,8 @@ use sim::Micros;
 
 const VOICE: &str = "horizontal-pod-autoscaler";
 
-pub(super) static CONTROLLER: Controller = Controller { account: VOICE, workers: 5, seeds: &[], enqueue, sync };
+pub(super) static CONTROLLER: Controller =
+    Controller { account: VOICE, kind: "HorizontalPodAutoscaler", workers: 5, seeds: &[], enqueue, sync };
 
 /// Kinds with the subresource `scale`.
 const TARGETS: [Kind; 4] =

@@ -12,6 +12,7 @@ use sim::Micros;
 
 pub(super) static CLEANER: Controller = Controller {
     account: "token-cleaner",
+    kind: "Secret",
     workers: 1,
     seeds: &[],
     enqueue: |view, change, enqueued| {
@@ -24,6 +25,7 @@ pub(super) static CLEANER: Controller = Controller {
 
 pub(super) static SIGNER: Controller = Controller {
     account: "bootstrap-signer",
+    kind: "ConfigMap",
     workers: 1,
     seeds: &[],
     enqueue: |view, change, enqueued| {

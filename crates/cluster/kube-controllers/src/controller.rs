@@ -1,11 +1,11 @@
 //! The interface of controllers.
 
 use crate::options::{Monitoring, Ranges};
-use kube_api::{Object, Request, Status};
+use kube_api::{Object, Request, Status, Words};
 use kube_runtime::Clock;
-use kube_runtime::client::{Change, Client, EventSpec, Key, join};
+use kube_runtime::client::{Change, Client, EventSpec, Key, Kind, join};
 use kube_types::OwnerReference;
-use protocol::decisions::Comparison;
+use protocol::decisions::{Comparison, ObjectName};
 use sim::{Micros, Time};
 use std::collections::BTreeMap;
 
@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 pub(super) struct Controller {
     /// The name of its ServiceAccount in `kube-system`.
     pub(super) account: &'static str,
+    /// The kind of the objects that its keys name, unless a plan has a [`Plan::subject`].
+    pub(super) kind: &'static str,
     /// The number of keys that it processes concurrently.
     pub(super) workers: usize,
     /// Initial keys, for periodic work.
@@ -80,6 +82,8 @@ pub(super) struct Plan {
     pub(super) comparison: Option<Comparison>,
     /// What it has gone by besides those numbers, which is also only shown.
     pub(super) reason: Option<String>,
+    /// The kind and the name to show, for a controller that works on several kinds.
+    pub(super) subject: Option<(Words, ObjectName)>,
 }
 
 /// The number of objects that a worker processes in a millisecond.
@@ -130,6 +134,10 @@ fn is_gone(status: &Status) -> bool {
 }
 
 impl Plan {
+    pub(super) fn about(&mut self, kind: &Kind, object: &Object) {
+        self.subject = Some((kind.kind.clone(), ObjectName::new(object.namespace(), object.name())));
+    }
+
     /// Records the desired and the current number of what the controller manages.
     pub(super) fn compared(&mut self, desired: usize, current: usize) {
         self.comparison = Some(Comparison { desired, current });

@@ -10,7 +10,7 @@ use kube_types::{CronJobStatus, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "cronjob-controller", workers: 5, seeds: &[], enqueue, sync };
+    Controller { account: "cronjob-controller", kind: "CronJob", workers: 5, seeds: &[], enqueue, sync };
 
 const VOICE: &str = "cronjob-controller";
 /// More missed start times than this cause a warning.

@@ -11,7 +11,7 @@ use sim::Micros;
 use sorted::SortedMap;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "daemon-set-controller", workers: 2, seeds: &[], enqueue, sync };
+    Controller { account: "daemon-set-controller", kind: "DaemonSet", workers: 2, seeds: &[], enqueue, sync };
 
 const VOICE: &str = "daemonset-controller";
 

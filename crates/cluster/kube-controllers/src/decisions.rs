@@ -17,6 +17,8 @@ const AFTERMATH: Micros = Micros::secs(35);
 pub(super) struct Passes {
     /// Oldest first, each with the time at which its [`Reconciliation::latest`] has changed.
     latest: VecDeque<(Reconciliation, Time)>,
+    /// The key of the last of them.
+    key: String,
     /// A pass in which it has made up for something that was missing.
     example: Exemplar<Reconciliation>,
 }
@@ -48,7 +50,7 @@ impl Passes {
         Some(Reconciliation { latest, ..pass.clone() })
     }
 
-    pub(super) fn record(&mut self, now: Time, key: &str, plan: &Plan) {
+    pub(super) fn record(&mut self, now: Time, kind: &'static str, key: &str, plan: &Plan) {
         let actions = actions(plan);
         let has_acted = self.latest.back().is_some_and(|(pass, _)| !pass.actions.is_empty());
         let has_compared = self.latest.back().is_some_and(|(pass, _)| pass.comparison.is_some());
@@ -68,9 +70,11 @@ impl Passes {
         }
 
         let (namespace, name) = split(key);
+        let (kind, object) = plan.subject.clone().unwrap_or_else(|| (kind.into(), ObjectName::new(namespace, name)));
         let pass = Reconciliation {
             at: now.as_micros(),
-            object: ObjectName::new(namespace, name),
+            kind,
+            object,
             comparison: plan.comparison,
             latest: plan.comparison,
             reason: plan.reason.clone(),
@@ -81,6 +85,7 @@ impl Passes {
         let makes_up = !pass.actions.is_empty() && pass.comparison.is_some_and(|found| found.current < found.desired);
         self.example.offer(Familiarity::of(&pass.object).filter(|_| makes_up), || Some(pass.clone()));
         remember(&mut self.latest, PASSES_MAX, (pass, now));
+        key.clone_into(&mut self.key);
     }
 
     /// Whether its last pass has recently closed a gap in the same object, which says more than the tidying after it.
@@ -99,7 +104,7 @@ impl Passes {
     }
 
     fn about(&mut self, key: &str) -> Option<&mut (Reconciliation, Time)> {
-        self.latest.back_mut().filter(|(pass, _)| split(key) == (&pass.object.namespace, &pass.object.name))
+        self.latest.back_mut().filter(|_| self.key == key)
     }
 }
 

@@ -11,7 +11,7 @@ use sim::Micros;
 use sorted::SortedSet;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "disruption-controller", workers: 1, seeds: &[], enqueue, sync };
+    Controller { account: "disruption-controller", kind: "PodDisruptionBudget", workers: 1, seeds: &[], enqueue, sync };
 
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let Some(object) = change.object() else { return };

@@ -10,6 +10,7 @@ use sorted::SortedMap;
 
 pub(super) static CONTROLLER: Controller = Controller {
     account: "endpointslice-controller",
+    kind: "Service",
     workers: 5,
     seeds: &[],
     enqueue: |view, change, enqueued| services::enqueue(view, change, &kinds::ENDPOINT_SLICES, enqueued),

@@ -9,8 +9,14 @@ use kube_runtime::client::{Change, key as key_of, kinds, split};
 use kube_types::{EndpointAddress, EndpointSubset, Typed, non_empty};
 use sim::Micros;
 
-pub(super) static CONTROLLER: Controller =
-    Controller { account: "endpointslicemirroring-controller", workers: 5, seeds: &[], enqueue, sync };
+pub(super) static CONTROLLER: Controller = Controller {
+    account: "endpointslicemirroring-controller",
+    kind: "Endpoints",
+    workers: 5,
+    seeds: &[],
+    enqueue,
+    sync,
+};
 
 const SERVICE: &str = "kubernetes.io/service-name";
 const MANAGED_BY: &str = "endpointslice.kubernetes.io/managed-by";

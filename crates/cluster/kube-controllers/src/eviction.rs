@@ -10,7 +10,7 @@ use kube_types::{Taint, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "node-controller", workers: 8, seeds: &[], enqueue, sync };
+    Controller { account: "node-controller", kind: "Pod", workers: 8, seeds: &[], enqueue, sync };
 
 const VOICE: &str = "taint-eviction-controller";
 

@@ -9,7 +9,7 @@ use kube_types::{OwnerReference, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "generic-garbage-collector", workers: 20, seeds: &[], enqueue, sync };
+    Controller { account: "generic-garbage-collector", kind: "", workers: 20, seeds: &[], enqueue, sync };
 
 const FOREGROUND: &str = "foregroundDeletion";
 const ORPHAN: &str = "orphan";
@@ -83,6 +83,7 @@ fn sync(view: &mut View, item: &str) -> Plan {
     let mut plan = Plan::default();
     let view = &*view;
     let Some((kind, object)) = find(view, item) else { return plan };
+    plan.about(kind, object);
     if object.is_terminating() {
         if has_finalizer(object, ORPHAN) {
             orphan_dependents(view, kind, object, &mut plan);

@@ -12,7 +12,7 @@ use sim::Micros;
 use sorted::SortedSet;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "job-controller", workers: 5, seeds: &[], enqueue, sync };
+    Controller { account: "job-controller", kind: "Job", workers: 5, seeds: &[], enqueue, sync };
 
 const VOICE: &str = "job-controller";
 pub(super) const FINALIZER: &str = "batch.kubernetes.io/job-tracking";

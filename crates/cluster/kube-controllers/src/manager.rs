@@ -413,7 +413,7 @@ impl ControllerManager {
                 let (memory, ranges, monitoring) = (&mut state.memory, self.ranges, self.monitoring);
                 let mut view = View { client: &self.client, now, memory, error, trust, ranges, monitoring };
                 let plan = (controller.sync)(&mut view, &key);
-                self.passes[index].record(now, &key, &plan);
+                self.passes[index].record(now, controller.kind, &key, &plan);
                 let Plan { steps, requeue_after, events, failed, takes, .. } = plan;
                 state.items.insert(
                     key.clone(),

@@ -10,7 +10,7 @@ use sim::Micros;
 use std::collections::BTreeMap;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "namespace-controller", workers: 10, seeds: &[], enqueue, sync };
+    Controller { account: "namespace-controller", kind: "Namespace", workers: 10, seeds: &[], enqueue, sync };
 
 /// The delay before the first attempt, in which other API servers learn about the deletion, and the interval while pods
 /// are terminating.

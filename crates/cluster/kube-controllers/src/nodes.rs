@@ -12,6 +12,7 @@ use sorted::SortedSet;
 
 pub(super) static IPAM: Controller = Controller {
     account: "node-controller",
+    kind: "Node",
     workers: 1,
     seeds: &[],
     enqueue: |view, change, enqueued| {
@@ -22,7 +23,7 @@ pub(super) static IPAM: Controller = Controller {
 };
 
 pub(super) static LIFECYCLE: Controller =
-    Controller { account: "node-controller", workers: 1, seeds: &[MONITOR], enqueue, sync };
+    Controller { account: "node-controller", kind: "Node", workers: 1, seeds: &[MONITOR], enqueue, sync };
 
 const VOICE: &str = "node-controller";
 /// The key for monitoring all nodes.

@@ -10,7 +10,7 @@ use kube_types::Typed;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "pod-garbage-collector", workers: 1, seeds: &[""], enqueue: |_, _, _| {}, sync };
+    Controller { account: "pod-garbage-collector", kind: "Pod", workers: 1, seeds: &[""], enqueue: |_, _, _| {}, sync };
 
 /// The interval between checks.
 const PERIOD: Micros = Micros::secs(20);

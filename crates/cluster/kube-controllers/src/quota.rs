@@ -10,7 +10,7 @@ use kube_types::{ResourceQuotaSpec, ResourceQuotaStatus, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "resourcequota-controller", workers: 5, seeds: &[], enqueue, sync };
+    Controller { account: "resourcequota-controller", kind: "ResourceQuota", workers: 5, seeds: &[], enqueue, sync };
 
 /// The fields of a quota that matter.
 fn relevant_fields(quota: &Object) -> (ResourceQuotaSpec<'_>, ResourceQuotaStatus<'_>) {

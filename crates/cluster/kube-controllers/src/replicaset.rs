@@ -15,6 +15,7 @@ const BURST: usize = 500;
 
 pub(super) static CONTROLLER: Controller = Controller {
     account: "replicaset-controller",
+    kind: "ReplicaSet",
     workers: 5,
     seeds: &[],
     enqueue: |view, change, enqueued| enqueue(view, change, &kinds::REPLICA_SETS, enqueued),
@@ -23,6 +24,7 @@ pub(super) static CONTROLLER: Controller = Controller {
 
 pub(super) static REPLICATION: Controller = Controller {
     account: "replication-controller",
+    kind: "ReplicationController",
     workers: 5,
     seeds: &[],
     enqueue: |view, change, enqueued| enqueue(view, change, &kinds::REPLICATION_CONTROLLERS, enqueued),

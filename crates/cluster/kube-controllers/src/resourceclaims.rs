@@ -12,6 +12,7 @@ use sim::Micros;
 
 pub(super) static CONTROLLER: Controller = Controller {
     account: "resource-claim-controller",
+    kind: "Pod",
     workers: 5,
     seeds: &[],
     enqueue,
@@ -89,6 +90,7 @@ fn sync_pod(view: &View, place: &str) -> Plan {
 fn sync_claim(view: &View, place: &str) -> Plan {
     let mut plan = Plan::default();
     let Some(claim) = view.client.cache(&kinds::RESOURCE_CLAIMS).by_key(place) else { return plan };
+    plan.about(&kinds::RESOURCE_CLAIMS, claim);
     let pod_of = |name: &str, uid: &str| {
         view.client.cache(&kinds::PODS).get(claim.namespace(), name).filter(|pod| pod.uid() == uid)
     };

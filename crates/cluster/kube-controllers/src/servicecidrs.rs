@@ -11,7 +11,7 @@ use sim::Micros;
 use std::net::Ipv4Addr;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "service-cidrs-controller", workers: 5, seeds: &[], enqueue, sync };
+    Controller { account: "service-cidrs-controller", kind: "ServiceCIDR", workers: 5, seeds: &[], enqueue, sync };
 
 const FINALIZER: &str = "networking.k8s.io/service-cidr-finalizer";
 

@@ -12,6 +12,7 @@ use sim::Micros;
 
 pub(super) static CONTROLLER: Controller = Controller {
     account: "certificate-controller",
+    kind: "CertificateSigningRequest",
     workers: 1,
     seeds: &[],
     enqueue: |view, change, enqueued| {

@@ -9,7 +9,7 @@ use kube_types::{OwnerReference, Typed, Volume, non_empty};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "statefulset-controller", workers: 5, seeds: &[], enqueue, sync };
+    Controller { account: "statefulset-controller", kind: "StatefulSet", workers: 5, seeds: &[], enqueue, sync };
 
 const VOICE: &str = "statefulset-controller";
 /// The maximum number of pods that are created at once (`MaxBatchSize`). Their creation causes the next round.

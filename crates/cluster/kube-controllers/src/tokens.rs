@@ -11,7 +11,8 @@ use kube_types::Typed;
 use sha2::{Digest, Sha256};
 use sim::Micros;
 
-pub(super) static CONTROLLER: Controller = Controller { account: "", workers: 5, seeds: &[], enqueue, sync };
+pub(super) static CONTROLLER: Controller =
+    Controller { account: "", kind: "Secret", workers: 5, seeds: &[], enqueue, sync };
 
 const KIND: &str = "kubernetes.io/service-account-token";
 const NAME: &str = "kubernetes.io/service-account.name";

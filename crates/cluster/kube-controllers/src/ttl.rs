@@ -8,6 +8,7 @@ use sim::Micros;
 
 pub(super) static CONTROLLER: Controller = Controller {
     account: "ttl-after-finished-controller",
+    kind: "Job",
     workers: 5,
     seeds: &[],
     enqueue: |view, change, enqueued| {

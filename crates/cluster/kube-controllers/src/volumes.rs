@@ -12,11 +12,18 @@ use kube_runtime::client::{Change, EventSpec, Key, key, kinds, split, units};
 use kube_types::Typed;
 use sim::Micros;
 
-pub(super) static BINDER: Controller =
-    Controller { account: "persistent-volume-binder", workers: 1, seeds: &[], enqueue, sync };
+pub(super) static BINDER: Controller = Controller {
+    account: "persistent-volume-binder",
+    kind: "PersistentVolumeClaim",
+    workers: 1,
+    seeds: &[],
+    enqueue,
+    sync,
+};
 
 pub(super) static CLAIM_PROTECTION: Controller = Controller {
     account: "pvc-protection-controller",
+    kind: "PersistentVolumeClaim",
     workers: 1,
     seeds: &[],
     enqueue: |view, change, enqueued| protect(view, change, enqueued, true),
@@ -25,6 +32,7 @@ pub(super) static CLAIM_PROTECTION: Controller = Controller {
 
 pub(super) static VOLUME_PROTECTION: Controller = Controller {
     account: "pv-protection-controller",
+    kind: "PersistentVolume",
     workers: 1,
     seeds: &[],
     enqueue: |view, change, enqueued| protect(view, change, enqueued, false),
@@ -34,6 +42,7 @@ pub(super) static VOLUME_PROTECTION: Controller = Controller {
 /// Creates the claims of generic ephemeral volumes, which their pod owns (`ephemeral`).
 pub(super) static EPHEMERAL: Controller = Controller {
     account: "ephemeral-volume-controller",
+    kind: "Pod",
     workers: 10,
     seeds: &[],
     enqueue: |view, change, enqueued| {
@@ -295,6 +304,7 @@ fn with_binding(claim: &Object, volume: &Object) -> Object {
 fn sync_volume(view: &mut View, name: &str) -> Plan {
     let mut plan = Plan::default();
     let Some(volume) = view.client.cache(&kinds::VOLUMES).get("", name) else { return plan };
+    plan.about(&kinds::VOLUMES, volume);
     let claimed = volume.as_persistent_volume().spec().claim_ref().if_set();
     let phase = match claimed {
         None => "Available",

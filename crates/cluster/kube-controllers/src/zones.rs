@@ -12,7 +12,7 @@ use sim::Micros;
 use std::collections::BTreeMap;
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "node-controller", workers: 1, seeds: &[ALL], enqueue, sync };
+    Controller { account: "node-controller", kind: "Node", workers: 1, seeds: &[ALL], enqueue, sync };
 
 /// The key for all nodes, because the state of a zone follows from all of its nodes.
 const ALL: &str = "";

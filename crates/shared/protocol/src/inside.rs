@@ -23,13 +23,15 @@ pub enum Subscription {
     Etcd(KeysQuery),
     /// For the store beside the diagram.
     ObjectsAndKeys(ObjectsQuery, KeysQuery),
+    /// For the panel of an object beside the members.
+    ObjectsAndEtcd(ObjectsQuery, KeysQuery),
 }
 
 impl Subscription {
     /// What it asks about the objects.
     pub fn objects(&self) -> Option<&ObjectsQuery> {
         match self {
-            Self::Objects(query) | Self::ObjectsAndKeys(query, _) => Some(query),
+            Self::Objects(query) | Self::ObjectsAndKeys(query, _) | Self::ObjectsAndEtcd(query, _) => Some(query),
             _ => None,
         }
     }
@@ -37,7 +39,9 @@ impl Subscription {
     /// What it asks about the store.
     pub fn keys(&self) -> Option<&KeysQuery> {
         match self {
-            Self::Keys(query) | Self::Etcd(query) | Self::ObjectsAndKeys(_, query) => Some(query),
+            Self::Keys(query) | Self::Etcd(query) | Self::ObjectsAndKeys(_, query) | Self::ObjectsAndEtcd(_, query) => {
+                Some(query)
+            }
             _ => None,
         }
     }

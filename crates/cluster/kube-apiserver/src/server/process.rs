@@ -159,6 +159,7 @@ impl Server {
         let result = authz::authorize(&self.cache, request, resource);
         let Some(task) = self.tasks.get_mut(&number) else { return result };
         task.progress.stage = ApiStage::Authorization;
+        task.progress.kind.clone_from(&resource.kind);
         result?;
 
         let is_forwarded = task::is_log(request)

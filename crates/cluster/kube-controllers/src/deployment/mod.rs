@@ -18,7 +18,7 @@ use sim::Micros;
 const VOICE: &str = "deployment-controller";
 
 pub(super) static CONTROLLER: Controller =
-    Controller { account: "deployment-controller", workers: 5, seeds: &[], enqueue, sync };
+    Controller { account: "deployment-controller", kind: "Deployment", workers: 5, seeds: &[], enqueue, sync };
 
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let Some(object) = change.object() else { return };

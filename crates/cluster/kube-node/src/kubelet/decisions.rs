@@ -67,6 +67,8 @@ impl Kubelet {
 
         PodProgress {
             pod: ObjectName::new(worker.pod.namespace(), worker.pod.name()),
+            // A sandbox outlives a restart of the kubelet.
+            since: sandbox.map_or(worker.started, |sandbox| sandbox.made.min(worker.started)).as_micros(),
             is_static: worker.is_static,
             step,
             retry_at: worker.retry_at.filter(|_| obstacle.is_some() && step < PodStep::Ready).map(Time::as_micros),
@@ -87,6 +89,7 @@ impl Kubelet {
         };
         let describe_sandbox = |sandbox: &Sandbox| SandboxState {
             pod: ObjectName::new(&sandbox.pod.0, &sandbox.pod.1),
+            since: sandbox.made.as_micros(),
             address: (!sandbox.ip.is_empty()).then(|| sandbox.ip.clone()),
             is_ready: sandbox.is_ready,
             containers: sandbox.containers.iter().map(describe_container).collect(),

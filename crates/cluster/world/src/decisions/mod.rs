@@ -165,6 +165,7 @@ impl<'a> Reader<'a> {
         let report = Report {
             target: self.target.clone(),
             now: self.now.next_multiple_of(SECOND),
+            prepared_at: self.history.map_or(0, |history| history.prepared_at),
             is_past: self.is_past,
             instances: processes.iter().map(|(_, process)| process.instance.clone()).collect(),
             process: chosen.map(|(_, process)| process.clone()),

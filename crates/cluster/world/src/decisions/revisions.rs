@@ -51,13 +51,17 @@ impl Reader<'_> {
         let records: Vec<&Record> =
             records.filter(|record| self.objects.is_none() || !is_routine_key(&record.kv.key)).collect();
         let own = self.own_write(store, &records);
+        let mut writes = self.writes(store, &records, own);
+        for write in &mut writes {
+            write.after = self.history.and_then(|history| history.last_without(member.node, write.revision));
+        }
 
         let alarms = state.alarms.iter().filter(|_| !self.is_past);
         let advertised = server.config().advertise_client_urls.first().cloned();
         Some(Revisions {
             revision,
             key_count: store.key_count(),
-            writes: self.writes(store, &records, own),
+            writes,
             own_revision: own.map(|record| record.kv.mod_revision),
             pending: self.pending_write(name, &members).filter(|_| self.target.focus.is_none()),
             members,
@@ -148,6 +152,7 @@ impl Reader<'_> {
         KeyWrite {
             key,
             revision,
+            after: None,
             version: record.kv.version,
             writer,
             changes,

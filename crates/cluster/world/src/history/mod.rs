@@ -54,6 +54,8 @@ pub(crate) struct History {
     /// All marks but those of commands, which the terminals remember.
     pub marks: VecDeque<Mark>,
     pub requests: VecDeque<Requests>,
+    /// When you have started and stopped the traffic to each namespace and Service, oldest first.
+    pub traffic: sorted::SortedMap<(String, String), Vec<(u64, bool)>>,
     /// The number of consequences so far, including those without a mark.
     pub consequences: u64,
     /// The time of the next sample.
@@ -96,6 +98,7 @@ impl History {
         Self {
             marks: VecDeque::new(),
             requests: VecDeque::new(),
+            traffic: sorted::SortedMap::new(),
             consequences: 0,
             nodes: nodes::NodeRecord::default(),
             due: (world.now() / SAMPLE + 1) * SAMPLE,
@@ -134,6 +137,12 @@ impl History {
     /// The last store that a member has had up to a time.
     pub fn store_until(&self, member: sim::NodeId, time: u64) -> Option<&etcd::store::Store> {
         self.moments.iter().rev().filter(|moment| moment.at <= time).find_map(|moment| moment.stores.get(&member))
+    }
+
+    /// The last time at which a member had not reached a revision.
+    pub fn last_without(&self, member: sim::NodeId, revision: i64) -> Option<u64> {
+        let lacks_it = |moment: &Moment| moment.stores.get(&member).is_some_and(|store| store.revision() < revision);
+        self.moments.iter().rfind(|moment| lacks_it(moment)).map(|moment| moment.at)
     }
 
     /// Whether a member was the leader at the last sample.
@@ -189,6 +198,10 @@ impl History {
             }),
             Input::Drop { .. } => Some(Event::Message { is_dropped: true }),
             Input::Delay { .. } => Some(Event::Message { is_dropped: false }),
+            Input::Traffic { .. } | Input::TrafficRate { .. } => {
+                self.has_input = true;
+                return;
+            }
             _ => return,
         };
         if self.moment(at).at < at {

@@ -52,7 +52,7 @@ impl Observer {
             out.push(FromWorld::Inside(Inside::DirectCall(call)));
         }
 
-        if matches!(self.view, Subscription::Raft | Subscription::Etcd(_)) {
+        if matches!(self.view, Subscription::Raft | Subscription::Etcd(_) | Subscription::ObjectsAndEtcd(..)) {
             self.recent_events.read_trace(cluster);
             let view = raft::view(cluster, self.recent_events.latest(), slow);
             if self.raft_shown.as_ref() != Some(&view) {

@@ -303,3 +303,14 @@ fn a_page_that_opens_without_etcd_gets_the_pods() {
     });
     assert_eq!(pods.filter(|pod| pod.workload == "web").count(), 3);
 }
+
+#[test]
+fn decisions_have_the_kinds_of_their_objects() {
+    let mut page = cluster();
+    assert_eq!(last_request(&mut page, "kubectl get lease worker1 -n kube-node-lease").kind, "Lease");
+
+    page.run("kubectl delete deployment web");
+    page.wait(5 * SECOND);
+    let pass = last_pass(&mut page, "garbage-collector-controller");
+    assert_eq!((&*pass.kind, &*pass.object.namespace), ("Pod", "default"));
+}

@@ -360,3 +360,10 @@ fn a_policy_blocks_the_line_of_a_stand_in() {
     page.wait(15 * SECOND);
     assert!(is_blocked(&mut page));
 }
+
+#[test]
+fn an_object_of_a_kind_without_a_card_has_details() {
+    let selected = Some(Subject { kind: "Lease".into(), namespace: "kube-node-lease".into(), name: "worker1".into() });
+    let view = look_at(&mut open(), ObjectsQuery { selected, ..ObjectsQuery::default() });
+    assert_eq!(view.details.expect("the Lease exists").key, "/registry/leases/kube-node-lease/worker1");
+}

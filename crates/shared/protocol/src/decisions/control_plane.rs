@@ -24,6 +24,8 @@ pub struct ApiRequest {
     pub verb: String,
     /// With the subresource: `deployments/scale`.
     pub resource: String,
+    /// That of the resource; empty if the server has not looked it up.
+    pub kind: Cow<'static, str>,
     pub object: ObjectName,
     /// Only of a list or a watch.
     pub label_selector: Option<String>,
@@ -113,6 +115,8 @@ pub struct PendingWrite {
 pub struct KeyWrite {
     pub key: String,
     pub revision: i64,
+    /// The last recorded time at which the member did not have it yet; `None` if it is older than the timeline.
+    pub after: Option<u64>,
     /// Counts from 1 since the key was created; 0 for a deletion.
     pub version: i64,
     /// Who has asked an API server for it, if one remembers that.
@@ -224,6 +228,7 @@ pub struct ControlLoop {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reconciliation {
     pub at: u64,
+    pub kind: Cow<'static, str>,
     /// The name is empty for a pass over all objects.
     pub object: ObjectName,
     /// `None` for a controller that does not count.

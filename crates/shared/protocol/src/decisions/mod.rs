@@ -82,6 +82,8 @@ pub struct Report {
     pub target: Target,
     /// Rounded up to a second, so that an idle report rarely changes.
     pub now: u64,
+    /// When the preparation of the cluster ended.
+    pub prepared_at: u64,
     /// Whether the timeline or the focus selects an earlier time.
     pub is_past: bool,
     /// The possible values of [`Target::instance`].

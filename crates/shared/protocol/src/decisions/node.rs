@@ -17,6 +17,8 @@ pub struct PodWorkers {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PodProgress {
     pub pod: ObjectName,
+    /// When it came to this node.
+    pub since: u64,
     pub is_static: bool,
     pub step: PodStep,
     pub obstacle: Option<Obstacle>,
@@ -69,6 +71,7 @@ pub struct RuntimeState {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SandboxState {
     pub pod: ObjectName,
+    pub since: u64,
     /// `None` in the node's own network.
     pub address: Option<String>,
     pub is_ready: bool,

@@ -143,7 +143,11 @@ impl Viewer {
         let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query, rules, unstored));
         let mut view =
             ObjectsView { is_stale: store.is_none(), selected: query.selected.clone(), ..graph.view.clone() };
-        view.details = query.selected.as_ref().and_then(|subject| details::of(&self.stock, &world.cluster, subject));
+        view.details = query.selected.as_ref().and_then(|subject| match self.stock.folder(&subject.kind) {
+            Some(_) => details::of(&self.stock, &world.cluster, subject),
+            // Other pictures name kinds that this view does not draw.
+            None => details::of(&Stock::of_kind(last_known?, &subject.kind), &world.cluster, subject),
+        });
         let since = self.looked_at.replace(world.now()).unwrap_or(world.now());
         meters::add(&mut view, graph, &self.stock, world, since, &mut self.calls);
         if query.is_calm {

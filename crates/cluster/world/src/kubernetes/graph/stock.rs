@@ -75,6 +75,16 @@ impl Stock {
         stock
     }
 
+    /// The present objects of one built-in kind.
+    pub fn of_kind(store: &Store, kind: &str) -> Self {
+        let mut stock = Self::default();
+        stock.add_built_in(&|other| other == kind);
+        for folder in &mut stock.folders {
+            folder.refresh(store, 0);
+        }
+        stock
+    }
+
     /// Applies a write to etcd, which has no value if it is a deletion.
     pub fn put(&mut self, key: &Bytes, value: Option<&Bytes>, revision: i64) {
         let has_key = |folder: &&mut Folder| key.as_slice().starts_with(folder.prefix.as_bytes());
@@ -100,11 +110,7 @@ impl Stock {
         if self.folders.is_empty() {
             let further = std::mem::take(&mut self.further_kinds);
             let kinds = || KINDS.split(' ').chain(further.iter().map(String::as_str));
-            for resource in built_in().into_iter().filter(|one| kinds().any(|kind| *kind == *one.kind)) {
-                let (kind, prefix) = (resource.kind.to_string(), format!("{}/", resource.prefix));
-                let (plural, resource) = (resource.plural.to_string(), resource.singular);
-                self.add(Folder { kind, resource, plural, is_custom: false, prefix, all: Vec::new() });
-            }
+            self.add_built_in(&|kind| kinds().any(|wanted| wanted == kind));
         }
         let mut has_changed = false;
         for at in 0..self.folders.len() {
@@ -117,6 +123,14 @@ impl Stock {
         }
         let custom = self.folders.iter_mut().filter(|folder| folder.is_custom);
         custom.fold(has_changed, |has_changed, folder| folder.refresh(store, revision) | has_changed)
+    }
+
+    fn add_built_in(&mut self, is_wanted: &dyn Fn(&str) -> bool) {
+        for resource in built_in().into_iter().filter(|one| is_wanted(&one.kind)) {
+            let (kind, prefix) = (resource.kind.to_string(), format!("{}/", resource.prefix));
+            let (plural, resource) = (resource.plural.to_string(), resource.singular);
+            self.add(Folder { kind, resource, plural, is_custom: false, prefix, all: Vec::new() });
+        }
     }
 
     fn add(&mut self, folder: Folder) {
