@@ -11,6 +11,7 @@ use crate::views::sequence::Sequence;
 use crate::views::task_bar::{BORROWERS, Placement, Rank};
 use leptos::{ev, html::Div, prelude::*};
 use leptos_use_event_listener::{UseEventListenerOptions, use_event_listener_with_options};
+use leptos_use_resize_observer::use_resize_observer;
 use page::lending::{Activity, Lending, Spot};
 use page::shown::Shown;
 use wasm_bindgen::JsCast;
@@ -55,6 +56,7 @@ pub struct Lender {
     is_borrower_busy: StoredValue<bool>,
     /// Asks for another look, once the text rests.
     moved: Trigger,
+    was_hidden: StoredValue<bool>,
     layout: Layout,
     sequence: Sequence,
 }
@@ -71,6 +73,7 @@ impl Lender {
             spots: StoredValue::new(text.root().all(&format!("{BORROWERS}, {OF_NOTE}"))),
             is_borrower_busy: StoredValue::new(false),
             moved: Trigger::new(),
+            was_hidden: StoredValue::new(false),
             layout: expect_context(),
             sequence: expect_context(),
         };
@@ -81,6 +84,12 @@ impl Lender {
         }
 
         dom::listen(scroller.clone(), ev::scroll, move |_| lender.moved.notify());
+        // On a slow machine, the first look comes before the page appears, and a frame may never scroll.
+        use_resize_observer(scroller.clone(), move |_, _| {
+            if lender.was_hidden.try_get_value() == Some(true) {
+                lender.moved.notify();
+            }
+        });
         Effect::new(move || {
             lender.moved.track();
             // Another chapter can open without any scrolling.
@@ -176,7 +185,8 @@ impl Lender {
     fn look(self, scroller: &Element, world: ConsoleFacet) {
         let window = scroller.get_bounding_client_rect();
         // Another tab hides the text, which is not the same as scrolling away.
-        if window.height() == 0.0 {
+        self.was_hidden.set_value(window.height() == 0.0);
+        if self.was_hidden.get_value() {
             return;
         }
 
@@ -197,7 +207,7 @@ impl Lender {
         let prompt = document().active_element().and_then(|focused| focused.dyn_into::<HtmlTextAreaElement>().ok());
         let activity = Activity {
             is_typing: prompt.is_some_and(|prompt| !prompt.value().is_empty()),
-            is_note_busy: world.prompt.read_untracked().as_ref().is_some_and(|it| !it.awaits_command),
+            is_note_busy: world.prompt.read_untracked().as_ref().is_some_and(|it| !it.awaits_command()),
             is_borrower_busy: self.is_borrower_busy.get_value(),
         };
         self.change(|lending| lending.look(&spots, activity));

@@ -68,6 +68,11 @@ impl WorldLink {
         self.send(&ToWorld::Replay(command));
     }
 
+    /// The same for the command that a link names.
+    pub fn replay_linked(self, command: page::viewpoint::Followed) {
+        self.send(&command.request());
+    }
+
     /// Requests the story of a command or, if it has none, the list of its messages.
     pub fn replay_or_trace(self, command: u64, text: String) {
         self.playback.fallback.set(Some((command, text)));

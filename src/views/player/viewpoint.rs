@@ -13,7 +13,7 @@ use crate::link::world_link::{Phase, PlayerFacet};
 use crate::views::hooks::in_next_frame;
 use leptos::{ev, prelude::*};
 use page::player::Event;
-use page::viewpoint::{Playing, Viewpoint};
+use page::viewpoint::{Followed, Playing, Viewpoint};
 use protocol::ClockControl;
 
 /// The player whose step is in a link. An inside can be open over a story.
@@ -29,7 +29,8 @@ pub fn reader() -> impl Fn() -> Viewpoint + Copy + Send + Sync + use<> {
     let is_paused = Memo::new(move |_| !world.clock.get().playing);
 
     move || {
-        let followed = world.shown.followed.with(|story| story.as_ref().map(|story| Playing::Command(story.command)));
+        let followed =
+            world.shown.followed.with(|story| story.as_ref().map(|story| Playing::Command(Followed::of(story))));
         let playing = followed.or(layout.shown.story.get().map(Playing::Story));
         let inside = layout.shown.inside.get().filter(|target| target.focus.is_none());
 
@@ -166,7 +167,7 @@ fn take_up(linked: &Viewpoint, world: PlayerFacet, layout: Layout) {
 
     match linked.playing {
         Some(Playing::Story(story)) => layout.shown.send(ShownEvent::StoryBegun(story)),
-        Some(Playing::Command(command)) => world.replay(command),
+        Some(Playing::Command(command)) => world.replay_linked(command),
         None => {}
     }
 

@@ -146,7 +146,7 @@ fn failure_of(preparation: &Preparation, setup: &LabSetup) -> Option<Failure> {
 fn until_prompt(world: &mut World, next: &mut u64, limit: u64, in_time: &mut dyn FnMut() -> bool) -> Option<Report> {
     let problem = loop {
         world.advance(*next, in_time).then_some(())?;
-        match world.prompts().first().map(|prompt| prompt.state) {
+        match world.prompts().first().map(protocol::PromptView::outermost_state) {
             Some(PromptState::Ready | PromptState::Closed) => break None,
             Some(PromptState::Continuation) => {
                 break Some("A block is incomplete. Check its quotes and here-documents.");

@@ -266,7 +266,8 @@ impl Driver {
             ToWorld::Mechanism(query) => self.record_mechanism(&query),
             ToWorld::Debrief(lab) => out.push(FromWorld::Debrief(self.world.debrief(&lab))),
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
-            ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
+            ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(&|it| it.id == command))),
+            ToWorld::ReplayNumbered(number) => out.push(FromWorld::Story(self.story(&|it| it.number == Some(number)))),
             ToWorld::Why(subject) => self.ask_why(subject, out),
             ToWorld::Files { id, query } => {
                 self.queries.ask(self.replay.is_none().then_some(&self.world), id, query.open(), out);
@@ -292,8 +293,8 @@ impl Driver {
     }
 
     /// The effects of a command, step by step.
-    fn story(&self, command: u64) -> Option<Story> {
-        let view = self.world.commands().into_iter().find(|view| view.id == command)?;
+    fn story(&self, is_wanted: &dyn Fn(&CommandView) -> bool) -> Option<Story> {
+        let view = self.world.commands().into_iter().find(is_wanted)?;
         match self.kubernetes.filter(|_| self.reporter.is_some()) {
             Some(kubernetes) => (kubernetes.story)(&self.world, &view),
             None => crate::story::of(&self.world.cluster, &view),

@@ -13,8 +13,7 @@ use crate::{
 };
 use calendar::micros::SECOND;
 use protocol::{
-    CommandState, CommandView, Ended, Input, Logged, PromptState, PromptView, SESSION_VERSION, Session, TERMINALS_MAX,
-    TerminalId,
+    CommandView, Ended, Input, Logged, PromptState, PromptView, SESSION_VERSION, Session, TERMINALS_MAX, TerminalId,
 };
 
 /// How often to check whether an input has waited long enough.
@@ -82,6 +81,8 @@ struct TerminalState {
     awaited: bool,
     /// How many of its commands are in the new session.
     ended: u32,
+    /// How many had ended when they were last read, with those of nested shells.
+    read: u32,
 }
 
 impl Replay {
@@ -210,11 +211,12 @@ impl Replay {
 
     /// Whether a command that ended after the last input of the stored session still runs here, and may yet end.
     fn lacks_end(&self, world: &World) -> bool {
-        world.prompts().iter().filter(|prompt| prompt.state == PromptState::Running).any(|prompt| {
+        world.prompts().iter().filter(|prompt| prompt.outermost_state() == PromptState::Running).any(|prompt| {
             let index = prompt.terminal.0 as usize;
             let Some(typed) = self.terminals.get(index) else { return false };
 
-            let has_ended = self.ends[index].get(prompt.ended as usize).is_some_and(|end| end.at <= self.stored.now);
+            let has_ended =
+                self.ends[index].get(prompt.stored_ends.0 as usize).is_some_and(|end| end.at <= self.stored.now);
             has_ended && !typed.endless && world.now() < typed.at.1 + PATIENCE
         })
     }
@@ -230,7 +232,7 @@ impl Replay {
                 // It is unknown whether the command had ended. Ctrl-C usually interrupts a running command. But in a
                 // world in which other commands took longer, this one may have ended, and Ctrl-C was meant for a partly
                 // typed line.
-                let is_over = prompt.state != PromptState::Running;
+                let is_over = prompt.outermost_state() != PromptState::Running;
                 typed.endless &= !is_over;
                 self.is_slow |= is_over && std::mem::take(&mut typed.awaited);
                 let is_interrupt = matches!(next.input, Input::Interrupt { terminal } if terminal == prompt.terminal);
@@ -242,9 +244,9 @@ impl Replay {
                 if is_interrupt { 2 * gap } else { STRETCH * gap + SLACK }
             } else {
                 let ends = &self.ends[prompt.terminal.0 as usize];
-                let last = (prompt.ended as usize).checked_sub(1).and_then(|last| ends.get(last));
-                let missing = ends.get(prompt.ended as usize).is_some_and(|next| next.at < at);
-                self.has_diverged |= missing || last.is_some_and(|last| last.at != prompt.ended_at);
+                let last = (prompt.stored_ends.0 as usize).checked_sub(1).and_then(|last| ends.get(last));
+                let missing = ends.get(prompt.stored_ends.0 as usize).is_some_and(|next| next.at < at);
+                self.has_diverged |= missing || last.is_some_and(|last| last.at != prompt.stored_ends.1);
                 typed.endless &= missing;
                 if !missing {
                     continue;
@@ -323,7 +325,7 @@ impl Replay {
         self.printed.extend(chunks);
         let is_behind = |prompt: &PromptView| {
             let typed = self.terminals.get(prompt.terminal.0 as usize);
-            typed.is_some_and(|typed| prompt.ended >= typed.ended + COMMANDS_ASKED)
+            typed.is_some_and(|typed| prompt.ended >= typed.read + COMMANDS_ASKED)
         };
         if world.prompts().iter().any(is_behind) {
             self.record_ended(world);
@@ -335,10 +337,10 @@ impl Replay {
         let commands = world.commands();
         for prompt in world.prompts() {
             let Some(typed) = self.terminals.get_mut(prompt.terminal.0 as usize) else { continue };
-            let fresh = (prompt.ended - typed.ended) as usize;
+            let fresh = (prompt.stored_ends.0 - typed.ended) as usize;
             let ended: Vec<Ended> = commands.iter().filter_map(|command| end_of(command, prompt.terminal)).collect();
             self.recorded.ended.extend(&ended[ended.len().saturating_sub(fresh)..]);
-            typed.ended = prompt.ended;
+            (typed.ended, typed.read) = (prompt.stored_ends.0, prompt.ended);
         }
     }
 
@@ -391,10 +393,5 @@ fn is_interrupted(left: &[Logged], of: TerminalId) -> bool {
 }
 
 fn end_of(command: &CommandView, terminal: TerminalId) -> Option<Ended> {
-    match command.state {
-        CommandState::Ended { code, at, digest } if command.terminal == terminal => {
-            Some(Ended { terminal, at, code, digest })
-        }
-        _ => None,
-    }
+    command.stored_end().filter(|ended| ended.terminal == terminal)
 }

@@ -588,7 +588,7 @@ impl World {
     /// The latest commands of all terminals.
     pub fn commands(&self) -> Vec<CommandView> {
         let mut commands = self.machine.commands();
-        commands.iter_mut().for_each(|command| command.has_messages = self.senders.binary_search(&command.id).is_ok());
+        commands.iter_mut().for_each(|it| it.has_messages |= self.senders.binary_search(&it.id).is_ok());
         commands
     }
 

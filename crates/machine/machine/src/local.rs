@@ -64,7 +64,6 @@ struct Local {
     inbox: Inbox,
     /// The state before the first command. That of a lab may contain its fault.
     prepared: Option<tips::Prepared>,
-    submitted: advice::Submitted,
     trials: Rc<RefCell<advice::Trials>>,
     /// The files with which `os` and `base` were created. A fork has none.
     initial_files: Option<shell::Vfs>,
@@ -121,7 +120,6 @@ impl Local {
             latest,
             inbox: Inbox::default(),
             prepared: None,
-            submitted: advice::Submitted::default(),
             trials: Rc::default(),
             initial_files: None,
             initial_base_files: None,
@@ -168,10 +166,11 @@ impl Local {
             (false, false) => &[],
         };
         act(self.terminals.entry(id).or_insert_with(|| match &self.base {
-            Some(base) => ConsoleTerminal::open(base, id, base::login_session).with_aliases(aliases),
+            Some(base) => ConsoleTerminal::open(base, id, base::login_session).set_up(aliases, self.setup.revision),
             None => {
                 let variables = self.setup.variables.clone();
-                ConsoleTerminal::open(&self.os, id, move || provision::session_with(&variables)).with_aliases(aliases)
+                ConsoleTerminal::open(&self.os, id, move || provision::session_with(&variables))
+                    .set_up(aliases, self.setup.revision)
             }
         }));
     }
@@ -306,7 +305,6 @@ impl Machine for Local {
                         last_line: self.net.notices().recorder().lines().last().map_or(0, |line| line.id),
                     });
                 }
-                self.submitted.add(*terminal, text);
                 self.net.notices().recorder().count_submission();
                 let unpowered = self.unpowered_console();
                 self.with_terminal(*terminal, |terminal| match &unpowered {

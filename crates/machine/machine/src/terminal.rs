@@ -1,7 +1,9 @@
 //! A terminal of the console: the shell's terminal with the commands that the page shows.
 
-use protocol::{Candidate, CommandState, CommandView, ConsoleChunk, PromptState, PromptView, Stream, TerminalId};
-use shell::{Os, Session, Signal, State, Terminal};
+use protocol::{
+    Candidate, CommandState, CommandView, ConsoleChunk, PromptState, PromptView, Quirk, Revision, Stream, TerminalId,
+};
+use shell::{Os, Running, Session, Signal, State, Terminal};
 use std::collections::VecDeque;
 
 /// The maximum number of commands in the list.
@@ -28,7 +30,8 @@ impl ConsoleTerminal {
         Self { id, terminal, login: Box::new(login), output: VecDeque::new(), commands: VecDeque::new() }
     }
 
-    pub fn with_aliases(mut self, aliases: shell::Aliases) -> Self {
+    pub fn set_up(mut self, aliases: shell::Aliases, revision: Revision) -> Self {
+        self.terminal.set_passes_keys(!revision.keeps(Quirk::KeysEndExec));
         self.terminal.set_aliases(aliases);
         self
     }
@@ -114,15 +117,7 @@ impl ConsoleTerminal {
         }
         for ended in self.terminal.take_finished() {
             let state = CommandState::Ended { code: ended.code, at: ended.ended, digest: ended.digest };
-            let (id, text, started_at) = (ended.command, short(&ended.text), ended.started);
-            self.commands.push_back(CommandView {
-                id,
-                terminal: self.id,
-                text,
-                state,
-                started_at,
-                has_messages: false,
-            });
+            self.commands.push_back(self.describe(ended.run, state));
             if self.commands.len() > COMMANDS_MAX {
                 self.commands.pop_front();
             }
@@ -130,30 +125,43 @@ impl ConsoleTerminal {
     }
 
     pub fn prompt(&self) -> PromptView {
-        let (state, text) = match self.terminal.state() {
-            State::Prompt => (PromptState::Ready, self.terminal.prompt()),
-            State::Continuation => (PromptState::Continuation, self.terminal.prompt()),
-            State::Running => (PromptState::Running, String::new()),
-            State::Closed => (PromptState::Closed, String::new()),
+        let nested = self.terminal.nested_prompt();
+        let is_nested = nested.is_some();
+        let (state, text) = match nested.unwrap_or_else(|| (self.terminal.state(), self.terminal.prompt())) {
+            (State::Prompt, text) => (PromptState::Ready, text),
+            (State::Continuation, text) => (PromptState::Continuation, text),
+            (State::Running, _) => (PromptState::Running, String::new()),
+            (State::Closed, _) => (PromptState::Closed, String::new()),
         };
+
         let (ended, ended_at) = self.terminal.ended();
+        let stored_ends = self.terminal.ended_outermost();
         let is_read = state == PromptState::Running && self.terminal.wants_input();
-        let awaits_command = matches!(self.terminal.innermost_state(), State::Prompt | State::Closed);
         let takes_keys = self.terminal.takes_keys();
-        PromptView { terminal: self.id, state, text, ended, ended_at, takes_keys, is_read, awaits_command }
+        PromptView { terminal: self.id, state, text, is_nested, ended, ended_at, stored_ends, takes_keys, is_read }
     }
 
-    /// The latest commands. The running one is last.
+    /// The latest commands, in the order in which they started.
     pub fn commands(&self) -> Vec<CommandView> {
-        let running = self.terminal.running().map(|running| CommandView {
-            id: running.command,
+        let running = self.terminal.running().into_iter().map(|run| self.describe(run, CommandState::Running));
+        let mut all: Vec<CommandView> = Vec::new();
+        for command in self.commands.iter().cloned().chain(running) {
+            all.insert(all.partition_point(|earlier| earlier.id < command.id), command);
+        }
+        all
+    }
+
+    fn describe(&self, run: Running, state: CommandState) -> CommandView {
+        CommandView {
+            id: run.command,
+            number: run.number,
             terminal: self.id,
-            text: short(&running.text),
-            state: CommandState::Running,
-            started_at: running.started,
-            has_messages: false,
-        });
-        self.commands.iter().cloned().chain(running).collect()
+            text: short(&run.text),
+            state,
+            started_at: run.started,
+            has_messages: run.container.is_some(),
+            container: run.container,
+        }
     }
 
     pub fn complete(&self, line: &str, cursor: u32) -> Option<(u32, Vec<Candidate>)> {
@@ -206,7 +214,7 @@ mod tests {
             terminal.submit(line);
             run(&os);
             let prompt = terminal.prompt();
-            assert_eq!((prompt.state, prompt.awaits_command), (PromptState::Running, expected), "{line}");
+            assert_eq!((prompt.outermost_state(), prompt.awaits_command()), (PromptState::Running, expected), "{line}");
         }
     }
 

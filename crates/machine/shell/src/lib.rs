@@ -28,7 +28,7 @@ mod vfs;
 pub use code::{Code, INTERPRETER, Interpreter, UTILITIES, Utilities};
 pub use grammar::{Awaits, ParseError, Statement, Token, TokenKind, is_complete, is_name, syntax_error, tokens};
 pub use interp::session::{Session, SessionHandle};
-pub use io::{Aliases, Capture, IoError, Pty, Reader, Relay, Screen, Stream, Writer, pipe};
+pub use io::{Aliases, CTRL_C, Capture, IoError, Link, Pty, Reader, Relay, Screen, Stream, Writer, pipe};
 pub use lazy::Lazy;
 pub use notices::{Notice, Notices};
 pub use os::future::{Either, LocalBoxFuture, race};

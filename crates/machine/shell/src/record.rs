@@ -4,7 +4,7 @@
 
 use crate::effects::Effects;
 use crate::interp::session::{Session, SessionHandle};
-use crate::io::{Tty, WeakTty};
+use crate::io::{Link, Tty, WeakTty};
 use crate::os::kernel::Kernel;
 use crate::os::process::{Child, Process};
 use crate::vfs::{Files, User};
@@ -34,6 +34,10 @@ struct Typed {
     submissions: Cell<usize>,
     /// Typed lines before the latest ones that have changed something, so that looking around does not push them out.
     changes: RefCell<VecDeque<Rc<Line>>>,
+    /// The id of the latest command on any machine.
+    latest_command: Cell<u64>,
+    /// The open links to containers, each with the command of its client.
+    links: RefCell<Vec<(u64, Weak<Link>)>>,
 }
 
 /// How far a line has come.
@@ -65,6 +69,8 @@ pub struct Line {
     pub(crate) stage: Cell<Stage>,
     pub(crate) effects: RefCell<Effects>,
     pub(crate) tty: Option<WeakTty>,
+    /// See [`Tty::console`].
+    pub(crate) console: Option<WeakTty>,
     kernel: Weak<Kernel>,
     session: Weak<RefCell<Session>>,
     runs: RefCell<Vec<Rc<Run>>>,
@@ -92,6 +98,22 @@ impl Recorder {
 
     pub(crate) fn latest_submission(&self) -> usize {
         self.1.submissions.get()
+    }
+
+    /// The id for a new command, which is above all earlier ones and not below `least`.
+    pub(crate) fn next_command(&self, least: u64) -> u64 {
+        self.1.latest_command.set(least.max(self.1.latest_command.get() + 1));
+        self.1.latest_command.get()
+    }
+
+    pub(crate) fn add_link(&self, command: u64, link: &Rc<Link>) {
+        let mut links = self.1.links.borrow_mut();
+        links.retain(|(_, other)| other.strong_count() > 0);
+        links.push((command, Rc::downgrade(link)));
+    }
+
+    pub(crate) fn link_of(&self, command: u64) -> Option<Rc<Link>> {
+        self.1.links.borrow().iter().rfind(|(client, _)| *client == command && command != 0)?.1.upgrade()
     }
 
     /// Typed lines before [`Self::lines`] that have effects, the oldest first.
@@ -226,6 +248,16 @@ impl Run {
     }
 }
 
+impl Kernel {
+    /// The id and the [number](crate::Running::number) for a command that no other one runs.
+    pub(crate) fn next_command(&self) -> (u64, u64) {
+        let number = self.commands.get() + 1;
+        self.commands.set(number);
+        // A fork has a new record, but its ids go on.
+        (self.notices.borrow().recorder().next_command(number), number)
+    }
+}
+
 impl Child {
     /// Counts its effects for the running line of a command that has started it through the cluster.
     pub fn work_for(&self, recorder: &Recorder, command: u64) {
@@ -278,6 +310,7 @@ impl Process {
             stage: Cell::new(stage),
             effects: RefCell::default(),
             tty: self.stdin.terminal().map(|tty| tty.downgrade()),
+            console: self.stdin.terminal().and_then(|tty| tty.console()).map(|tty| tty.downgrade()),
             kernel: Rc::downgrade(&self.kernel),
             session: Rc::downgrade(session),
             runs: RefCell::default(),

@@ -1,6 +1,6 @@
 //! Records the session of a running world.
 
-use protocol::{CommandState, Ended, FromWorld, SESSION_LIMITS, Session};
+use protocol::{FromWorld, SESSION_LIMITS, Session};
 
 /// The bytes that a session needs for an entry besides its encoded content, at most.
 const OVERHEAD: usize = 32;
@@ -43,8 +43,7 @@ impl Recording {
             }
             FromWorld::Frame(frame) => {
                 for command in &frame.commands {
-                    if let CommandState::Ended { code, at, digest } = command.state {
-                        let ended = Ended { terminal: command.terminal, at, code, digest };
+                    if let Some(ended) = command.stored_end() {
                         // A new window hears of the latest commands again.
                         if !self.session.ended.contains(&ended) {
                             self.session.ended.push(ended);

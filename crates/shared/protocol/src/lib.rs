@@ -88,6 +88,8 @@ pub enum ToWorld {
     Check { id: u64, script: String },
     /// Requests the story of one command, by [`CommandView::id`]; answered by [`FromWorld::Story`].
     Replay(u64),
+    /// The same for the command with this [`CommandView::number`].
+    ReplayNumbered(u64),
     /// Whether the page is hidden. Time soon stops in a world that nobody sees, because a replay has to simulate it again.
     Hidden(bool),
     /// Requests the causes of an object's state, or of the cluster's first fault for the default subject; answered by
@@ -120,7 +122,8 @@ impl ToWorld {
         match self {
             // Real clients wait, as they do while time is paused.
             Self::Input(input) => !matches!(input, Input::Outside(_)),
-            other => matches!(other, Self::Clock(_) | Self::Replay(_) | Self::Timeline(LookAt(None) | Skip(_))),
+            Self::Replay(_) | Self::ReplayNumbered(_) => true,
+            other => matches!(other, Self::Clock(_) | Self::Timeline(LookAt(None) | Skip(_))),
         }
     }
 }

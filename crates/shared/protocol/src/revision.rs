@@ -36,6 +36,9 @@ pub enum Quirk {
     ForcedUpgrades,
     /// Machines begin without some folders of Debian, such as `/var/backups`. A log may create them with `mkdir`.
     FewerFolders,
+    /// Ctrl-C ends `kubectl exec -it` instead of the command in its shell, and Ctrl-D ends its input for good. The next
+    /// lines of a log are meant for the first prompt.
+    KeysEndExec,
 }
 
 impl Quirk {
@@ -51,7 +54,7 @@ impl Quirk {
             | Self::SharedSigningKey
             | Self::JoinHashOfContent
             | Self::DataOutsideVolumes => 1,
-            Self::ForcedUpgrades | Self::FewerFolders => 2,
+            Self::ForcedUpgrades | Self::FewerFolders | Self::KeysEndExec => 2,
         }
     }
 }

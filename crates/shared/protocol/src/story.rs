@@ -14,6 +14,8 @@ pub const STEPS_MAX: usize = 9;
 pub struct Story {
     /// [`crate::CommandView::id`].
     pub command: u64,
+    /// [`crate::CommandView::number`].
+    pub number: Option<u64>,
     pub text: String,
     /// Nodes, pods and Services before the command; empty in a world with only etcd.
     pub before: KubernetesNews,

@@ -177,22 +177,41 @@ pub struct ConsoleChunk {
     pub command: u64,
 }
 
-/// The state of a terminal's prompt.
+/// The prompt of the shell that gets a terminal's next line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PromptView {
     pub terminal: TerminalId,
     pub state: PromptState,
     /// The prompt, such as `learner@kubarium:~$ `; empty while a program runs.
     pub text: String,
+    /// Whether it is the prompt of a shell that a command runs, such as `ssh`, `sudo -i` or `kubectl exec -it`.
+    pub is_nested: bool,
     /// The number of commands that have ended here, and when the last one did.
     pub ended: u32,
     pub ended_at: u64,
+    /// The same for the commands with a [`CommandView::stored_end`].
+    pub stored_ends: (u32, u64),
     /// Whether a program uses the whole terminal and reads single keys ([`crate::Input::Keys`]).
     pub takes_keys: bool,
     /// Whether the running program waits for input.
     pub is_read: bool,
-    /// Whether the next line begins a command, in this shell or in one that it runs, as with `ssh`.
-    pub awaits_command: bool,
+}
+
+impl PromptView {
+    /// Whether the next line begins a command.
+    pub fn awaits_command(&self) -> bool {
+        matches!(self.state, PromptState::Ready | PromptState::Closed)
+    }
+
+    /// Whether that command runs in the terminal's own shell, for which the commands of notes and buttons are meant.
+    pub fn is_home(&self) -> bool {
+        self.awaits_command() && !self.is_nested
+    }
+
+    /// The state of the terminal's own shell.
+    pub fn outermost_state(&self) -> PromptState {
+        if self.is_nested { PromptState::Running } else { self.state }
+    }
 }
 
 /// The state of a terminal.
@@ -211,14 +230,26 @@ pub enum PromptState {
 /// A command entered by the learner.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CommandView {
-    /// Numbered from 1 in each session, across all terminals.
+    /// It grows from 1 in each session, across all terminals and shells.
     pub id: u64,
+    /// What links call it. This leaves out the commands of nested shells, which have none.
+    pub number: Option<u64>,
     pub terminal: TerminalId,
     pub text: String,
     pub state: CommandState,
     pub started_at: u64,
     /// Whether it has sent a message to the cluster, so that there is something to follow.
     pub has_messages: bool,
+    /// The ID of the container in whose shell it has sent a request.
+    pub container: Option<String>,
+}
+
+impl CommandView {
+    /// Its result as a session stores it. That of `ssh` covers all commands of its shell.
+    pub fn stored_end(&self) -> Option<crate::Ended> {
+        let CommandState::Ended { code, at, digest } = self.state else { return None };
+        self.number.map(|_| crate::Ended { terminal: self.terminal, at, code, digest })
+    }
 }
 
 /// Whether a command has ended, and its result.

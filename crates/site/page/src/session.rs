@@ -200,10 +200,9 @@ impl Record {
 
     /// Records that a command has ended. Commands that had ended when the session was opened are already recorded.
     pub fn end(&mut self, command: &CommandView) {
-        let CommandState::Ended { code, at, digest } = command.state else { return };
-        let ended = Ended { terminal: command.terminal, at, code, digest };
+        let Some(ended) = command.stored_end() else { return };
         let room = !self.full && self.course.session.ended.len() < SESSION_LIMITS.inputs;
-        if room && at > self.opened_at {
+        if room && ended.at > self.opened_at {
             let course = Arc::make_mut(&mut self.course);
             course.session.ended.push(ended);
             course.bytes += 20;
@@ -367,6 +366,8 @@ mod tests {
     fn a_record_contains_results_and_typed_generated_names() {
         let command = |at| CommandView {
             has_messages: false,
+            number: Some(1),
+            container: None,
             id: 1,
             terminal: TerminalId(0),
             text: "etcdctl get a".into(),

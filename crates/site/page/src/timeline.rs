@@ -39,6 +39,8 @@ mod tests {
             state: CommandState::Running,
             started_at: 0,
             has_messages: false,
+            number: Some(1),
+            container: None,
         });
         let first = Placement { pod: "web".into(), node: None };
         let ready = Event::Pods(Pods {

@@ -3,6 +3,7 @@
 use crate::breakage::Breakage;
 use crate::query::Parameter;
 use protocol::decisions::Target;
+use protocol::{Story, ToWorld};
 
 /// The parameters of a viewpoint, in the order of a link.
 const PARAMETERS: [Parameter; 9] = [
@@ -21,8 +22,37 @@ const PARAMETERS: [Parameter; 9] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Playing {
     Story(Breakage),
-    /// The command with this number.
-    Command(u64),
+    Command(Followed),
+}
+
+/// How a link names a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Followed {
+    /// By [`protocol::CommandView::number`]: `3`.
+    Numbered(u64),
+    /// One of a nested shell, by its id: `n4`.
+    Nested(u64),
+}
+
+impl Followed {
+    pub fn of(story: &Story) -> Self {
+        story.number.map_or(Self::Nested(story.command), Self::Numbered)
+    }
+
+    /// The message that asks for its story.
+    pub fn request(self) -> ToWorld {
+        match self {
+            Self::Numbered(number) => ToWorld::ReplayNumbered(number),
+            Self::Nested(id) => ToWorld::Replay(id),
+        }
+    }
+
+    fn parse(text: &str) -> Option<Self> {
+        match text.strip_prefix('n') {
+            Some(id) => id.parse().ok().map(Self::Nested),
+            None => text.parse().ok().map(Self::Numbered),
+        }
+    }
 }
 
 /// What a link restores besides the session. The default is a page as it opens by itself.
@@ -49,7 +79,7 @@ impl Viewpoint {
     /// Reads a query without the `?`, and ignores values that it does not know.
     pub fn parse(query: &str) -> Self {
         let story = Parameter::Story.value_in(query).and_then(Breakage::named).map(Playing::Story);
-        let command = Parameter::Follow.value_in(query).and_then(|id| id.parse().ok()).map(Playing::Command);
+        let command = Parameter::Follow.value_in(query).and_then(Followed::parse).map(Playing::Command);
         let step = Parameter::Step.value_in(query).and_then(|number| number.parse::<usize>().ok());
 
         let viewpoint = Self {
@@ -63,7 +93,7 @@ impl Viewpoint {
         };
 
         let replay = Parameter::Replay.value_in(query).and_then(|replay| replay.split_once('.'));
-        match replay.and_then(|(id, step)| Some((id.parse().ok()?, step.parse().ok()?))) {
+        match replay.and_then(|(id, step)| Some((Followed::parse(id)?, step.parse().ok()?))) {
             Some((id, step)) => {
                 let playing = Some(Playing::Command(id));
                 Self { playing, step, is_presented: true, ..viewpoint }
@@ -93,7 +123,8 @@ impl Viewpoint {
             (Parameter::View, _) => self.view.clone()?,
             (Parameter::Inside, _) => self.inside.as_ref()?.address(),
             (Parameter::Story, Some(Playing::Story(story))) => story.name(),
-            (Parameter::Follow, Some(Playing::Command(id))) => id.to_string(),
+            (Parameter::Follow, Some(Playing::Command(Followed::Numbered(number)))) => number.to_string(),
+            (Parameter::Follow, Some(Playing::Command(Followed::Nested(id)))) => format!("n{id}"),
             (Parameter::Step, _) if self.step > 0 => self.step.saturating_add(1).to_string(),
             (Parameter::Paused, _) => return self.is_paused.then(|| parameter.name().to_owned()),
             (Parameter::Present, _) => return self.is_presented.then(|| parameter.name().to_owned()),
@@ -115,6 +146,7 @@ mod tests {
             "story=without-scheduler&step=2&present",
             "story=etcd",
             "view=diagram&follow=3&step=4",
+            "follow=n4",
         ] {
             assert_eq!(Viewpoint::parse(query).replace_in(""), query);
         }

@@ -87,6 +87,7 @@ pub(crate) fn finish(
         leg: step.leg,
     });
     let story = Story {
+        number: command.number,
         command: command.id,
         text: command.text.trim_end().into(),
         before,

@@ -26,6 +26,7 @@ mod internet;
 mod kubernetes;
 mod lab;
 mod listening;
+mod nested_shells;
 mod nodes;
 mod notices;
 mod objects;

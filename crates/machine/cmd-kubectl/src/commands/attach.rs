@@ -7,7 +7,7 @@ use crate::cli::Cli;
 use crate::client::{Body, query};
 use crate::cmdline::{Command, Flag, Kind};
 use crate::commands::pods::{container, pod};
-use crate::commands::stream::{Wanted, open, talk, terminal};
+use crate::commands::stream::{Wanted, talk, terminal};
 use crate::failure::Failure;
 
 static FLAGS: [Flag; 6] = [
@@ -52,8 +52,7 @@ async fn to(cli: &Cli, pod: &Info, wanted: &str) -> Result<(), Failure> {
         );
         cli.eprintln("If you don't see a command prompt, try pressing enter.");
     }
-    let answer = open(cli, pod, &wanted).await?;
-    talk(cli, answer, stdin, tty).await
+    talk(cli, pod, &wanted).await
 }
 
 /// Attaches to a new pod once it is running. If it has already ended, this prints its log. With `--rm` the pod is

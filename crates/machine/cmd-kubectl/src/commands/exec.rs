@@ -3,7 +3,7 @@
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag, Kind};
 use crate::commands::pods::{container, pod};
-use crate::commands::stream::{Wanted, open, talk, terminal};
+use crate::commands::stream::{Wanted, talk, terminal};
 use crate::failure::Failure;
 
 static EXEC_FLAGS: [Flag; 6] = [
@@ -49,6 +49,5 @@ async fn exec(cli: &Cli) -> Result<(), Failure> {
     let tty = terminal(cli, cli.flags.bool("tty"));
     let stdin = cli.flags.bool("stdin");
     let wanted = Wanted { what: "exec", container: &container, command: &cli.args()[before.len()..], stdin, tty };
-    let answer = open(cli, &pod, &wanted).await?;
-    talk(cli, answer, stdin, tty).await
+    talk(cli, &pod, &wanted).await
 }

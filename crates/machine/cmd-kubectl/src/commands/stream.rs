@@ -70,14 +70,15 @@ pub async fn open(cli: &Cli, pod: &Info, wanted: &Wanted<'_>) -> Result<Exchange
     Ok(answer)
 }
 
-/// Forwards input and output until the program ends. A full-screen program, such as an editor, can use the local
-/// terminal.
+/// Opens the stream, and forwards input and output until the program ends. A full-screen program, such as an editor, can
+/// use the local terminal.
 ///
 /// # Errors
-/// The program's exit status, unless it is 0.
-pub async fn talk(cli: &Cli, mut answer: Exchange, stdin: bool, tty: bool) -> Result<(), Failure> {
-    let mut typing = stdin;
-    let relay = if tty { Relay::of(&cli.process.stdin, &cli.process.stdout) } else { None };
+/// Those of [`open`], and the program's exit status, unless it is 0.
+pub async fn talk(cli: &Cli, pod: &Info, wanted: &Wanted<'_>) -> Result<(), Failure> {
+    let relay = if wanted.tty { Relay::of(&cli.process) } else { None };
+    let mut answer = open(cli, pod, wanted).await?;
+    let mut typing = wanted.stdin;
     let read = async || match &relay {
         Some(relay) => relay.typed().await,
         None => cli.process.stdin.read_chunk().await.unwrap_or_default(),
@@ -90,8 +91,8 @@ pub async fn talk(cli: &Cli, mut answer: Exchange, stdin: bool, tty: bool) -> Re
         let frame = match came {
             Either::First(frame) => frame,
             Either::Second(typed) => {
-                typing = !typed.is_empty();
-                match typing {
+                typing = !typed.is_empty() || relay.as_ref().is_some_and(Relay::outlives_end_of_input);
+                match !typed.is_empty() {
                     // Programs wait for whole lines.
                     true => typed.split_inclusive(|byte| *byte == b'\n').for_each(|line| {
                         answer.send(&[&[INPUT], line].concat());
@@ -102,6 +103,9 @@ pub async fn talk(cli: &Cli, mut answer: Exchange, stdin: bool, tty: bool) -> Re
             }
         };
         let frame = frame.unwrap_or_default();
+        if let (Some(relay), Some((&(OUTPUT | ERRORS), text))) = (&relay, frame.split_first()) {
+            relay.receive(text);
+        }
         match frame.split_first() {
             Some((&OUTPUT, text)) => match &relay {
                 Some(relay) => relay.show(text).await,

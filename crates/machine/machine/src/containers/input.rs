@@ -1,11 +1,19 @@
 //! The input of a program in a container.
 
-use super::Running;
+use super::{Container, Running};
 use container_api::{COMPLETE, Channel, Completion, Event};
 use net::Bytes;
-use shell::{Candidate, Signal};
+use shell::record::Recorder;
+use shell::{CTRL_C, Candidate, Signal};
 
-const CTRL_C: &[u8] = b"\x03";
+impl Container {
+    /// See [`shell::Pty::connect`].
+    pub(super) fn connect(&self, program: u64, recorder: &Recorder, command: u64, input: usize) {
+        if let Some(running) = self.programs.get(&program) {
+            running.pty.connect(recorder, command, input);
+        }
+    }
+}
 
 impl Running {
     /// Passes on input or its end. Returns the answer if the client's terminal has asked for a completion.

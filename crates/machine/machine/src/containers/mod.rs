@@ -252,11 +252,16 @@ impl Runtime for Containers {
                 // Updates the clock, which may be outdated in an idle container.
                 container.os.run(now, 0);
                 let executed = if let Task::Exec { id, .. } = &task { Some(*id) } else { None };
+                let recorder = self.net.notices().recorder();
+                if let Task::Input { id, data: Some(data) } = &task {
+                    container.connect(*id, &recorder, command, data.len());
+                }
                 let events = container.perform(task);
                 if command != 0
                     && let Some(running) = executed.and_then(|id| container.programs.get(&id))
                 {
-                    running.child.work_for(&self.net.notices().recorder(), command);
+                    running.child.work_for(&recorder, command);
+                    running.pty.connect(&recorder, command, 0);
                 }
                 self.events.extend(events.into_iter().map(|event| (node, container_api::encode(&(&key.1, event)))));
             }
@@ -273,6 +278,9 @@ impl Runtime for Containers {
                     return (progress, None);
                 }
                 let events = container.take_events();
+                if events.iter().any(|event| matches!(event, Event::Sent { .. })) {
+                    container.programs.values().for_each(|running| running.pty.note_request(id));
+                }
                 self.events.extend(events.into_iter().map(|event| (*node, container_api::encode(&(&*id, event)))));
             }
             next = [next, container.os.next_timer()].into_iter().flatten().min();

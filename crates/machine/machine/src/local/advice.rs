@@ -3,32 +3,9 @@
 use super::Local;
 use machine_api::tips::{Advice, FailedConnection, FailedLine, Inquiry, LineState, TypedLine};
 use protocol::TerminalId;
-use shell::record::{Line, Stage, TEXT_MAX};
+use shell::record::{Line, Stage};
 use shell::{JobHandle, Reader, Session, User};
-use std::collections::VecDeque;
 use tips::{Evidence, Reach, Trial, Verdict};
-
-/// The most inputs in [`Submitted`].
-const SUBMITTED_MAX: usize = 16;
-
-/// The latest inputs with their terminals. A shell in a container has a terminal of its own, so only the text shows
-/// where one of its lines was typed.
-#[derive(Default)]
-pub(super) struct Submitted(VecDeque<(TerminalId, String)>);
-
-impl Submitted {
-    pub(super) fn add(&mut self, terminal: TerminalId, text: &str) {
-        if text.len() <= TEXT_MAX {
-            self.0.push_front((terminal, text.to_owned()));
-            self.0.truncate(SUBMITTED_MAX);
-        }
-    }
-
-    fn terminal_of(&self, line: &Line) -> Option<TerminalId> {
-        let last_row = line.text.lines().last()?;
-        self.0.iter().find(|(_, text)| text.lines().any(|row| row == last_row)).map(|(terminal, _)| *terminal)
-    }
-}
 
 /// The trials for the latest inquiry. A machine shares them with its forks, which run them.
 #[derive(Default)]
@@ -47,12 +24,11 @@ struct Wanted {
 
 impl Local {
     fn is_in_container(&self, line: &Line) -> bool {
-        line.command == 0 && !self.machines().any(|os| line.is_on(os))
+        !self.machines().any(|os| line.is_on(os))
     }
 
     pub(super) fn terminal_of(&self, line: &Line) -> Option<TerminalId> {
-        let own = self.terminals.iter().find(|(_, terminal)| terminal.has_read(line)).map(|(id, _)| *id);
-        own.or_else(|| self.submitted.terminal_of(line).filter(|_| self.is_in_container(line)))
+        self.terminals.iter().find(|(_, terminal)| terminal.has_read(line)).map(|(id, _)| *id)
     }
 
     pub(super) fn describe(&self, line: &Line) -> TypedLine {

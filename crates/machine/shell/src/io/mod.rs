@@ -1,5 +1,6 @@
 //! Byte streams between processes, files and the terminal.
 
+mod link;
 mod memory;
 mod pipe;
 mod pty;
@@ -9,6 +10,7 @@ mod screen;
 mod tty;
 mod writer;
 
+pub use link::{CTRL_C, Link};
 pub use memory::Capture;
 pub use pipe::pipe;
 pub use pty::Pty;

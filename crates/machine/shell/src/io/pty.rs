@@ -5,6 +5,8 @@ use super::relay::reported;
 use super::writer::{Sink, Writer};
 use super::{Capture, Stream, Tty, pipe};
 use crate::os::process::Stdio;
+use crate::record::Recorder;
+use crate::terminal::foreground::Cue;
 
 /// The maximum size of unread output. An archive of all files of a container fits.
 const ROOM: usize = 80 << 20;
@@ -20,7 +22,7 @@ enum Ends {
 impl Pty {
     /// Creates a terminal, and the program's end of it.
     pub fn terminal() -> (Self, Stdio) {
-        let tty = Tty::new();
+        let tty = Tty::remote();
         let writer = |stream| Writer::of(Sink::Tty(tty.clone(), stream));
         let stdin = Reader::of(Source::Tty(tty.clone()));
         let stdio = Stdio { stdin, stdout: writer(Stream::Stdout), stderr: writer(Stream::Stderr) };
@@ -37,6 +39,22 @@ impl Pty {
             (Reader::null(), None)
         };
         (Self(Ends::Streams { input, out, err }), Stdio { stdin, stdout, stderr })
+    }
+
+    /// Joins the [`Link`](super::Link) of a command that has started the program, or has sent it `input` bytes.
+    pub fn connect(&self, recorder: &Recorder, command: u64, input: usize) {
+        if let Ends::Terminal(tty) = &self.0
+            && let Some(link) = recorder.link_of(command)
+        {
+            tty.accept(&link, input);
+        }
+    }
+
+    /// Notes that its container, which has this ID, has sent a request.
+    pub fn note_request(&self, container: &str) {
+        if let Ends::Terminal(tty) = &self.0 {
+            tty.cue(Cue::Requested(container.to_owned()));
+        }
     }
 
     /// Sends input to the program.

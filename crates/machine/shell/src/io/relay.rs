@@ -1,6 +1,8 @@
 //! Connects the local terminal to that of a remote program: `kubectl exec -t`.
 
-use super::{Reader, Stream, Tty, Writer};
+use super::{Link, Stream, Tty, Writer};
+use crate::os::process::Process;
+use std::rc::Rc;
 
 /// The sequences by which a program enters and leaves the alternate screen.
 const ENTER: &[u8] = b"\x1b[?1049h";
@@ -11,23 +13,44 @@ const LEAVE: &[u8] = b"\x1b[?1049l";
 pub struct Relay {
     tty: Tty,
     out: Writer,
+    link: Option<Rc<Link>>,
 }
 
 impl Relay {
-    /// The terminal of a process, if its input and output are one.
-    pub fn of(stdin: &Reader, stdout: &Writer) -> Option<Self> {
-        Some(Self { tty: stdin.terminal()?, out: stdout.clone() })
+    /// The terminal of a process, if its input is one. Call it before the remote program starts.
+    pub fn of(process: &Process) -> Option<Self> {
+        Some(Self { tty: process.stdin.terminal()?, out: process.stdout.clone(), link: Link::open(process) })
+    }
+
+    /// See [`Link::outlives_end_of_input`].
+    pub fn outlives_end_of_input(&self) -> bool {
+        self.link.as_ref().is_some_and(|link| link.outlives_end_of_input())
     }
 
     /// The next input; empty at its end. Changes of the size are reported in band, as terminals do in mode 2048.
     pub async fn typed(&self) -> Vec<u8> {
+        let typed = self.read().await;
+        match &self.link {
+            Some(link) => link.send(&typed),
+            None if self.tty.is_raw() => {}
+            None => self.tty.show(Stream::Echo, &typed),
+        }
+        typed
+    }
+
+    async fn read(&self) -> Vec<u8> {
         if !self.tty.is_raw() {
-            let typed = self.tty.read(usize::MAX, None).await;
-            self.tty.show(Stream::Echo, &typed);
-            return typed;
+            return self.tty.read(usize::MAX, None).await;
         }
         let keys = self.tty.keys().await;
         if keys.is_empty() { report(self.tty.size()) } else { keys }
+    }
+
+    /// Announces output of the remote program, on any stream.
+    pub fn receive(&self, text: &[u8]) {
+        if let Some(link) = &self.link {
+            link.receive(text);
+        }
     }
 
     /// Displays the output of the remote program. The alternate screen does not count as output.

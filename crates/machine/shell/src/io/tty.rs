@@ -1,10 +1,12 @@
 //! The terminal device: a bounded queue for input, and a bounded buffer for output.
 
+use super::Link;
 use super::pipe::take;
 use crate::os::process::register;
 use crate::terminal::Nested;
+use crate::terminal::foreground::{Cue, Foreground};
 use fnv1a::Fnv32;
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, RefCell, RefMut};
 use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
 use std::task::{Poll, Waker};
@@ -54,6 +56,13 @@ struct Shared {
     aliases: Cell<Aliases>,
     /// The shells that were started as programs here, the innermost last.
     nested: RefCell<Vec<Weak<Nested>>>,
+    foreground: RefCell<Foreground>,
+    /// Whether it belongs to a program in a container, and not to the console.
+    is_remote: bool,
+    /// The links from the terminal of a client, and to that of a container.
+    inbound: RefCell<Weak<Link>>,
+    outbound: RefCell<Weak<Link>>,
+    passes_keys: Cell<bool>,
 }
 
 #[derive(Default)]
@@ -61,6 +70,9 @@ struct Output {
     pieces: VecDeque<(Stream, Vec<u8>)>,
     bytes: usize,
     dropped: u64,
+    /// The bytes that were ever displayed, without echoes, and how many of them before the output was last taken.
+    position: i64,
+    taken: i64,
     digest: Digest,
 }
 
@@ -117,6 +129,90 @@ impl Tty {
 
     pub fn new() -> Self {
         Self(Rc::new(Shared::default()))
+    }
+
+    /// The terminal of a program in a container.
+    pub fn remote() -> Self {
+        Self(Rc::new(Shared { is_remote: true, ..Shared::default() }))
+    }
+
+    pub fn foreground(&self) -> RefMut<'_, Foreground> {
+        self.0.foreground.borrow_mut()
+    }
+
+    /// See [`Terminal::set_passes_keys`](crate::Terminal::set_passes_keys).
+    pub fn passes_keys(&self) -> &Cell<bool> {
+        &self.0.passes_keys
+    }
+
+    pub fn set_outbound(&self, link: &Rc<Link>) {
+        self.0.outbound.replace(Rc::downgrade(link));
+    }
+
+    pub fn outbound(&self) -> Option<Rc<Link>> {
+        self.0.outbound.borrow().upgrade()
+    }
+
+    fn inbound(&self) -> Option<Rc<Link>> {
+        self.0.inbound.borrow().upgrade()
+    }
+
+    /// Becomes the far end of a link, over which this many bytes of input have just come.
+    pub fn accept(&self, link: &Rc<Link>, input: usize) {
+        // A shell can attach to its own container.
+        let mut way = std::iter::successors(Some(link.near().clone()), |tty| Some(tty.inbound()?.near().clone()));
+        if !way.any(|tty| Rc::ptr_eq(&tty.0, &self.0)) {
+            self.0.inbound.replace(Rc::downgrade(link));
+            link.reach(self, self.0.output.borrow().taken, input);
+        }
+    }
+
+    pub fn is_far_end_of(&self, link: &Link) -> bool {
+        std::ptr::eq(self.0.inbound.borrow().as_ptr(), link)
+    }
+
+    /// The terminal of the console at which you type for this one. A real client has none.
+    pub fn console(&self) -> Option<Self> {
+        if self.0.is_remote { self.inbound()?.near().console() } else { Some(self.clone()) }
+    }
+
+    /// Takes news of a shell, or passes it on toward the console.
+    pub fn cue(&self, cue: Cue) {
+        if self.0.is_remote {
+            return self.pass_on(cue);
+        }
+
+        let mut foreground = self.foreground();
+        match cue {
+            Cue::Prompt(state, text) => foreground.prompt = Some((state, text)),
+            Cue::Busy => foreground.prompt = None,
+            Cue::Echo(typed) => {
+                if let Some((_, prompt)) = foreground.prompt.take().filter(|_| !typed.is_empty()) {
+                    self.display(Stream::Echo, prompt.as_bytes());
+                }
+                self.display(Stream::Echo, &typed);
+            }
+            Cue::Started(running) => foreground.start(running),
+            Cue::Requested(container) => foreground.note_request(container),
+            Cue::Ended { command, code, at, digest } => foreground.end(command, code, at, digest),
+        }
+    }
+
+    fn pass_on(&self, cue: Cue) {
+        // Logs and real clients get the prompt as text.
+        if let Cue::Prompt(_, text) = &cue {
+            self.display(Stream::Stdout, text.as_bytes());
+        }
+
+        let position = self.0.output.borrow().position;
+        if let Some(link) = self.inbound() {
+            link.add(position, cue);
+        }
+    }
+
+    /// Shows a line that a nested shell has read, behind its prompt. A remote terminal has passed it on already.
+    pub fn echo(&self, line: &[u8]) {
+        if self.0.is_remote { self.display(Stream::Echo, line) } else { self.cue(Cue::Echo(line.to_vec())) }
     }
 
     /// The aliases with which each `bash` at this terminal begins.
@@ -205,7 +301,8 @@ impl Tty {
 
     /// The shell that gets the next line, if that is not the terminal's own.
     pub fn innermost(&self) -> Option<Rc<Nested>> {
-        self.0.nested.borrow().iter().rev().find_map(Weak::upgrade)
+        let remote = self.outbound().and_then(|link| link.far()?.innermost());
+        remote.or_else(|| self.0.nested.borrow().iter().rev().find_map(Weak::upgrade))
     }
 
     /// Wakes the program that waits for keys, so that it checks the size again.
@@ -259,7 +356,11 @@ impl Tty {
                 register(&self.0.readers, cx.waker());
                 return Poll::Pending;
             }
-            Poll::Ready(take(&mut input, max, stop))
+            let typed = take(&mut input, max, stop);
+            if self.0.is_remote && self.outbound().is_none_or(|link| link.far().is_none()) {
+                self.cue(Cue::Echo(typed.clone()));
+            }
+            Poll::Ready(typed)
         })
         .await
     }
@@ -308,7 +409,17 @@ impl Tty {
 
     /// Displays text that no program has printed, so it is not part of the digest.
     pub fn show(&self, stream: Stream, data: &[u8]) {
+        match self.outbound().filter(|_| stream != Stream::Echo) {
+            Some(link) => link.show(stream, data),
+            None => self.display(stream, data),
+        }
+    }
+
+    pub(super) fn display(&self, stream: Stream, data: &[u8]) {
         let mut output = self.0.output.borrow_mut();
+        if stream != Stream::Echo {
+            output.position += data.len() as i64;
+        }
         match output.pieces.back_mut() {
             Some((last, bytes)) if *last == stream && bytes.len() < 16_384 => bytes.extend_from_slice(data),
             _ => output.pieces.push_back((stream, data.to_vec())),
@@ -337,6 +448,12 @@ impl Tty {
         }
         pieces.extend(std::mem::take(&mut output.pieces));
         (output.bytes, output.dropped) = (0, 0);
+
+        if let Some(link) = self.inbound() {
+            let sent = pieces.iter().filter(|(stream, _)| *stream != Stream::Echo).map(|(_, text)| text.len() as i64);
+            link.skip(output.position - output.taken - sent.sum::<i64>());
+        }
+        output.taken = output.position;
         pieces
     }
 }

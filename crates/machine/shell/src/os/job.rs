@@ -24,8 +24,7 @@ pub(super) fn start(os: &Os, script: &str, session: &SessionHandle, stdin: Reade
     let (out, stdout) = Capture::new(CAPTURE_LIMIT);
     let (err, stderr) = Capture::new(CAPTURE_LIMIT);
     session.borrow_mut().options.interactive = false;
-    let command = kernel.commands.get() + 1;
-    kernel.commands.set(command);
+    let (command, _) = kernel.next_command();
     let spec = Spec {
         args: vec!["bash".to_owned()],
         env: Default::default(),

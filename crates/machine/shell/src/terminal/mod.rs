@@ -2,17 +2,17 @@
 
 pub(crate) mod complete;
 mod events;
+pub(crate) mod foreground;
 pub(crate) mod prompt;
 pub(crate) mod session;
 
 use crate::code::{Task, Unfinished, interpret};
 use crate::interp::session::{Session, SessionHandle};
-use crate::io::{Reader, Sink, Source, Stream, Tty, Writer};
+use crate::io::{CTRL_C, Reader, Sink, Source, Stream, Tty, Writer};
 use crate::os::kernel::Kernel;
 use crate::os::process::{Child, Signal, Spec, Stdio, start_with};
 use crate::os::{Candidate, Os};
 use std::cell::{Cell, RefCell};
-use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// The state of a terminal.
@@ -31,16 +31,12 @@ pub enum State {
 /// A finished command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finished {
-    /// The id of its processes, see [`Process::command_id`](crate::Process::command_id).
-    pub command: u64,
-    /// The command as typed.
-    pub text: String,
+    pub run: Running,
     pub code: i32,
     /// In virtual microseconds.
-    pub started: u64,
     pub ended: u64,
     /// A hash of the output lines, without duplicates and without words that contain digits, such as ages, addresses
-    /// and generated names.
+    /// and generated names. The output of a nested shell counts for the outermost command.
     pub digest: u32,
 }
 
@@ -53,6 +49,10 @@ pub struct Running {
     pub text: String,
     /// In virtual microseconds.
     pub started: u64,
+    /// Counts the commands of its machine that no other one runs; `None` in a nested shell.
+    pub number: Option<u64>,
+    /// The ID of the container in which it has sent a request.
+    pub container: Option<String>,
 }
 
 /// An interactive shell. The owner passes in lines and keys, runs the [`Os`] and takes the output.
@@ -68,11 +68,6 @@ pub(crate) struct View {
     pub session: SessionHandle,
     pub state: Cell<State>,
     pub prompt: RefCell<String>,
-    pub command: Cell<u64>,
-    pub running: RefCell<Option<Running>>,
-    pub finished: RefCell<VecDeque<Finished>>,
-    /// The number of finished commands, and the time when the last one ended.
-    pub ended: Cell<(u32, u64)>,
 }
 
 /// A shell that runs as a program at a terminal, perhaps on another machine.
@@ -81,29 +76,15 @@ pub(crate) struct Nested {
     view: Rc<View>,
 }
 
-/// The maximum number of finished commands that are kept until the owner takes them.
-const FINISHED_LIMIT: usize = 1000;
+impl Nested {
+    pub fn is_busy(&self) -> bool {
+        self.view.state.get() != State::Prompt
+    }
+}
 
 impl View {
     fn of(session: Session) -> Rc<Self> {
-        Rc::new(Self {
-            session: session.into_handle(),
-            state: Cell::new(State::Prompt),
-            prompt: RefCell::default(),
-            command: Cell::new(0),
-            running: RefCell::default(),
-            finished: RefCell::default(),
-            ended: Cell::default(),
-        })
-    }
-
-    pub fn finish(&self, finished: Finished) {
-        self.ended.set((self.ended.get().0 + 1, finished.ended));
-        let mut all = self.finished.borrow_mut();
-        if all.len() >= FINISHED_LIMIT {
-            all.pop_front();
-        }
-        all.push_back(finished);
+        Rc::new(Self { session: session.into_handle(), state: Cell::new(State::Prompt), prompt: RefCell::default() })
     }
 }
 
@@ -121,15 +102,18 @@ impl Terminal {
         self.tty.aliases().set(aliases);
     }
 
+    /// Sets whether Ctrl-C and Ctrl-D are for the shell in a container, and not for the client that has opened it.
+    pub fn set_passes_keys(&mut self, passes_keys: bool) {
+        self.tty.passes_keys().set(passes_keys);
+    }
+
     /// Starts another shell after the last one has ended, with its history. Background jobs of the last shell continue
     /// and still print here.
     pub fn start_again(&mut self, mut session: Session) {
         self.history().iter().for_each(|line| session.remember(line));
         self.tty.flush_input();
-        let old = std::mem::replace(&mut self.view, View::of(session));
-        self.view.command.set(old.command.get());
-        self.view.ended.set(old.ended.get());
-        self.view.finished.swap(&old.finished);
+        self.view = View::of(session);
+        self.tty.foreground().running.clear();
         self.shell = start(&self.os, &self.tty, &self.view);
     }
 
@@ -166,6 +150,10 @@ impl Terminal {
                 if !self.tty.is_raw() {
                     self.tty.show(Stream::Echo, b"^C\n");
                 }
+                if self.tty.outbound().is_some_and(|link| link.takes_interrupt()) {
+                    self.tty.type_in(CTRL_C);
+                    return;
+                }
             }
             self.os.kernel().signal_group(shell.record.group.get(), signal);
         }
@@ -184,7 +172,7 @@ impl Terminal {
 
     /// Takes the commands that finished since the last call.
     pub fn take_finished(&mut self) -> Vec<Finished> {
-        self.view.finished.borrow_mut().drain(..).collect()
+        self.tty.foreground().finished.drain(..).collect()
     }
 
     pub fn state(&self) -> State {
@@ -194,14 +182,20 @@ impl Terminal {
         }
     }
 
-    /// The state of the shell that gets the next line, which may be that of `ssh`.
-    pub fn innermost_state(&self) -> State {
-        self.tty.innermost().map_or_else(|| self.state(), |shell| shell.view.state.get())
+    /// The state and the prompt of a nested shell, such as that of `ssh`, while it waits for a line.
+    pub fn nested_prompt(&self) -> Option<(State, String)> {
+        let is_settled = !self.tty.has_input() && self.tty.outbound().is_none_or(|link| link.is_settled());
+        self.tty.foreground().prompt.clone().filter(|_| is_settled && self.state() == State::Running)
+    }
+
+    /// Like [`Self::ended`], without the commands of nested shells.
+    pub fn ended_outermost(&self) -> (u32, u64) {
+        self.tty.foreground().ended_outermost
     }
 
     /// The number of finished commands, and when the last one ended in virtual microseconds.
     pub fn ended(&self) -> (u32, u64) {
-        self.view.ended.get()
+        self.tty.foreground().ended
     }
 
     /// Whether the running command waits for input.
@@ -214,9 +208,9 @@ impl Terminal {
         self.tty.has_input()
     }
 
-    /// The command in the foreground.
-    pub fn running(&self) -> Option<Running> {
-        self.view.running.borrow().clone()
+    /// The commands in the foreground. Each runs the shell of the next.
+    pub fn running(&self) -> Vec<Running> {
+        self.tty.foreground().running.clone()
     }
 
     /// The expanded `PS1` or `PS2`; empty while a command is running.
@@ -226,7 +220,7 @@ impl Terminal {
 
     /// The id of the current or last command, see [`Process::command_id`](crate::Process::command_id).
     pub fn command_id(&self) -> u64 {
-        self.view.command.get()
+        self.tty.foreground().latest
     }
 
     /// A copy of the session: variables, functions, directory, history.
@@ -251,7 +245,7 @@ impl Terminal {
 
     /// Whether a line was typed here.
     pub fn has_read(&self, line: &crate::record::Line) -> bool {
-        line.tty.as_ref().is_some_and(|tty| tty.is(&self.tty))
+        line.console.as_ref().is_some_and(|tty| tty.is(&self.tty))
     }
 
     /// After the shell was killed, prints a message and ends the command that it was running with `code`.
@@ -260,17 +254,16 @@ impl Terminal {
         self.announce(message);
 
         let digest = self.tty.take_digest();
-        if let Some(Running { command, text, started }) = self.view.running.take() {
-            self.view.finish(Finished { command, text, code, started, ended: self.os.now(), digest });
+        if let Some(outermost) = self.running().first() {
+            self.tty.foreground().end(outermost.command, code, self.os.now(), digest);
         }
     }
 
     /// While there is no shell, lets a typed line fail with a message and `code`.
     pub fn refuse(&mut self, text: &str, message: &str, code: i32) {
-        let command = self.os.kernel().commands.get() + 1;
-        self.os.kernel().commands.set(command);
-        self.view.command.set(command);
-        self.view.running.replace(Some(Running { command, text: text.to_owned(), started: self.os.now() }));
+        let (command, number) = self.os.kernel().next_command();
+        let (number, started) = (Some(number), self.os.now());
+        self.tty.foreground().start(Running { command, text: text.to_owned(), started, number, container: None });
 
         self.tty.write(Stream::Echo, format!("{}\n", text.trim_end()).as_bytes());
         self.abort(message, code);

@@ -1,7 +1,8 @@
 //! The read-eval-print loop of an interactive shell.
 
 use super::events::{self, Expanded};
-use super::{Finished, Nested, Running, State, View, prompt};
+use super::foreground::Cue;
+use super::{Nested, Running, State, View, prompt};
 use crate::effects::ChangedShell;
 use crate::grammar::ast::List;
 use crate::grammar::{Awaits, ParseError, Parser};
@@ -34,8 +35,7 @@ struct Console {
     stdin: Reader,
     tty: Tty,
     view: Rc<View>,
-    /// Whether it runs as a program of another shell. That shell owns the terminal's prompt, so this one prints its
-    /// own.
+    /// Whether it runs as a program of another shell.
     is_nested: bool,
     /// The submission with the first row of the current command.
     submission: Cell<Option<usize>>,
@@ -60,6 +60,13 @@ pub(crate) async fn run(process: Process, tty: Tty, view: Rc<View>) -> i32 {
     console.view.state.set(State::Closed);
     console.view.prompt.borrow_mut().clear();
     code
+}
+
+impl Drop for Console {
+    fn drop(&mut self) {
+        // A nested shell can be killed at its prompt, while the line that has started it goes on.
+        self.tty.cue(Cue::Busy);
+    }
 }
 
 impl Console {
@@ -137,7 +144,7 @@ impl Console {
             }
             self.show_prompt(if continued { State::Continuation } else { State::Prompt }).await;
             if self.is_nested {
-                self.tty.show(Stream::Stdout, self.view.prompt.borrow().as_bytes());
+                self.tty.cue(Cue::Prompt(self.view.state.get(), self.view.prompt.borrow().clone()));
             }
             let interrupt = self.shell.process.record.next_signal(&[Signal::Int]);
             let line = match race(interrupt, self.stdin.read_line(COMMAND_LIMIT)).await {
@@ -225,7 +232,7 @@ impl Console {
 
     fn echo(&self, line: &str) {
         if self.is_nested {
-            return self.tty.show(Stream::Echo, line.as_bytes());
+            return self.tty.echo(line.as_bytes());
         }
         let prompt = self.view.prompt.borrow();
         let text = if line.len() > ECHO_LIMIT {
@@ -237,23 +244,31 @@ impl Console {
         self.tty.write(Stream::Echo, text.as_bytes());
     }
 
+    /// The id and the number of the next command. The lines of a real client are not yours.
+    fn next_command(&self) -> (u64, Option<u64>) {
+        if !self.is_nested {
+            let (command, number) = self.shell.kernel().next_command();
+            return (command, Some(number));
+        }
+
+        match self.tty.console() {
+            Some(_) => (self.shell.process.recorder().next_command(0), None),
+            None => (0, None),
+        }
+    }
+
     /// Runs a command. Returns an exit code if the shell should end.
     async fn execute(&self, text: String, lists: &[List]) -> Option<i32> {
         let kernel = self.shell.kernel().clone();
         self.view.state.set(State::Running);
         self.view.prompt.borrow_mut().clear();
-        let mut command = self.shell.process.command_id();
-        if !self.is_nested {
-            command = kernel.commands.get() + 1;
-            kernel.commands.set(command);
-            self.shell.process.record.command.set(command);
-        }
-        self.view.command.set(command);
+        let (command, number) = self.next_command();
+        self.shell.process.record.command.set(command);
         let started = kernel.now.get();
         // The output of a nested shell belongs to the command that started it.
         let digest = || if self.is_nested { 0 } else { self.tty.take_digest() };
         digest();
-        *self.view.running.borrow_mut() = Some(Running { command, text: text.clone(), started });
+        self.tty.cue(Cue::Started(Running { command, text: text.clone(), started, number, container: None }));
         let line = self.record(&text, Stage::Running);
         let settings = || {
             let session = self.view.session.borrow();
@@ -280,8 +295,7 @@ impl Console {
         line.stage.set(Stage::Ended(code));
         self.tty.leave_screen();
         self.view.session.borrow_mut().status = code;
-        *self.view.running.borrow_mut() = None;
-        self.view.finish(Finished { command, text, code, started, ended: kernel.now.get(), digest: digest() });
+        self.tty.cue(Cue::Ended { command, code, at: kernel.now.get(), digest: digest() });
         ending
     }
 }

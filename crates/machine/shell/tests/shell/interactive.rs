@@ -142,8 +142,9 @@ fn the_terminal_reports_what_runs_and_what_has_ended() {
     let mut driver = Driver::new();
     driver.enter("true\n# a comment");
     driver.enter("sleep 2\nread x");
-    let running = Running { command: 2, text: "sleep 2\n".to_owned(), started: SECOND };
-    assert_eq!((driver.terminal.running(), driver.terminal.command_id()), (Some(running), 2));
+    let running =
+        Running { command: 2, text: "sleep 2\n".to_owned(), started: SECOND, number: Some(2), container: None };
+    assert_eq!((driver.terminal.running(), driver.terminal.command_id()), (vec![running], 2));
     assert_eq!((driver.terminal.wants_input(), driver.terminal.has_pending_input()), (false, true));
     driver.pass(2 * SECOND);
     assert_eq!((driver.terminal.wants_input(), driver.terminal.has_pending_input()), (true, false));
@@ -249,7 +250,7 @@ struct Remote;
 impl Program for Remote {
     fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
         Box::pin(async move {
-            let relay = Relay::of(&process.stdin, &process.stdout).unwrap();
+            let relay = Relay::of(&process).unwrap();
             relay.show(format!("before{ENTER}screen").as_bytes()).await;
             let size = relay.typed().await;
             if process.args.len() == 1 {

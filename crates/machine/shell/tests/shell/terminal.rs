@@ -284,9 +284,9 @@ fn finished_commands_are_recorded() {
     driver.type_line("false");
     let finished = driver.terminal.take_finished();
     assert_eq!(finished.len(), 1);
-    assert_eq!((finished[0].text.as_str(), finished[0].code), ("false\n", 1));
-    assert!(finished[0].ended > finished[0].started);
-    assert_eq!(finished[0].command, driver.terminal.command_id());
+    assert_eq!((finished[0].run.text.as_str(), finished[0].code), ("false\n", 1));
+    assert!(finished[0].ended > finished[0].run.started);
+    assert_eq!(finished[0].run.command, driver.terminal.command_id());
 }
 
 #[track_caller]

@@ -148,6 +148,8 @@ fn a_link_that_the_world_refuses_does_not_replace_your_cluster() {
 fn a_replay_names_the_commands_with_other_results() {
     let command = CommandView {
         has_messages: false,
+        number: Some(1),
+        container: None,
         id: 1,
         terminal: TerminalId(0),
         text: "date".into(),

@@ -40,7 +40,10 @@ fn closeups() -> [Closeup; 4] {
 
 fn follow(has_kubernetes: bool) -> Event {
     let (text, before, objects, steps) = Default::default();
-    Event::FollowBegun { story: Story { command: 1, text, before, objects, steps }.into(), has_kubernetes }
+    Event::FollowBegun {
+        story: Story { command: 1, number: Some(1), text, before, objects, steps }.into(),
+        has_kubernetes,
+    }
 }
 
 fn any_event(random: &mut Random) -> Event {

@@ -289,6 +289,7 @@ impl Runner {
     fn follow(&mut self, job: &mut Job, mut typed: Typed, desk: &Desk, is_certain: bool) -> Option<End> {
         let (terminal, is_last) = (typed.terminal, job.is_stopped || job.next == job.block.commands.len());
         let waits = self.terminals.waits(terminal, desk).filter(|_| job.kind == Kind::Block);
+        let is_read = desk.prompt(terminal).is_some_and(|prompt| prompt.is_read);
         let text = job.command().map(|command| command.text.clone()).unwrap_or_default();
         let end = match desk.prompt(terminal).filter(|_| is_certain).map_or(PromptState::Running, |prompt| prompt.state)
         {
@@ -304,18 +305,19 @@ impl Runner {
                 self.submit(job, terminal, job.block.commands[job.next].text.clone(), desk);
                 return None;
             }
+            PromptState::Ready if waits == Some(Waits::Shell) => is_last.then(|| job.left_open(terminal)),
             PromptState::Ready | PromptState::Closed => {
                 if typed.has_complained && !typed.has_run {
                     self.exited(job, text.clone(), 2);
                 }
                 is_last.then_some(End::Code(job.code))
             }
-            PromptState::Running if matches!(waits, Some(Waits::Shell | Waits::Program)) => {
+            PromptState::Running if is_read && matches!(waits, Some(Waits::Shell | Waits::Program)) => {
                 self.tell(job, News::Prompted);
-                is_last.then_some(if job.code == 0 { End::Open(terminal) } else { End::Code(job.code) })
+                is_last.then(|| job.left_open(terminal))
             }
             PromptState::Running => {
-                let stay = typed.stay_at(desk.now, job.kind, waits);
+                let stay = typed.stay_at(desk.now, job.kind, waits.filter(|waits| *waits == Waits::ForReader));
                 if let Some(stay) = stay.filter(|_| stay != typed.stay) {
                     typed.stay = Some(stay);
                     self.tell(job, News::Stays(stay, terminal));
@@ -391,6 +393,11 @@ impl Runner {
 }
 
 impl Job {
+    /// Its end if a shell or a program waits for more.
+    fn left_open(&self, terminal: TerminalId) -> End {
+        if self.code == 0 { End::Open(terminal) } else { End::Code(self.code) }
+    }
+
     /// The command that was typed last.
     fn command(&self) -> Option<&Command> {
         self.block.commands.get(self.next.checked_sub(1)?)

@@ -5,7 +5,7 @@ use crate::blocks::{Addressee, Command};
 use crate::compare::plain;
 use crate::statement::{Statement, assigned};
 use calendar::micros::SECOND;
-use protocol::{Frame, Input, PromptState, PromptView, Stream, TERMINALS_MAX, TerminalId};
+use protocol::{Frame, Input, PromptView, Stream, TERMINALS_MAX, TerminalId};
 
 /// With this many tabs, an old watch ends before another terminal opens.
 const TABS: usize = 4;
@@ -114,12 +114,16 @@ impl Terminals {
         if prompt.takes_keys {
             return Some(Waits::ForReader);
         }
+        if prompt.is_nested {
+            return Some(Waits::Shell);
+        }
         if !prompt.is_read || desk.now < terminal.printed_at + SILENCE {
             return None;
         }
         let tail = plain(&terminal.tail);
         match tail.trim_end_matches(' ').chars().last()? {
             '#' if tail.ends_with("=# ") => Some(Waits::Program),
+            // A shell has not told `kubectl attach` about its prompt before the first line.
             '#' | '$' => Some(Waits::Shell),
             '>' if tail.ends_with(' ') => Some(Waits::Program),
             ':' | '?' | ']' | ')' => Some(Waits::ForReader),
@@ -129,8 +133,7 @@ impl Terminals {
     }
 
     fn is_free(&self, id: TerminalId, desk: &Desk) -> bool {
-        let is_ready = |prompt: &PromptView| matches!(prompt.state, PromptState::Ready | PromptState::Closed);
-        !self.at(id).is_taken && !desk.submitting.contains(&id) && desk.prompt(id).is_some_and(is_ready)
+        !self.at(id).is_taken && !desk.submitting.contains(&id) && desk.prompt(id).is_some_and(PromptView::is_home)
     }
 
     fn is_unused(&self, id: TerminalId, desk: &Desk) -> bool {
@@ -191,12 +194,13 @@ impl Terminals {
         }
     }
 
-    /// A script waits for what the reader has started, but not for what a button has left running.
+    /// A script waits for the one before it, but not for what the reader or a button has left running.
     pub fn for_script(&mut self, command: &Command, desk: &Desk, effects: &mut Vec<Effect>) -> Choice {
         match desk.active {
             active if self.is_free(active, desk) => Choice::Type(active),
             active if self.at(active).holder.is_some() => self.shell(&command.text, None, desk, effects),
-            _ => Choice::Wait,
+            active if self.at(active).is_taken || desk.prompt(active).is_none() => Choice::Wait,
+            _ => self.shell(&command.text, None, desk, effects),
         }
     }
 

@@ -27,6 +27,7 @@ pub(super) fn complete(cluster: &Cluster, command: &CommandView, reads: Vec<Step
     let exec = exec_of(cluster, command);
     let until = if let CommandState::Ended { at, .. } = command.state { at } else { u64::MAX };
     let is_own = |request: &&Request| match request.client() {
+        Some(client) if command.container.as_ref() == Some(&client.id) => true,
         Some(client) => exec.is_some_and(|exec| exec.namespace == client.namespace && exec.pod == client.pod),
         None => request.first.passage.command == command.id,
     };

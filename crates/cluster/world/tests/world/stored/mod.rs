@@ -3,8 +3,7 @@
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use json::Value;
 use protocol::{
-    CommandState, CommandView, Ended, FromWorld, Input, Inside, Logged, Part, PodView, ServiceView, Session,
-    TerminalId, ToWorld,
+    CommandView, FromWorld, Input, Inside, Logged, Part, PodView, ServiceView, Session, TerminalId, ToWorld,
 };
 use sim::Drift;
 use std::collections::BTreeMap;
@@ -45,6 +44,8 @@ pub struct Page {
     /// Commands with results that differ from the stored session.
     pub differ: Vec<CommandView>,
     pub printed: Vec<String>,
+    /// The text of all terminals, with prompts and typed lines.
+    pub screen: String,
     /// Messages in flight between members, as in the Raft view.
     pub flights: Vec<u64>,
     /// The pods and Services as the diagram has them, and the pods that were just deleted.
@@ -69,6 +70,7 @@ impl Page {
             session,
             differ: Vec::new(),
             printed: vec![String::new(); 8],
+            screen: String::new(),
             flights: Vec::new(),
             pods: BTreeMap::new(),
             services: BTreeMap::new(),
@@ -95,6 +97,7 @@ impl Page {
                     self.session.now = self.session.now.max(frame.now);
                     frame.commands.iter().for_each(|command| self.end(command));
                     for chunk in frame.console {
+                        self.screen.push_str(&chunk.text);
                         if chunk.stream.is_output() {
                             self.printed[chunk.terminal.0 as usize].push_str(&chunk.text);
                         }
@@ -117,10 +120,7 @@ impl Page {
     }
 
     fn end(&mut self, command: &CommandView) {
-        let CommandState::Ended { code, at, digest } = command.state else { return };
-        if at > self.opened_at {
-            self.session.ended.push(Ended { terminal: command.terminal, at, code, digest });
-        }
+        self.session.ended.extend(command.stored_end().filter(|ended| ended.at > self.opened_at));
     }
 
     fn log(&mut self, logged: Logged) {

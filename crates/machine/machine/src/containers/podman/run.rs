@@ -8,7 +8,7 @@ use container_api::{Channel, Mount, Task, User, Volume};
 use json::{Value, json};
 use protocol::record::Effect;
 use shell::options::Options;
-use shell::{Either, Files, Process, path, race};
+use shell::{Either, Files, Link, Process, path, race};
 
 /// The default capabilities of a container (`containers/common`, `DefaultCapabilities`).
 const CAPABILITIES: u64 = 0x8004_05fb;
@@ -231,6 +231,12 @@ async fn talk(
     terminal: bool,
 ) -> Result<i64, String> {
     let (mut typing, mut interrupts) = (stdin, 0);
+    let link = if terminal && stdin { Link::open(process) } else { None };
+    let connect = |input| {
+        engine.with(id, |record| record.inner.connect(program, &process.recorder(), process.command_id(), input))
+    };
+    connect(0);
+
     loop {
         let typed = async {
             match typing {
@@ -238,17 +244,24 @@ async fn talk(
                 false => std::future::pending().await,
             }
         };
-        match race(engine.next(id, program), race(typed, process.catch_interrupt())).await {
+        let came = race(engine.next(id, program), race(typed, process.catch_interrupt())).await;
+        if let (Some(link), Either::First(Piece::Wrote(_, text))) = (&link, &came) {
+            link.receive(text.as_ref());
+        }
+        match came {
             Either::First(Piece::Wrote(Channel::Out, text)) => process.print(text).await,
             Either::First(Piece::Wrote(_, text)) => process.eprint(text),
             Either::First(Piece::Ended(result)) => return result,
             Either::Second(Either::First(text)) => {
-                typing = !text.is_empty();
-                if terminal {
-                    process.stdin.echo(&text);
+                typing = !text.is_empty() || link.as_ref().is_some_and(|link| link.outlives_end_of_input());
+                match &link {
+                    Some(link) => link.send(&text),
+                    None if terminal => process.stdin.echo(&text),
+                    None => {}
                 }
+                connect(text.len());
                 let lines = text.split_inclusive(|byte| *byte == b'\n').map(|line| Some(line.into()));
-                for data in lines.chain((!typing).then_some(None)) {
+                for data in lines.chain(text.is_empty().then_some(None)) {
                     engine.perform(id, Task::Input { id: program, data });
                 }
             }

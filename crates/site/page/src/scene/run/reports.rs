@@ -119,11 +119,7 @@ impl Run {
 
         // A later replay compares its results with these.
         for command in &frame.commands {
-            if let CommandState::Ended { code, at, digest } = command.state
-                && at > self.replayed_until
-            {
-                self.session.ended.push(Ended { terminal: command.terminal, at, code, digest });
-            }
+            self.session.ended.extend(command.stored_end().filter(|ended| ended.at > self.replayed_until));
         }
 
         if let Some(typed) = &self.typed {
