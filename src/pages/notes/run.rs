@@ -67,7 +67,7 @@ pub fn RunButtons(
     };
     let accept = Callback::new(move |lack| {
         match lack {
-            Lack::Web => world.run(CREATE_WEB.to_owned()),
+            Lack::Web => world.run_block(CREATE_WEB.to_owned(), None),
             Lack::World => world.start_fresh(setup_of(needed)),
         }
         advice.set(Some(Advice::default()));
@@ -161,7 +161,7 @@ fn CleanUpButton(block: Place, script: Signal<Option<String>>) -> impl IntoView 
         let clean_up = move |_| {
             if let Some(script) = script.get_untracked() {
                 layout.reveal_result();
-                world.run(script);
+                world.run_block(script, None);
             }
         };
         view! {

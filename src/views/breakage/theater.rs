@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use page::breakage::{Card, Effect, Status, Theater};
 use page::player::{Event, Player};
 use protocol::timeline::Timeline;
-use protocol::{ClockControl, EtcdRelease, Input, MemberView, PromptState};
+use protocol::{ClockControl, EtcdRelease, Input, MemberView, PromptView};
 use std::sync::Weak;
 
 /// How often a story checks what it waits for, in milliseconds.
@@ -41,7 +41,6 @@ impl Theater for PageTheater {
 
     fn status(&self) -> Status {
         let world = self.world;
-        let prompt = world.prompt.with_untracked(|prompt| prompt.as_ref().map(|prompt| prompt.state));
         Status {
             // The tasks of an exam stay open until they are scored.
             is_ready: world.phase.get_untracked() == Phase::Ready
@@ -50,7 +49,7 @@ impl Theater for PageTheater {
             is_present: world.history.looked_at.get_untracked().is_none(),
             is_playing: world.clock.get_untracked().playing,
             terminal: world.terminals.active.get_untracked(),
-            is_terminal_free: matches!(prompt, Some(PromptState::Ready | PromptState::Closed))
+            is_terminal_free: world.prompt.read_untracked().as_ref().is_some_and(PromptView::is_home)
                 && world.queued.get_untracked() == 0,
             open_terminals: world.terminals.open.with_untracked(Vec::len),
             wanted_caption: self.player.peek(Player::wanted),

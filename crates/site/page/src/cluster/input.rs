@@ -50,9 +50,9 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    /// Ctrl-C: interrupts the running program, and clears the queue.
+    /// Ctrl-C: interrupts the running program, and discards what waits for it.
     pub fn interrupt(&mut self) {
-        self.queue.clear();
+        self.queue.retain(super::queue::Queued::outlasts_interrupt);
         self.give(Input::Interrupt { terminal: self.state.terminals.active });
         self.watch_interrupt();
     }

@@ -100,6 +100,7 @@ pub struct Cluster<'store, B> {
     queue: VecDeque<queue::Queued>,
     held: Vec<handover::Held>,
     parked: Vec<navigation::Parked>,
+    transfer: Option<own_files::Transfer>,
     saving: saving::Saving,
     recovery: Option<recovery::Recovery>,
     disk_handler: Option<disks::Handler<Self>>,
@@ -118,6 +119,8 @@ struct Run {
     clock: input::ClockMode,
     /// The world time at which a person would have typed the next line of the queue.
     typed_until: u64,
+    /// The input with the block of a note that has run last.
+    latest_block: Option<Input>,
     /// What is known of a Kubernetes cluster until it is set up.
     starting: Option<Known>,
     captures: disks::Captures,
@@ -149,6 +152,7 @@ impl<'store, B: Browser> Cluster<'store, B> {
             queue: VecDeque::new(),
             held: Vec::new(),
             parked: Vec::new(),
+            transfer: None,
             saving: saving::Saving::default(),
             recovery: None,
             disk_handler: None,
@@ -207,7 +211,7 @@ impl<'store, B: Browser> Cluster<'store, B> {
         self.keeper.setup()
     }
 
-    /// Whether the session has any inputs besides traffic.
+    /// Whether the session has any inputs besides traffic and `~/earlier`.
     pub fn is_touched(&self) -> bool {
         self.keeper.is_touched()
     }

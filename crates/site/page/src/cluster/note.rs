@@ -2,7 +2,7 @@
 
 use super::handover::Held;
 use super::keeper::{Keeper, Standing};
-use super::own_files::OwnFiles;
+use super::queue::Source;
 use super::{Cluster, Phase, wording};
 use crate::session::Record;
 use crate::store::kinds::learning;
@@ -29,13 +29,6 @@ impl NoteCluster {
         let session = Session::of_lab(store.browser().random(), self.setup.clone()).with_alias_k();
         Keeper::new(entry, Record::of(session), Standing::Awaited)
     }
-}
-
-/// The way back to the starting state of a note or a lab.
-pub struct Restart {
-    setup: LabSetup,
-    /// The commands of its steps.
-    scripts: Vec<String>,
 }
 
 impl<B: Browser> Cluster<'_, B> {
@@ -70,25 +63,15 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    /// Returns the open cluster of a note or a lab to its starting state, and keeps a copy of the work in it. In a
-    /// note, the reader keeps the files that do not come from the `scripts` of its steps.
-    pub(crate) fn restart_steps(&mut self, setup: LabSetup, scripts: Vec<String>) {
-        self.restart_with_files(Restart { setup, scripts });
-    }
-
-    pub(super) fn restart_with_files(&mut self, restart: Restart) {
+    /// Returns the open cluster of a note or a lab to its starting state, and keeps a copy of the work in it.
+    pub(crate) fn restart_steps(&mut self, setup: LabSetup) {
         if !self.can_replace_session() {
-            return self.hold(Held::RestartSteps(restart));
+            return self.hold(Held::RestartSteps(setup));
         }
 
         let has_work = self.is_touched();
-        // The hidden scripts of a lab are inputs too, so their files cannot be told from the reader's.
-        let is_note = restart.setup.note().is_some();
-        let files = if is_note { OwnFiles::find(&self.keeper, &restart.scripts) } else { OwnFiles::default() };
-
-        self.start_over(restart.setup);
-        self.held.extend(files.inputs.into_iter().map(Held::Input));
-        self.state.notice = has_work.then(|| wording::restarted_steps(&files.names));
+        self.start_over(setup);
+        self.state.notice = has_work.then(wording::started_fresh);
     }
 
     /// Gives an input with which the page does a step. An outdated tab catches up instead, because the step may be done.
@@ -131,9 +114,9 @@ impl<B: Browser> Cluster<'_, B> {
     pub fn run_block(&mut self, script: String, clean_up: Option<String>) {
         self.state.notice.take_if(|notice| notice.is_news());
         if let Some(clean_up) = clean_up.filter(|clean_up| self.has_leftovers(&script, clean_up)) {
-            self.run(clean_up);
+            self.add_to_queue(clean_up, Source::Block);
         }
-        self.run(script);
+        self.add_to_queue(script, Source::Block);
     }
 
     /// Whether a script waits for the prompt.

@@ -1,11 +1,11 @@
-//! Queues scripts from notes, and lines that you type too early: until the foreground program has ended and, in a new
-//! Kubernetes cluster, until its nodes and pods are ready. In the first second, `kubectl get nodes` would report that
-//! there are none, which is correct but teaches nothing.
+//! Queues the scripts of buttons until they have a terminal, and lines that you type too early until the prompt is free.
+//! In a new Kubernetes cluster, both wait until its nodes and pods are ready. In the first second, `kubectl get nodes`
+//! would report that there are none, which is correct but teaches nothing.
 
 use super::{Cluster, wording};
 use crate::store::Browser;
 use calendar::micros::SECOND;
-use protocol::{Input, PromptState};
+use protocol::{Input, PromptState, PromptView};
 
 /// The most scripts in the queue; more can only be a mistake.
 const LIMIT: usize = 200;
@@ -20,16 +20,32 @@ const TYPING_TIME: u64 = 2 * SECOND;
 /// What waits for the prompt.
 pub(super) struct Queued {
     pub text: String,
-    /// Whether it comes from the prompt rather than from a button.
-    is_typed: bool,
+    source: Source,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Source {
+    Prompt,
+    Button,
+    /// A block of a note, which builds on the one before it, and says that it waits.
+    Block,
+}
+
+impl Queued {
+    fn is_typed(&self) -> bool {
+        self.source == Source::Prompt
+    }
+
+    /// Ctrl-C discards what waits for the running command.
+    pub fn outlasts_interrupt(&self) -> bool {
+        self.source == Source::Button
+    }
 }
 
 impl<B: Browser> Cluster<'_, B> {
-    /// Runs a script from the page: at once if the prompt is free, otherwise after the running program.
+    /// Runs the script of a button in an idle terminal.
     pub fn run(&mut self, script: String) {
-        if self.has_prompt() {
-            self.add_to_queue(Queued { text: script, is_typed: false });
-        }
+        self.add_to_queue(script, Source::Button);
     }
 
     /// Takes a line from the prompt. It waits for your earlier lines and for the command of a story, unless it
@@ -37,7 +53,7 @@ impl<B: Browser> Cluster<'_, B> {
     pub fn enter(&mut self, line: String, is_answer: bool) {
         self.state.notice.take_if(|notice| notice.is_news() && !line.is_empty());
 
-        let has_earlier_lines = self.queue.iter().any(|queued| queued.is_typed);
+        let has_earlier_lines = self.queue.iter().any(|queued| queued.is_typed());
         // All other worlds are prepared before they have a prompt.
         let is_starting = matches!(self.session().setup, protocol::Setup::Kubernetes(_)) && self.lacks().is_some();
         let has_to_wait = self.is_preparing_chapter() || is_starting || has_earlier_lines || self.runs_story_command();
@@ -51,15 +67,17 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Queues a line that you have entered before the page had its cluster.
     pub fn type_ahead(&mut self, line: String) {
-        if self.has_prompt() {
-            self.add_to_queue(Queued { text: line, is_typed: true });
-        }
+        self.add_to_queue(line, Source::Prompt);
     }
 
-    fn add_to_queue(&mut self, queued: Queued) {
+    pub(super) fn add_to_queue(&mut self, text: String, source: Source) {
+        if !self.has_prompt() {
+            return;
+        }
+
         self.keep_copy();
         if self.queue.len() < LIMIT {
-            self.queue.push_back(queued);
+            self.queue.push_back(Queued { text, source });
         }
         self.resume_clock();
         self.run_queued();
@@ -72,7 +90,7 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Those of them that you have typed, oldest first.
     pub fn typed_ahead(&self) -> Vec<String> {
-        self.queue.iter().filter(|queued| queued.is_typed).map(|queued| queued.text.clone()).collect()
+        self.queue.iter().filter(|queued| queued.is_typed()).map(|queued| queued.text.clone()).collect()
     }
 
     /// A sentence about what they wait for besides the prompt.
@@ -104,7 +122,13 @@ impl<B: Browser> Cluster<'_, B> {
 
         let terminal = self.state.terminals.active;
         let Some(prompt) = self.state.terminals.prompt.as_ref().map(|prompt| prompt.state) else { return };
-        let Some(is_typed) = self.queue.front().map(|next| next.is_typed) else { return };
+        let Some(source) = self.queue.front().map(|next| next.source) else { return };
+        let is_typed = source == Source::Prompt;
+
+        let is_behind_block = source == Source::Block && prompt == PromptState::Running && self.runs_block();
+        if !is_typed && !is_behind_block && !self.state.terminals.prompt.as_ref().is_some_and(PromptView::is_home) {
+            return self.show_idle_terminal();
+        }
 
         if prompt == PromptState::Running || self.is_submitting(terminal) {
             self.run.typed_until = self.run.now + TYPING_TIME;
@@ -112,7 +136,7 @@ impl<B: Browser> Cluster<'_, B> {
         }
 
         let is_due = match prompt {
-            PromptState::Continuation => is_typed,
+            PromptState::Continuation => true,
             _ => !is_typed || self.note().is_none() || self.run.now >= self.run.typed_until,
         };
         if is_due && let Some(Queued { text, .. }) = self.queue.pop_front() {
@@ -123,7 +147,17 @@ impl<B: Browser> Cluster<'_, B> {
                 shown.state = PromptState::Running;
             }
             self.run.typed_until = self.run.now + TYPING_TIME;
-            self.give(Input::Submit { terminal, text });
+
+            let input = Input::Submit { terminal, text };
+            if source == Source::Block {
+                self.run.latest_block = Some(input.clone());
+            }
+            self.give(input);
         }
+    }
+
+    /// Whether the latest input at the visible terminal was a block.
+    fn runs_block(&self) -> bool {
+        self.latest_at_terminal().is_some_and(|logged| self.run.latest_block.as_ref() == Some(&logged.input))
     }
 }

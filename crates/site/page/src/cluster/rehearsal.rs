@@ -9,7 +9,7 @@ use calendar::micros::SECOND;
 use lesson::Move;
 use lesson::step::{Task, press_targets};
 use protocol::timeline::TimelineRequest;
-use protocol::{ClockControl, Frame, FromWorld, Input, MemberView, PromptState, Session, TerminalId, ToWorld};
+use protocol::{ClockControl, Frame, FromWorld, Input, MemberView, Session, TerminalId, ToWorld};
 
 const TERMINAL: TerminalId = TerminalId(0);
 /// The longest skip between two looks at the world. One ends early, a second after anything has happened.
@@ -119,7 +119,7 @@ impl Rehearsal {
 
         self.members.clone_from(&frame.members);
         if let Some(prompt) = frame.prompts.iter().find(|prompt| prompt.terminal == TERMINAL) {
-            self.is_prompt_free = matches!(prompt.state, PromptState::Ready | PromptState::Closed);
+            self.is_prompt_free = prompt.is_home();
         }
     }
 

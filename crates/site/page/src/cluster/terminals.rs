@@ -1,8 +1,13 @@
 //! The console's terminals: which are open, which one is visible, and the prompt of each.
 
-use super::Cluster;
+use super::{Cluster, Notice};
 use crate::store::Browser;
-use protocol::{Input, PromptView, TERMINALS_MAX, TerminalId};
+use calendar::micros::SECOND;
+use protocol::{Input, Logged, PromptState, PromptView, TERMINALS_MAX, TerminalId};
+
+/// How long a command gets to end before a button takes another terminal, in microseconds of world time.
+const GRACE: u64 = 2 * SECOND;
+const ALL_BUSY: &str = "The command has not run, because all terminals are in use. Close one, and try again.";
 
 /// The terminals as known to the page.
 #[derive(Debug)]
@@ -60,6 +65,39 @@ impl<B: Browser> Cluster<'_, B> {
         terminals.prompt = terminals.prompts.iter().find(|prompt| prompt.terminal == terminal).cloned();
 
         self.run_queued();
+    }
+
+    /// Leaves a busy terminal for one that is idle on the console's own machine, or opens one. It does nothing while a
+    /// new command may be about to end, so call it with each frame.
+    pub(crate) fn show_idle_terminal(&mut self) {
+        let terminals = &self.state.terminals;
+        let Some(visible) = &terminals.prompt else { return };
+
+        let is_new = self.latest_at_terminal().is_some_and(|logged| self.run.now < logged.at + GRACE);
+        let may_end = is_new && visible.state == PromptState::Running && !visible.takes_keys;
+        if may_end || !self.run.unconfirmed.is_empty() || !self.held.is_empty() {
+            return;
+        }
+
+        let is_idle = |terminal: &TerminalId| {
+            *terminal != terminals.active && terminals.prompts.iter().any(|it| it.terminal == *terminal && it.is_home())
+        };
+        match terminals.open.iter().copied().find(is_idle) {
+            Some(idle) => self.select_terminal(idle),
+            None if terminals.open.len() < TERMINALS_MAX as usize => self.open_terminal(),
+            None => {
+                self.queue.pop_front();
+                self.state.notice = Some(Notice::plain(ALL_BUSY));
+            }
+        }
+    }
+
+    /// The latest line or Ctrl-C at the visible terminal.
+    pub(super) fn latest_at_terminal(&self) -> Option<&Logged> {
+        self.session().log.iter().rfind(|logged| match logged.input {
+            Input::Submit { terminal, .. } | Input::Interrupt { terminal } => terminal == self.state.terminals.active,
+            _ => false,
+        })
     }
 
     /// Opens another terminal, if there is room for one, and makes it visible.

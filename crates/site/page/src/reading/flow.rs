@@ -43,9 +43,8 @@ pub enum Event<'a, Request> {
 pub enum Effect {
     /// Turn to the cluster of a note.
     OpenNote(NoteCluster),
-    /// Return the open cluster to this starting state, and keep a copy of the work in it. With the commands of all
-    /// steps, by which the reader's own files are told from theirs.
-    StartOver(LabSetup, Vec<String>),
+    /// Return the open cluster to this starting state, and keep a copy of the work in it.
+    StartOver(LabSetup),
     /// Go back to before a command of the reader, and say so.
     TakeBack(Deed),
     /// Leave an exercise, and begin a cluster of the reader's own.
@@ -77,6 +76,7 @@ pub enum Effect {
     },
     /// Press Ctrl-C.
     Interrupt,
+    ShowIdleTerminal,
     /// Hide the output so far.
     ClearConsole,
     Clock(ClockControl),
@@ -99,7 +99,7 @@ impl Effect {
     pub fn apply(self, cluster: &mut Cluster<impl Browser>) -> Option<Order> {
         match self {
             Self::OpenNote(note) => cluster.open_note(&note),
-            Self::StartOver(setup, scripts) => cluster.restart_steps(setup, scripts),
+            Self::StartOver(setup) => cluster.restart_steps(setup),
             Self::TakeBack(deed) => cluster.take_back(&deed),
             Self::StartFresh(setup) => {
                 cluster.leave_lab();
@@ -118,6 +118,7 @@ impl Effect {
             }
             Self::RunBlock { script, clean_up } => cluster.run_block(script, clean_up),
             Self::Press { component, fault } => cluster.make_move(Input::Fault { component, fault }),
+            Self::ShowIdleTerminal => cluster.show_idle_terminal(),
             Self::Interrupt => cluster.interrupt(),
             Self::ClearConsole => cluster.clear_console(),
             Self::Clock(control) => cluster.control_clock(control),

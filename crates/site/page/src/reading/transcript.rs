@@ -97,6 +97,9 @@ impl Transcript {
 
         for logged in cluster.session().log.iter().skip(self.inputs_seen) {
             self.inputs_seen += 1;
+            if crate::beginning::brings_earlier_files(cluster.session(), logged) {
+                continue;
+            }
             self.take_input(&logged.input, logged.at);
             news.has_activity |= !is_automatic(&logged.input) && !matches!(logged.input, Input::Keys { .. });
         }
@@ -219,8 +222,8 @@ fn is_free(state: PromptState) -> bool {
     matches!(state, PromptState::Ready | PromptState::Closed)
 }
 
-/// Whether the visible terminal takes a command.
+/// Whether the visible terminal takes a command of the note, which is meant for the console's own machine.
 pub(super) fn is_prompt_free(cluster: &Cluster<impl Browser>) -> bool {
     let terminals = &cluster.state().terminals;
-    terminals.prompt.as_ref().is_some_and(|prompt| is_free(prompt.state)) && !cluster.is_submitting(terminals.active)
+    terminals.prompt.as_ref().is_some_and(protocol::PromptView::is_home) && !cluster.is_submitting(terminals.active)
 }

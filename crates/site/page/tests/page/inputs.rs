@@ -22,12 +22,49 @@ fn scripts_run_one_after_another_even_if_they_come_before_the_worker() {
 #[test]
 fn the_queue_is_limited_and_ctrl_c_clears_it() {
     let tab = Browser::start().ready_tab();
-    (0..300).for_each(|_| tab.act(|core| core.run("sleep 1000".into())));
+    (0..300).for_each(|_| tab.act(|core| core.run_block("sleep 1000".into(), None)));
     assert_eq!(tab.core().queued(), 200);
 
     tab.act(Core::interrupt);
     tab.settle();
     assert_eq!(tab.lines().len(), 1);
+}
+
+#[test]
+fn a_button_takes_an_idle_terminal_on_the_first_machine_or_opens_one() {
+    for occupant in ["kubectl get pods -w", "ssh worker1", "vi file", "echo 'open"] {
+        let tab = Browser::start().load(Route::Playground, None);
+        tab.settle();
+        tab.act(|core| core.submit(occupant.into()));
+
+        for press in 1..=2 {
+            tab.act(|core| core.select_terminal(TerminalId(0)));
+            tab.act(|core| core.run("echo on $(hostname)".into()));
+            tab.settle();
+            assert_eq!(tab.output().matches("on controlplane").count(), press, "{occupant}");
+            assert_eq!(tab.core().state().terminals.open.len(), 2, "{occupant}");
+        }
+    }
+}
+
+#[test]
+fn ctrl_c_does_not_discard_the_command_of_a_button() {
+    let tab = Browser::start().ready_tab();
+    tab.act(|core| core.submit("sleep 1000".into()));
+    tab.act(|core| core.run("echo pressed".into()));
+    tab.act(Core::interrupt);
+
+    tab.settle();
+    assert_eq!(tab.lines(), ["sleep 1000", "echo pressed"]);
+}
+
+#[test]
+fn a_button_says_when_no_terminal_is_left() {
+    let tab = Browser::start().ready_tab();
+    (0..=TERMINALS_MAX).for_each(|_| tab.act(|core| core.run("sleep 1000".into())));
+
+    tab.until(|core| core.queued() == 0);
+    assert!(tab.core().state().notice.as_ref().is_some_and(|notice| notice.text.contains("all terminals are in use")));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The work on one step: plays its solution on request, and decides when to check it and when to give up.
 
+use super::copying::{Sequel, sequel};
 use super::text::Text;
 use crate::cluster::Cluster;
 use crate::reading::flow::{Effect, Order};
@@ -10,7 +11,7 @@ use calendar::micros::SECOND;
 use lesson::judge::{self, Judgment, Reply};
 use lesson::step::{Task, check_interval, press_targets, single_spaced};
 use lesson::{Move, goals};
-use protocol::{Frame, Input, Logged, Verdict};
+use protocol::{Frame, Input, Logged, PromptState, Verdict};
 
 /// How long a move waits for the prompt or for a leader, and a step for a cluster with a known defect.
 const SHORT_TIMEOUT: u64 = 8 * SECOND;
@@ -105,6 +106,8 @@ pub(super) struct Attempt {
     /// What the judge has found in the reader's own commands, and the reply to them.
     judgment: Judgment,
     reply: Option<Reply>,
+    /// What follows the latest line, if the reader has copied that from the step.
+    sequel: Option<Sequel>,
     /// Whether the latest check began after the latest activity.
     is_verdict_fresh: bool,
 }
@@ -142,7 +145,8 @@ impl Attempt {
 
     /// Whether the reader has tried an answer of their own, and needs more than time.
     pub fn has_missed(&self) -> bool {
-        self.is_untried() && self.judgment.has_try() && matches!(self.reply, Some(Reply::Open(_) | Reply::Wrong(_)))
+        let has_own_try = self.is_untried() && self.judgment.has_try() && self.sequel != Some(Sequel::Line);
+        has_own_try && matches!(self.reply, Some(Reply::Open(_) | Reply::Wrong(_)))
     }
 
     pub fn is_running(&self) -> bool {
@@ -159,8 +163,12 @@ impl Attempt {
         }
     }
 
-    /// Whether the latest run of a command of the solution has failed unexpectedly. A typo on the way does not count.
+    /// Whether the last command of the solution has failed unexpectedly. An earlier one may be meant to.
     pub fn has_bad_command(&self, task: &Task, entries: &[Entry]) -> bool {
+        if std::env::var("TYPING_BEFORE").is_err() {
+            let last = entries.iter().rfind(|entry| is_part_of(task, entry));
+            return !self.is_output_accepted && last.is_some_and(|entry| entry.last_failure().is_some());
+        }
         let is_bad = |(index, entry): (usize, &Entry)| {
             let is_repeated = entries[index + 1..].iter().any(|later| is_same_command(&later.script, &entry.script));
             entry.last_failure().is_some() && is_part_of(task, entry) && !is_repeated
@@ -263,13 +271,17 @@ impl Attempt {
         }
 
         if self.is_untried() && text.is_proved() {
-            self.update_reply(step, transcript);
+            self.update_reply(step, transcript, cluster);
         }
         effects
     }
 
     /// Compares the reader's own commands with the solution.
     fn judge(&mut self, step: Step<'_>, transcript: &Transcript) {
+        if !step.task.is_asked && std::env::var("TYPING_BEFORE").is_err() {
+            self.sequel = sequel(step.task, &transcript.entries);
+        }
+
         let replayed = &transcript.replayed_lines;
         let first_own = replayed.iter().position(|line| self.resumed_from.is_some_and(|from| line.started_at >= from));
 
@@ -289,7 +301,18 @@ impl Attempt {
     }
 
     /// A try that differs from the solution may still reach the goal, so its reply waits for the check.
-    fn update_reply(&mut self, step: Step<'_>, transcript: &Transcript) {
+    fn update_reply(&mut self, step: Step<'_>, transcript: &Transcript, cluster: &Cluster<impl Browser>) {
+        if matches!(self.sequel, Some(Sequel::Line | Sequel::Button)) {
+            let has_prompt = cluster.state().terminals.prompt.iter().any(|prompt| prompt.state != PromptState::Running);
+            let reply = match self.sequel {
+                Some(Sequel::Button) => &self.objection,
+                _ if has_prompt => "Now the next line.",
+                _ => "",
+            };
+            self.reply = Some(Reply::Open(reply.to_owned()));
+            return;
+        }
+
         // Without a check or an expected output, the judge has nothing to compare.
         let is_literal = step.task.check.is_none() && !step.task.reads_output();
         if is_literal && transcript.entries.last().is_some_and(|entry| !is_part_of(step.task, entry)) {
@@ -357,7 +380,7 @@ impl Attempt {
             && !cluster.is_catching_up()
             && transcript.entries.iter().all(|entry| entry.has_ended(now) || !has_own_line(entry))
         {
-            let is_interrupted = transcript.entries.iter().any(|entry| entry.is_interrupted);
+            let is_interrupted = is_interrupted(task, &transcript.entries);
             self.solution = Solution::Due { index: if is_interrupted { task.solution.len() } else { next }, at: now };
         }
     }
@@ -378,7 +401,7 @@ impl Attempt {
                 effects.push(Effect::Submit(script.clone()));
                 self.solution = Solution::Running { next: index + 1, since: now };
             }
-            Some(Move::Commands(_)) => {}
+            Some(Move::Commands(_)) => effects.push(Effect::ShowIdleTerminal),
             Some(Move::Press { component, fault }) => {
                 let targets = press_targets(component, *fault, &frame.members);
                 // An election may be under way.
@@ -430,7 +453,7 @@ impl Attempt {
                 is_late(since, COMMAND_TIMEOUT).then(|| ("The commands have not ended yet.".into(), Cause::OtherState))
             }
             Solution::Ended { at } => {
-                let is_interrupted = transcript.entries.iter().any(|entry| entry.is_interrupted);
+                let is_interrupted = is_interrupted(task, &transcript.entries);
                 // The last check has the last word.
                 let awaits_check = self.checked_at.is_some_and(|checked_at| checked_at < at + task.timeout)
                     || self.is_checking && self.active_at == Some(at);
@@ -450,6 +473,12 @@ impl Attempt {
             }
         }
     }
+}
+
+/// Whether Ctrl-C has ended the solution. One before its latest line has only ended an earlier try.
+fn is_interrupted(task: &Task, entries: &[Entry]) -> bool {
+    let latest = entries.iter().rposition(|entry| is_part_of(task, entry)).unwrap_or(0);
+    entries[latest..].iter().any(|entry| entry.is_interrupted)
 }
 
 /// Whether the output of an entry can be the one that a step asks for.
@@ -508,7 +537,8 @@ fn has_typed(task: &Task, entries: &[Entry]) -> bool {
     let inputs: Vec<String> = entries.iter().map(Entry::input).collect();
 
     let is_only_commands = !scripts.is_empty() && scripts.len() == task.solution.len();
-    is_only_commands && ends_with_commands(&inputs.join("\n"), &scripts.join("\n"))
+    let is_copied = || !task.is_asked && sequel(task, entries) == Some(Sequel::Nothing);
+    is_only_commands && (ends_with_commands(&inputs.join("\n"), &scripts.join("\n")) || is_copied())
 }
 
 /// Whether the latest buttons that were pressed are the whole solution of a step.
@@ -532,7 +562,7 @@ fn ends_with_commands(input: &str, script: &str) -> bool {
 }
 
 /// Commands as a reader would copy them by hand. This is only for comparisons, so a `#` in quotes does no harm.
-fn without_comments(script: &str) -> String {
+pub(super) fn without_comments(script: &str) -> String {
     let lines = script.lines().map(|line| line.split_once(" # ").map_or(line, |(command, _)| command));
     single_spaced(&lines.map(|line| line.trim_end_matches('\\')).collect::<Vec<_>>().join(" "))
 }

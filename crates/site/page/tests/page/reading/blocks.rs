@@ -37,9 +37,17 @@ fn a_block_names_a_stopped_member_and_repairs_it_in_place() {
 }
 
 #[test]
-fn a_block_that_waits_behind_an_endless_command_says_so() {
+fn a_block_runs_beside_your_endless_command() {
     let mut reader = reader();
     reader.enter("etcdctl watch k");
+
+    assert_eq!(reader.run_block(0), BlockState::Fits);
+}
+
+#[test]
+fn a_block_that_waits_behind_an_endless_block_says_so() {
+    let mut reader = reader();
+    reader.tab.act(|core| core.run_block("etcdctl watch k".into(), None));
 
     assert!(matches!(reader.run_block(0), BlockState::Differs(trouble) if trouble.cause == Cause::Busy));
     assert_eq!(reader.repair_block(0), BlockState::Fits);
