@@ -55,6 +55,13 @@ impl ShownLink {
         read(&self.value.read())
     }
 
+    pub fn is_selected(&self, selection: &Selection) -> bool {
+        match selection {
+            Selection::Part(part) => self.part.read().as_ref() == Some(part),
+            _ => matches!(&*self.panel.read(), Some(Panel::Selection(selected)) if selected == selection),
+        }
+    }
+
     pub fn send(&self, event: ShownEvent) {
         self.value.maybe_update(|shown| {
             let before = shown.clone();

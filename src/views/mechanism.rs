@@ -2,7 +2,7 @@
 
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::{takes_as_press, use_painter};
-use crate::base::shown::Closeup;
+use crate::base::shown::{Closeup, ShownEvent};
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::views::closeup::WayBack;
 use leptos::{html, prelude::*};
@@ -62,12 +62,11 @@ fn Drawing() -> impl IntoView {
         }
 
         let drawing = figure.draw(&film.read(), &world.kubernetes.read(), &world.shown.subject.read(), size.get());
-        let selected = world.shown.part.get();
-        Some(marked(vec![drawing], &|part| Some(selected.as_ref() == Some(part))))
+        Some(marked(vec![drawing], &|selection| Some(world.shown.is_selected(selection))))
     });
     let press = move |event: &web_sys::Event| {
-        if let Some(part) = painted.pressed(event) {
-            world.shown.click(part);
+        if let Some(selection) = painted.pressed(event) {
+            world.shown.send(ShownEvent::Clicked(selection));
         }
     };
     let caption = Memo::new(move |_| film.with(Figure::caption));

@@ -19,7 +19,7 @@ use crate::base::{
 };
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
-use page::reading::Tools;
+use lesson::Tools;
 use page::room::{self, Room};
 
 /// Below this width, there is room for only one pane.
@@ -104,8 +104,8 @@ pub struct Layout {
     pub notes_fill: RwSignal<bool>,
     /// The page that has asked for cluster and console, although it usually gets the whole width.
     working: RwSignal<Option<Route>>,
-    /// Whether an embedded cluster has the console below it.
-    with_console: bool,
+    /// Whether the cluster on its own has a console: in a frame by its address, elsewhere once a command needs it.
+    with_console: RwSignal<bool>,
     pub purpose: RwSignal<Purpose>,
     /// What the panes show.
     pub shown: &'static ShownLink,
@@ -131,7 +131,7 @@ impl Layout {
             below: RwSignal::new(router.is_foreign(&router.route.get_untracked())),
             notes_fill: RwSignal::new(false),
             working: RwSignal::new(None),
-            with_console: router.embedded && router.has_flag(Parameter::Console),
+            with_console: RwSignal::new(router.embedded && router.has_flag(Parameter::Console)),
             purpose: RwSignal::new(Purpose::Read),
             shown,
             has_task,
@@ -152,6 +152,9 @@ impl Layout {
         Effect::new(move |_| {
             let route = router.route.get();
             layout.working.update(|working| _ = working.take_if(|page| *page != route));
+            if !router.embedded && route != Route::Cluster {
+                layout.with_console.set(false);
+            }
         });
         layout.report_addresses();
         // The next page may have a task bar, which leaves no room for the picture below its text.
@@ -264,6 +267,13 @@ impl Layout {
         }
     }
 
+    /// Whether the page is a lab or an incident, where the console comes before the picture.
+    pub fn is_lab(self) -> bool {
+        self.router
+            .route
+            .with(|route| matches!(route, Route::Lab(_) | Route::Incidents) && !self.router.is_foreign(route))
+    }
+
     /// Whether the editor has the place of the notes.
     pub fn is_playground(self) -> bool {
         self.router.route.with(|route| *route == Route::Playground)
@@ -334,7 +344,7 @@ impl Layout {
             return self.tab.get() == pane || self.has_more_below() || pane == Pane::Cluster && self.is_answering();
         }
         match self.filled() {
-            Some(Pane::Cluster) if self.with_console => pane != Pane::Notes,
+            Some(Pane::Cluster) if self.with_console.get() => pane != Pane::Notes,
             Some(filled) => filled == pane,
             None if self.is_for(Purpose::Practice) => pane != Pane::Cluster,
             None if self.is_for(Purpose::Teach) => pane != Pane::Notes,
@@ -358,6 +368,11 @@ impl Layout {
         !self.narrow.get() && self.has_panes() && self.purpose.get() == purpose
     }
 
+    /// Whether the cluster fills a wide window, beside a column for the panel and the console.
+    fn is_cluster_alone(self) -> bool {
+        !self.router.embedded && !self.narrow.get() && self.filled() == Some(Pane::Cluster)
+    }
+
     /// The place of the panel outside of a presentation; `None` in a phone's tab for the console.
     pub fn place_of_panel(self) -> Option<PanelPlace> {
         if self.is_front() {
@@ -365,7 +380,7 @@ impl Layout {
         }
         match Pane::ALL.map(|pane| self.shows(pane)) {
             [true, _, _] => Some(PanelPlace::BelowText),
-            [_, true, true] => Some(PanelPlace::WithConsole),
+            [_, true, true] if !self.is_cluster_alone() => Some(PanelPlace::WithConsole),
             [_, true, _] if self.router.embedded => Some(PanelPlace::BelowPicture),
             [_, true, _] => Some(PanelPlace::Reserved),
             _ if self.has_tabs() => None,
@@ -408,10 +423,10 @@ impl Layout {
             }
         } else if !untrack(move || self.shows(pane)) {
             self.notes_fill.set(false);
-            if !untrack(move || self.shows(pane)) {
-                // The picture on its own has no text to go back to, so the console comes beside it.
-                let is_alone = !self.router.embedded && self.router.route.get_untracked() == Route::Cluster;
-                self.purpose.set(if is_alone && pane == Pane::Console { Purpose::Teach } else { Purpose::Read });
+            if pane == Pane::Console && untrack(|| self.is_cluster_alone()) {
+                self.with_console.set(true);
+            } else if !untrack(move || self.shows(pane)) {
+                self.purpose.set(Purpose::Read);
             }
         }
     }

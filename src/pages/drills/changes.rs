@@ -5,7 +5,6 @@ use crate::views::etcd_view::StillStore;
 use leptos::{either::EitherOf3, prelude::*};
 use lesson::judge::{Change, Item};
 use page::drills::Turn;
-use picture::store::Scene;
 
 /// An [`Item`] that owns its texts.
 #[derive(Clone, PartialEq)]
@@ -24,14 +23,6 @@ fn rows(turn: &Turn) -> Vec<Row> {
     turn.state().into_iter().map(row).collect()
 }
 
-fn scene(turn: &Turn) -> Option<Scene> {
-    let store = turn.store()?;
-    Some(match store.view.command {
-        Some(_) => Scene::new(&store.view, &[], store.now).without_bystanders(),
-        None => Scene::at_rest(&store.view, store.now),
-    })
-}
-
 #[component]
 pub fn Changes(link: RoundLink) -> impl IntoView {
     let rows = link.select_turn(rows);
@@ -39,7 +30,7 @@ pub fn Changes(link: RoundLink) -> impl IntoView {
     let has_missed = link.select_turn(|turn| turn.answers.last().is_some_and(|last| last.judgment.miss.is_some()));
     let has_changed = move || rows.read().iter().any(|row| row.change != Change::Same);
 
-    let scene = link.select_turn(scene);
+    let store = link.select_turn(Turn::store);
 
     let list = move || {
         view! {
@@ -52,7 +43,7 @@ pub fn Changes(link: RoundLink) -> impl IntoView {
     };
     view! {
         <div class="drill-state" role="group" aria-label="State of the cluster">
-            <Show when=move || scene.read().is_some() fallback=list><StillStore scene /></Show>
+            <Show when=move || store.read().is_some() fallback=list><StillStore store /></Show>
             <Show when=move || has_changed() && has_missed.get()>
                 <p class="quiet">"This is undone before your next try."</p>
             </Show>

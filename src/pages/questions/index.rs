@@ -125,9 +125,12 @@ fn List(
 
         Some(view! {
             <section>
-                <div class="question-example" inert>
-                    <BoardView board order is_open=false on_event=Callback::new(|_| ()) />
-                </div>
+                // The keyboard has the same link in the list.
+                <a class="question-picture" href=href(router, own[0]) tabindex="-1" aria-hidden="true">
+                    <div class="question-example" inert>
+                        <BoardView board order is_open=false on_event=Callback::new(|_| ()) />
+                    </div>
+                </a>
                 <h2>{words::kind(kind)}</h2>
                 <ul>{own.into_iter().map(item).collect_view()}</ul>
             </section>

@@ -6,11 +6,11 @@ use crate::base::shown::{Panel, Selection, ShownEvent, ShownLink};
 use crate::base::{flow::FlowLink, paint::use_painter};
 use crate::link::world_link::PanelFacet;
 use crate::views::about::About;
-use crate::views::panel_frame::{InPanel, PanelFrame};
-use leptos::{either::Either, html, prelude::*};
+use crate::views::panel_frame::{BriefPanel, InPanel, PanelFrame};
+use leptos::{either::EitherOf3, html, prelude::*};
 use lesson::scene::Act;
 use page::scene::{Event, Phase};
-use picture::store::{Press, history};
+use picture::store::{Press, briefs, history};
 use picture::{panel::faults, scene::Status};
 use protocol::Part;
 use web_sys::MouseEvent;
@@ -52,9 +52,9 @@ impl SceneSelection {
 #[component]
 pub fn ScenePanel(link: SceneLink, selection: SceneSelection) -> impl IntoView {
     let content = move || match selection.current.get()? {
-        (side, Selection::Part(part)) => Some(Either::Left(view! { <PartPanel link side part /> })),
-        (side, Selection::Key(key)) => Some(Either::Right(view! { <KeyPanel link side key /> })),
-        _ => None,
+        (side, Selection::Part(part)) => Some(EitherOf3::A(view! { <PartPanel link side part /> })),
+        (side, Selection::Key(key)) => Some(EitherOf3::B(view! { <KeyPanel link side key /> })),
+        (side, selection) => Some(EitherOf3::C(view! { <OtherPanel link side selection /> })),
     };
 
     view! { <Show when=move || selection.current.read().is_some()><InPanel>{content}</InPanel></Show> }
@@ -93,6 +93,22 @@ fn PartPanel(link: SceneLink, side: usize, part: Part) -> impl IntoView {
             <p class="panel-now" hidden=move || status.read().now.is_empty()>{move || status.get().now}</p>
         </PanelFrame>
     }
+}
+
+#[component]
+fn OtherPanel(link: SceneLink, side: usize, selection: Selection) -> impl IntoView {
+    let family = if matches!(selection, Selection::Entry(_)) { Family::Etcd } else { Family::Node };
+    let brief = link.select(move |stage| match &selection {
+        Selection::Brief(brief) => Some((**brief).clone()),
+        _ => briefs::of(&selection, stage.runs[side].keys.as_ref()?, stage.runs[side].now),
+    });
+    let buttons = move || {
+        let command = brief.get_untracked()?.command?;
+        let run = move |_| link.send(Event::Act(Act::Run(command.clone())));
+        Some(view! { <button type="button" class="button" on:click=run>"Show more in the console"</button> })
+    };
+
+    view! { <BriefPanel brief family buttons /> }
 }
 
 #[component]

@@ -273,7 +273,10 @@ fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bo
         let needs_keys = is_etcd
             || closeup == Some(Closeup::Keys)
             || matches!(&closeup, Some(Closeup::Inside(target)) if target.component == Component::Etcd)
-            || matches!(shown.panel.get(), Some(Panel::Store | Panel::Selection(Selection::Key(_))));
+            || matches!(
+                shown.panel.get(),
+                Some(Panel::Store | Panel::Selection(Selection::Key(_) | Selection::Entry(_)))
+            );
         let names_objects = inside.figures.get() > 0 || inside.objects_query.read().selected.is_some();
 
         let objects = if view == Some(ClusterView::Objects) || names_objects {
@@ -285,6 +288,9 @@ fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bo
         };
 
         match (needs_raft, objects, inside.lookup.get().or_else(|| needs_keys.then(|| inside.keys_query.get()))) {
+            (true, Some(objects), keys) if names_objects => {
+                Subscription::ObjectsAndEtcd(objects, keys.unwrap_or_default())
+            }
             (true, _, Some(keys)) => Subscription::Etcd(keys),
             (true, _, None) => Subscription::Raft,
             (_, Some(objects), Some(keys)) => Subscription::ObjectsAndKeys(objects, keys),

@@ -7,9 +7,9 @@ use crate::link::world_link::WorkbenchFacet;
 use crate::views::{
     console::lazy_messages,
     diagram::lazy_arrow_panel,
-    etcd_view::{lazy_key_panel, lazy_store_panel},
+    etcd_view::{lazy_entry_panel, lazy_key_panel, lazy_store_panel},
     fault_line::lazy_fault_line,
-    panel::{lazy_controller_panel, lazy_part_panel},
+    panel::{lazy_brief_panel, lazy_controller_panel, lazy_part_panel},
     panel_frame::PanelSlot,
 };
 use leptos::prelude::*;
@@ -52,7 +52,7 @@ pub fn PanelHere(place: PanelPlace) -> impl IntoView {
     }
 }
 
-/// `None` for players and scenes, which have a state of their own, and draw into the slot.
+/// `None` for players, scenes and drills, which have a state of their own, and draw into the slot.
 fn content(panel: Panel) -> Option<AnyView> {
     let selection = match panel {
         Panel::Selection(selection) => selection,
@@ -68,7 +68,9 @@ fn content(panel: Panel) -> Option<AnyView> {
         Selection::Controller(name) => view! { <Lazy view=move || lazy_controller_panel(name.clone()) /> }.into_any(),
         Selection::Arrow(arrow) => view! { <Lazy view=move || lazy_arrow_panel(arrow.clone()) /> }.into_any(),
         Selection::Key(key) => view! { <Lazy view=move || lazy_key_panel(key.clone()) /> }.into_any(),
+        Selection::Entry(entry) => view! { <Lazy view=move || lazy_entry_panel(entry.clone()) /> }.into_any(),
+        Selection::Brief(brief) => view! { <Lazy view=move || lazy_brief_panel(brief.clone()) /> }.into_any(),
         Selection::Messages => view! { <Lazy view=lazy_messages /> }.into_any(),
-        Selection::InScene { .. } => return None,
+        Selection::InScene { .. } | Selection::InDrill(_) => return None,
     })
 }

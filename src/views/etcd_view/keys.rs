@@ -1,6 +1,6 @@
 //! The picture of etcd's store, with its controls. `picture::store` decides what it shows and says.
 
-use super::fit::{fit, scroll_to_marks};
+use super::fit::fit;
 use super::rows::{StoreRows, use_command};
 use crate::base::paint::use_painter;
 use crate::base::verbatim::verbatim;
@@ -168,28 +168,6 @@ pub(super) fn Tables(scene: Memo<Scene>, shown: Signal<bool>) -> impl IntoView {
         }
     };
     view! { <div class="store-tables" role="group" aria-label="The store" tabindex="0" node_ref=host on:click=click></div> }
-}
-
-/// A store that no longer changes, without controls.
-#[component]
-pub fn StillStore(scene: Memo<Option<Scene>>) -> impl IntoView {
-    let sentences = NodeRef::<Div>::new();
-    let tables = NodeRef::<Div>::new();
-    use_painter(sentences, move || scene.read().as_ref().map(draw::sentences));
-    use_painter(tables, move || scene.read().as_ref().map(|scene| draw::tables(scene, false)));
-    Effect::new(move || {
-        scene.track();
-        if let Some(tables) = tables.get() {
-            in_next_frame(move || scroll_to_marks(&tables));
-        }
-    });
-
-    view! {
-        <div class="store">
-            <div class="store-head"><div node_ref=sentences></div></div>
-            <div class="store-tables" role="group" aria-label="The store" tabindex="0" node_ref=tables></div>
-        </div>
-    }
 }
 
 /// The buttons that step through the revisions.

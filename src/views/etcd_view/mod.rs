@@ -8,11 +8,13 @@ mod panels;
 mod raft;
 mod restore;
 mod rows;
+mod still;
 
-pub use keys::{LiveStore, StillStore};
-pub(crate) use panels::{lazy_all_keys, lazy_key_panel, lazy_store_panel};
+pub use keys::LiveStore;
+pub(crate) use panels::{lazy_all_keys, lazy_entry_panel, lazy_key_panel, lazy_store_panel};
 pub(crate) use raft::{lazy_members_diagram, lazy_raft_tables};
 pub use restore::RestoreFigure;
+pub use still::StillStore;
 
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{

@@ -1,6 +1,6 @@
 //! The store outside of its own view: your latest call and a key in the panel, and all keys as a closeup.
 
-use super::keys::{Extent, LiveStore, Tables, use_store};
+use super::keys::{Extent, LiveStore, Tables, use_lease_time, use_store};
 use super::rows::ask;
 use crate::base::component::Family;
 use crate::base::lazy::{LazyView, wasm_split};
@@ -9,13 +9,14 @@ use crate::base::shown::{Closeup, ShownEvent};
 use crate::link::world_link::EtcdFacet;
 use crate::views::{
     closeup::{CloseupButton, CloseupFrame},
-    panel_frame::PanelFrame,
+    panel_frame::{BriefPanel, PanelFrame},
 };
 use leptos::{
     html::{Div, Span},
     prelude::*,
 };
-use picture::store::{Press, draw, history, with_all_keys};
+use page::shown::{Selection, StoreEntry};
+use picture::store::{Press, briefs, draw, history, with_all_keys};
 use protocol::KeysQuery;
 use web_sys::MouseEvent;
 
@@ -98,6 +99,18 @@ fn KeyPanel(key: Vec<u8>) -> impl IntoView {
             <div class="store-history" node_ref=host on:click=click></div>
         </PanelFrame>
     }
+}
+
+#[wasm_split(stories, fallible)]
+pub(crate) fn lazy_entry_panel(entry: StoreEntry) -> LazyView {
+    Ok(ViewFn::from(move || {
+        let inside = EtcdFacet::from_context().inside;
+        let keys = Memo::new(move |_| inside.keys.read().open().unwrap_or_default());
+        let now = use_lease_time(keys, Signal::derive(move || !inside.is_page_hidden.get()));
+        let selection = Selection::Entry(entry.clone());
+        let brief = Signal::derive(move || briefs::of(&selection, &keys.read(), now.get()));
+        view! { <BriefPanel brief family=Family::Etcd /> }
+    }))
 }
 
 #[wasm_split(stories, fallible)]

@@ -1,6 +1,6 @@
-//! The rows of a live store: a key opens its panel, and a folder unfolds.
+//! The rows of a live store: a name opens its panel, and a folder unfolds.
 
-use crate::base::shown::{Panel, Selection, ShownEvent};
+use crate::base::shown::ShownEvent;
 use crate::base::{dom, paint::Painter};
 use crate::link::world_link::EtcdFacet;
 use leptos::prelude::*;
@@ -24,11 +24,7 @@ impl StoreRows {
     }
 
     pub fn paint(self, tables: &Element, scene: &Scene) {
-        let panel = self.world.shown.panel.get();
-        let is_selected = |press: &Press| {
-            let Press::Key(key) = press else { return None };
-            Some(matches!(&panel, Some(Panel::Selection(Selection::Key(selected))) if selected == key))
-        };
+        let is_selected = |press: &Press| Some(self.world.shown.is_selected(press.selection()?));
         self.painter.read_value().paint(tables, marked(draw::tables(scene, true), &is_selected));
 
         // At the lower edge, a folder would open out of sight.
@@ -48,7 +44,7 @@ impl StoreRows {
             self.opening.set_value(target.closest("tr").ok().flatten());
         }
         match press {
-            Press::Key(key) => self.world.shown.send(ShownEvent::Clicked(Selection::Key(key))),
+            Press::Select(selection) => self.world.shown.send(ShownEvent::Clicked(selection)),
             press => ask(self.world, press),
         }
         true

@@ -2,7 +2,7 @@
 
 use super::motion::{Pace, glide};
 use super::state::Inside;
-use crate::base::shown::{Panel, Selection, ShownEvent};
+use crate::base::shown::{Selection, ShownEvent};
 use crate::base::{
     flow::FlowLink,
     layout::{Layout, Pane},
@@ -13,7 +13,7 @@ use crate::views::player::{PlayerBar, PlayerLink, SaveMenu};
 use leptos::{html, prelude::*};
 use page::player::Event;
 use picture::insides::slide::{self, Body, Pager, Sentence};
-use picture::insides::{Action, LAST_STAGE, profile::profile, split_at_names};
+use picture::insides::{Action, LAST_STAGE, add_status_dots, profile::profile, split_at_names};
 use picture::selecting::marked;
 use protocol::decisions::Component;
 
@@ -148,6 +148,18 @@ fn follow_decisions(
 fn ExampleLabel(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
     let subject = Memo::new(move |_| slide.read().example.clone());
     let has_example = move || inside.report.read().as_ref().is_some_and(|report| report.example.is_some());
+    // Without an example, the same button leads to what a lesson leaves out.
+    let has_more = move || {
+        let has_decisions = inside.report.read().as_ref().is_some_and(|report| report.decisions.is_some());
+        let is_empty = matches!(slide.read().body, Body::Absent(_));
+        inside.lesson.read().is_some() && has_decisions && (is_empty || inside.allows_example.get())
+    };
+    let label = move || match (has_example(), inside.allows_example.get()) {
+        (true, true) => "Show the latest",
+        (true, false) => "Show an example",
+        (false, true) => "Show only yours",
+        (false, false) => "Show all",
+    };
     let toggle = move |_| {
         inside.controller.set(None);
         inside.allows_example.update(|allows| *allows = !*allows);
@@ -160,9 +172,9 @@ fn ExampleLabel(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
                 <span translate="no">{format!(" {} {}", subject.kind, subject.name)}</span>
             </p>
         })}
-        <Show when=has_example>
+        <Show when=move || has_example() || has_more()>
             <button type="button" class="button small plain in-toggle" on:click=toggle>
-                {move || if inside.allows_example.get() { "Show the latest" } else { "Show an example" }}
+                {label}
             </button>
         </Show>
     }
@@ -178,12 +190,12 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
     let selection_of = move |action: &Action| action.selection(&world.kubernetes.read_untracked());
     let mut drawn_stage = None;
     let painted = use_painter(host, move || {
-        let Body::Drawn { picture, .. } = body.get() else { return None };
+        let Body::Drawn { mut picture, .. } = body.get() else { return None };
         if drawn_stage.replace(stage.get_untracked()) != drawn_stage {
             glide(host.get_untracked()?.into());
         }
-        let panel = world.shown.panel.get();
-        Some(marked(vec![picture], &|action| Some(panel == Some(Panel::Selection(selection_of(action)?)))))
+        add_status_dots(&mut picture, &world.kubernetes.read());
+        Some(marked(vec![picture], &|action| Some(world.shown.is_selected(&selection_of(action)?))))
     });
 
     let press = move |event: &web_sys::Event| match painted.pressed(event) {

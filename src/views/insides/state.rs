@@ -25,7 +25,7 @@ pub struct Inside {
     /// The name of the controller that you have chosen, which stays while others act.
     pub controller: Overridable<Option<String>>,
     /// The lesson whose picture it is.
-    lesson: Signal<Option<Lesson>>,
+    pub lesson: Signal<Option<Lesson>>,
     pub target: Signal<Option<Target>>,
     on_target: Callback<Target>,
 }

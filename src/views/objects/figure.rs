@@ -26,27 +26,8 @@ fn Figures(text: Text) -> impl IntoView {
     on_cleanup(move || world.inside.figures.update(|count| *count = count.saturating_sub(1)));
 
     let figures = text.islands(|island| if let Island::Objects(names) = island { Some(names.clone()) } else { None });
-    figures.into_iter().map(|(at, only)| view! { <Mount at><Figure only /></Mount> }).collect_view()
-}
-
-#[component]
-fn Figure(only: Vec<Name>) -> impl IntoView {
-    let world = ObjectsFacet::from_context();
-    // The world reports on one view at a time.
-    let is_live = move || world.inside.subscription.with(|now| now.objects().is_some());
-    let paused = || {
-        view! {
-            <div class="object-sheet">
-                <p class="object-note">"This figure pauses while the members or the keys of etcd are shown."</p>
-            </div>
-        }
-    };
-
-    view! {
-        <Show when=is_live fallback=paused>
-            <Objects shown=Signal::stored(true) only=only.clone() />
-        </Show>
-    }
+    let shown = Signal::stored(true);
+    figures.into_iter().map(|(at, only)| view! { <Mount at><Objects shown only /></Mount> }).collect_view()
 }
 
 /// The part of a view with the named objects and all that belongs to them.

@@ -11,4 +11,4 @@ mod watches;
 
 pub(crate) use now::lazy_log;
 pub(crate) use object::lazy_yaml;
-pub(crate) use part::{lazy_controller_panel, lazy_part_panel};
+pub(crate) use part::{lazy_brief_panel, lazy_controller_panel, lazy_part_panel};

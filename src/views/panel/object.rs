@@ -59,10 +59,6 @@ enum Found {
 }
 
 fn find(world: PanelFacet, subject: &Subject) -> Found {
-    if world.inside.subscription.read().objects().is_none() {
-        return Found::Excuse("This section pauses while the tab etcd is open.".into());
-    }
-
     let view = world.inside.objects.read().open().filter(|view| view.selected.as_ref() == Some(subject));
     match view.map(|view| (view.details, view.is_stale)) {
         Some((Some(details), _)) => Found::Details(Box::new(details)),

@@ -11,9 +11,15 @@ use crate::base::{
 };
 use crate::link::world_link::{Narrator, PanelFacet, Scene};
 use crate::views::{
-    about::About, closeup::CloseupButton, insides::lazy_latest_decision, mechanism::Offers, panel_frame::PanelFrame,
+    about::About,
+    closeup::CloseupButton,
+    insides::lazy_latest_decision,
+    mechanism::Offers,
+    objects::Command,
+    panel_frame::{BriefPanel, PanelFrame},
 };
 use leptos::{either::EitherOf4, prelude::*};
+use page::shown::Brief;
 use picture::insides::suggestions::Situation;
 use picture::panel::{away, commands::Section, is_group, summary};
 use protocol::{Part, Program, decisions::Component};
@@ -32,6 +38,15 @@ pub(crate) fn lazy_controller_panel(name: String) -> LazyView {
                 <About part=Program::ControllerManager.all() has_kubernetes=true controller />
             </PanelFrame>
         }
+    }))
+}
+
+#[wasm_split(views, fallible)]
+pub(crate) fn lazy_brief_panel(brief: std::sync::Arc<Brief>) -> LazyView {
+    Ok(ViewFn::from(move || {
+        let command = brief.command.clone();
+        let buttons = move || command.clone().map(|line| view! { <Command line /> });
+        view! { <BriefPanel brief=Some(Brief::clone(&brief)) family=Family::Node buttons /> }
     }))
 }
 

@@ -1,6 +1,9 @@
 //! What every panel has: a title, a text that scrolls, buttons that stay in place, and the ways to close it.
 
+mod brief;
 pub mod sight;
+
+pub use brief::BriefPanel;
 
 use crate::base::island::{Mount, Place};
 use crate::base::shown::ShownEvent;
@@ -58,8 +61,9 @@ pub fn PanelFrame(
         dom::keep_in_sight(&root);
         sight::keep(shown.part.get_untracked().as_ref());
         // The panel can be far from the picture in the order of the Tab key.
-        let by_key =
-            document().query_selector(":is(.stage, .scene-picture, .object-view) :not(.insides):focus-visible");
+        let by_key = document().query_selector(
+            ":is(.stage, .scene-picture, .object-view, .drill-state, .in-figure) :not(.insides):focus-visible",
+        );
         if matches!(by_key, Ok(Some(_))) || dom::nobody_has_focus() {
             dom::focus_in_place(&body);
         }

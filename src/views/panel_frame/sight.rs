@@ -9,8 +9,8 @@ use protocol::Part;
 use web_sys::Element;
 
 /// What is selected in the picture.
-const SELECTED: &str =
-    ":is(.stage, .scene-picture) :is([role=button][aria-pressed=true], .object-card[aria-expanded=true])";
+const SELECTED: &str = ":is(.stage, .scene-picture, .drill-state) \
+    :is(:is([role=button], [data-selects])[aria-pressed=true], .object-card[aria-expanded=true])";
 
 /// The elements that match a selector and are not hidden.
 fn drawn(selector: &str) -> impl Iterator<Item = Element> {

@@ -66,3 +66,14 @@ test('after Follow, the next chapter of the etcd story has its own picture', asy
   await expect(page.locator('.raft-ring:visible')).toHaveCount(0);
   await expect(player(page, /^Follow /)).toBeHidden();
 });
+
+test('on /cluster, a command from the panel brings the console, and the picture stays', async ({ site, page }) => {
+  await site.open('cluster');
+  await page.locator('.stage [data-component^="pod "]').first().click({ timeout: 60_000 });
+  const before = await page.locator('.stage').boundingBox();
+
+  await site.panel.getByRole('button', { name: /^kubectl describe/ }).click();
+  await expect(site.input).toBeFocused();
+  await expect(site.input).toHaveValue(/^kubectl describe pod/);
+  expect(await page.locator('.stage').boundingBox()).toEqual(before);
+});

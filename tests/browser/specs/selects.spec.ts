@@ -32,3 +32,43 @@ test('a drawing, an inside, the store and a scene answer in the panel', { tag: '
   await button(page, 'Kill etcd-1').click();
   await expect(button(page, 'Restart etcd-1')).toBeVisible();
 });
+
+test('a user and a volume answer, although they are not objects', async ({ site, page }) => {
+  for (const [note, scene, name, words] of [
+    ['roles-and-rights', 'where-it-applies', 'User mia', 'stores no object for it'],
+    ['storage', 'what-survives', 'emptyDir scratch', 'The container shop mounts it at'],
+  ] as const) {
+    await site.ready(`notes/${note}`);
+    await page.locator(`#scene-${scene}`).evaluate((scene) => scene.scrollIntoView());
+    await page.locator('.scene-picture [data-selects]').and(button(page, name)).press('Enter', SLOW);
+    await expect(page.getByRole('region', { name: `${name} details` })).toContainText(words);
+  }
+});
+
+test('members, leases and users in the store answer', async ({ site, page }) => {
+  await site.ready('etcd');
+  for (const [command, table, words] of [
+    ['member list', 'Member list', /Its log reaches entry/],
+    ['lease grant 600', 'Leases', /It has \d+ of 600 seconds left/],
+    ['user add mia:secret', 'Users and roles', /It has no role/],
+  ] as const) {
+    await site.run(`etcdctl ${command}`);
+    await page.getByRole('table', { name: table }).getByRole('button').first().press('Enter');
+    await expect(site.panel).toContainText(words);
+    expect(await violations(page, '.store, .panel')).toEqual([]);
+  }
+});
+
+test("a key in a drill answers, and a question's picture opens it", async ({ site, page }) => {
+  await page.goto('drills#keys/get');
+  const key = page.locator('.drill-state [data-selects]').first();
+  await key.press('Enter', SLOW);
+  await expect(site.panel.getByText(/Revision \d+ set it to/)).toBeInViewport();
+  await page.keyboard.press('Escape');
+  await expect(site.panel).toBeHidden();
+  await expect(key).toBeFocused();
+
+  await page.goto('questions');
+  await page.locator('.question-picture').first().click();
+  await expect(page.locator('.question-page')).toBeVisible();
+});

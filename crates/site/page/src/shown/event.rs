@@ -13,6 +13,28 @@ pub enum Arrow {
     Visitors,
 }
 
+/// What etcd's store has besides keys.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StoreEntry {
+    Lease(i64),
+    User(String),
+    Role(String),
+    /// By its ID, because a member has neither a name nor a process until it starts.
+    NewMember(u64),
+}
+
+/// The whole panel of something that is neither a process nor an object.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Brief {
+    pub title: String,
+    /// What such a thing is.
+    pub lead: &'static str,
+    /// What is known of this one, with code between backticks.
+    pub facts: String,
+    /// The command that shows more.
+    pub command: Option<String>,
+}
+
 /// What you have asked the panel about.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Selection {
@@ -23,6 +45,9 @@ pub enum Selection {
     Controller(String),
     Arrow(Arrow),
     Key(Vec<u8>),
+    Entry(StoreEntry),
+    /// A user, a group or a volume, of which only its picture knows.
+    Brief(Arc<Brief>),
     /// Every message of a command.
     Messages,
     /// Something in the cluster of a scene, which is named by its spot in [`crate::lending`].
@@ -31,6 +56,8 @@ pub enum Selection {
         side: usize,
         selection: Box<Selection>,
     },
+    /// Something in the store of a drill.
+    InDrill(Box<Selection>),
 }
 
 /// What the panel has.

@@ -5,7 +5,7 @@
 mod event;
 mod view;
 
-pub use event::{Arrow, Closeup, Event, Narrator, Panel, Selection};
+pub use event::{Arrow, Brief, Closeup, Event, Narrator, Panel, Selection, StoreEntry};
 pub use view::ClusterView;
 
 use crate::breakage::Breakage;
@@ -126,7 +126,9 @@ impl Shown {
             Event::ClusterReset => {
                 self.end_follow();
                 self.opened.has_store = false;
-                self.opened.selection.take_if(|it| matches!(it, Selection::Messages | Selection::Key(_)));
+                self.opened
+                    .selection
+                    .take_if(|it| matches!(it, Selection::Messages | Selection::Key(_) | Selection::Entry(_)));
             }
             // An inside belongs to the address, and keeps the panel that introduces it.
             Event::ClusterReplaced if self.inside().is_some() => {}

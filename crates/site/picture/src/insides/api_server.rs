@@ -3,7 +3,8 @@
 use super::elements::{client_chip, client_name, count, div, excerpt, part, pressable, prose, span};
 use super::stages::{Sign, Stage, Station, Verdict, track};
 use super::{Action, Node, Picture, icons, selected};
-use crate::{element::el, mechanisms::plural, objects::look::usual_kinds};
+use crate::{element::el, panel::briefs};
+use page::shown::Brief;
 use protocol::Part;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, ObjectName, Report};
 
@@ -80,13 +81,20 @@ pub fn id(request: &ApiRequest) -> String {
     format!("{} {} {}", request.at, request.resource, request.object.name)
 }
 
-/// Opens the object of a request. The kind of a rare or custom resource is not on record.
-fn open(ApiRequest { resource, object, .. }: &ApiRequest) -> Option<Action> {
-    let resource = resource.split('/').next()?;
-    let kind = usual_kinds().find(|kind| plural(kind).eq_ignore_ascii_case(resource))?;
+/// Opens a ServiceAccount, or explains any other user.
+fn open_user(user: &str) -> Action {
+    match service_account(user) {
+        Some((namespace, name)) => Action::Open(part("ServiceAccount", &ObjectName::new(namespace, name))),
+        // The record lacks its groups, without which a command would list too few permissions.
+        None => Action::Explain(Brief { command: None, ..briefs::user(user, &[]) }.into()),
+    }
+}
+
+/// Opens the object of a request.
+fn open(ApiRequest { kind, object, .. }: &ApiRequest) -> Option<Action> {
     // For authorization, a namespace lies within itself.
     let object = ObjectName::new(if kind == "Namespace" { "" } else { &object.namespace }, &object.name);
-    (!object.name.is_empty()).then(|| Action::Open(part(kind, &object)))
+    (!kind.is_empty() && !object.name.is_empty()).then(|| Action::Open(part(kind, &object)))
 }
 
 fn station(request: &ApiRequest, stage: ApiStage) -> Station {
@@ -111,7 +119,10 @@ fn station(request: &ApiRequest, stage: ApiStage) -> Station {
         (ApiStage::Forwarding, ApiOutcome::Waiting | ApiOutcome::Abandoned) => line(Open, "passed on"),
         (_, ApiOutcome::Abandoned) if is_last => line(Failed, "no answer"),
         (_, ApiOutcome::Waiting) if is_last => line(Open, "waiting…"),
-        (ApiStage::Authentication, _) => line(Passed, request.user.as_deref().map_or("", account)),
+        (ApiStage::Authentication, _) => {
+            let user = request.user.iter().map(|user| pressable(span("", account(user)), open_user(user)));
+            Station::new(words, Passed, user.collect())
+        }
         (ApiStage::Authorization, _) => match &request.grant {
             Some(Grant::Role { kind, name }) => {
                 let role = ObjectName::new(if kind == "Role" { &request.object.namespace } else { "" }, name);
@@ -170,8 +181,11 @@ fn passage(request: &ApiRequest, stage: ApiStage) -> String {
 
 /// The name of a user, without the long prefix of a ServiceAccount.
 fn account(user: &str) -> &str {
-    let account = user.strip_prefix("system:serviceaccount:").and_then(|account| account.split_once(':'));
-    account.map_or(user, |(_namespace, name)| name)
+    service_account(user).map_or(user, |(_namespace, name)| name)
+}
+
+fn service_account(user: &str) -> Option<(&str, &str)> {
+    user.strip_prefix("system:serviceaccount:").and_then(|account| account.split_once(':'))
 }
 
 fn mutations(changes: &[FieldChange]) -> Vec<Node> {

@@ -60,7 +60,7 @@ pub fn draw(manager: &ControlLoops, selection: Option<&str>, stage: usize) -> Pi
     let lead_in = pass.map_or_else(Vec::new, |pass| lead_in(shown, pass));
     let stage = Stage::new(stage, &lead_in);
     let decision = match pass {
-        Some(pass) => track("", stations(shown, pass), stage, object(pass), open(shown, pass).as_ref()),
+        Some(pass) => track("", stations(shown, pass), stage, object(pass), open(pass).as_ref()),
         None => el("p", "in-empty").text(if shown.is_enabled { "Waiting for work" } else { "Disabled" }),
     };
 
@@ -107,18 +107,8 @@ fn object(pass: &Reconciliation) -> &str {
     if pass.object.name.is_empty() { "the cluster" } else { &pass.object.name }
 }
 
-/// Opens the object of a pass, if the controller only works on one kind.
-fn open(control_loop: &ControlLoop, pass: &Reconciliation) -> Option<super::Action> {
-    let kind = match control_loop.name.trim_end_matches("-controller") {
-        "deployment" | "replicaset" | "job" | "statefulset" | "daemonset" | "node-lifecycle" => title(control_loop),
-        "endpointslice" | "endpoints" => "Service",
-        "replicationcontroller" => "ReplicationController",
-        "horizontal-pod-autoscaler" => "HorizontalPodAutoscaler",
-        "cronjob" => "CronJob",
-        "namespace" | "serviceaccount" => "Namespace",
-        _ => return None,
-    };
-    (!pass.object.name.is_empty()).then(|| super::Action::Open(part(kind, &pass.object)))
+fn open(pass: &Reconciliation) -> Option<super::Action> {
+    (!pass.object.name.is_empty()).then(|| super::Action::Open(part(&pass.kind, &pass.object)))
 }
 
 fn choice(control_loop: &ControlLoop, is_shown: bool) -> Node {

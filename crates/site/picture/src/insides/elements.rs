@@ -3,15 +3,17 @@
 use super::{Action, Node, profile::profile};
 use crate::component::Family;
 use crate::element::{button, el};
-use crate::objects::look::Style;
+use crate::objects::look::{Mark, Style};
 use calendar::micros::SECOND;
-use page::words;
+use page::{cluster::Known, shown::Selection, words};
 use protocol::decisions::{Component, FieldChange, ObjectName};
 use protocol::{Part, Subject};
 
 /// A name of more characters may have to be shortened. It keeps its tail, in which generated names differ.
 const SHORT_NAME_MAX: usize = 18;
 const TAIL_LENGTH: usize = 6;
+/// The key of the element with an object's icon.
+const ICON: u64 = 1;
 
 pub fn span(class: &str, text: &str) -> Node {
     el("span", class).text(text)
@@ -73,13 +75,37 @@ pub fn pressable(node: Node, action: impl Into<Option<Action>>) -> Node {
     }
 }
 
-/// Puts the diagram's icon for a kind before the name on a card.
-pub fn with_icon(mut card: Node, kind: &str) -> Node {
+/// The diagram's icon for a kind.
+pub fn kind_icon(kind: &str) -> Node {
     let icon = el("svg", "in-kind").with("viewBox", "0 0 16 16").with("aria-hidden", "true");
+    icon.key(ICON).kid(el("path", "").with("d", Style::of(kind).icon))
+}
+
+/// Puts it before the name on a card.
+pub fn with_icon(mut card: Node, kind: &str) -> Node {
     let name = &mut card.kids[0];
-    name.kids =
-        vec![icon.kid(el("path", "").with("d", Style::of(kind).icon)), span("", &std::mem::take(&mut name.text))];
+    name.kids = vec![kind_icon(kind), span("", &std::mem::take(&mut name.text))];
     card
+}
+
+/// Replaces the icon of each pod that the diagram knows with the dot that it has there.
+pub fn add_status_dots(node: &mut Node, known: &Known) {
+    match node.action.as_ref().and_then(|action| action.selection(known)) {
+        Some(Selection::Part(Part::Pod { namespace, name })) => {
+            if let Some(pod) = known.pod(&namespace, &name) {
+                replace_icon(node, Mark::of_pod(pod));
+            }
+        }
+        _ => node.kids.iter_mut().for_each(|kid| add_status_dots(kid, known)),
+    }
+}
+
+fn replace_icon(node: &mut Node, mark: Mark) {
+    if node.key == ICON {
+        let dot = el("path", &format!("mark {}", mark.class())).with("d", mark.shape());
+        *node = el("svg", "in-kind is-dot").with("viewBox", "-8 -8 16 16").with("aria-hidden", "true").kid(dot);
+    }
+    node.kids.iter_mut().for_each(|kid| replace_icon(kid, mark));
 }
 
 /// Makes a card the button of the object that it names.

@@ -192,7 +192,7 @@ fn read_button(store: &Revisions, write: &KeyWrite) -> Node {
     button("in-command", Action::Run(command.clone()), &format!("▶ {get} …")).with("title", &command)
 }
 
-fn is_object(write: &KeyWrite) -> bool {
+pub fn is_object(write: &KeyWrite) -> bool {
     write.key.starts_with("/registry/")
 }
 
@@ -218,7 +218,7 @@ pub fn has_majority(store: &Revisions) -> bool {
 }
 
 /// Why etcd accepts no writes.
-fn trouble(store: &Revisions) -> Option<String> {
+pub fn trouble(store: &Revisions) -> Option<String> {
     if !has_majority(store) {
         return Some("No majority of the members is reachable, so etcd commits no more writes.".into());
     }

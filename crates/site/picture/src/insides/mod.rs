@@ -19,11 +19,14 @@ pub mod suggestions;
 #[cfg(test)]
 mod tests;
 
-pub use elements::split_at_names;
+pub use elements::{add_status_dots, split_at_names};
 pub use lesson::Lesson;
 
 use crate::element::{self, el};
-use page::{cluster::Known, shown::Selection};
+use page::{
+    cluster::Known,
+    shown::{Brief, Selection},
+};
 use protocol::decisions::{ApiOutcome, Decisions, Focus, Report};
 use protocol::{Part, Power};
 
@@ -39,6 +42,7 @@ pub enum Action {
     /// Opens the panel of a part, or of a pod whose namespace is not on record.
     Open(Part),
     OpenPod(String),
+    Explain(std::sync::Arc<Brief>),
     /// Opens the panel of a key and, with an id, shows that write of it.
     OpenKey(String, Option<String>),
 }
@@ -52,6 +56,7 @@ impl Action {
                 let namespace = known.pods.iter().find(|pod| pod.name == *name).map_or("default", |pod| &pod.namespace);
                 Some(Selection::Part(Part::pod(namespace, name)))
             }
+            Self::Explain(brief) => Some(Selection::Brief(brief.clone())),
             Self::OpenKey(key, _) => Some(Selection::Key(key.clone().into_bytes())),
             Self::Select(_) | Self::ChooseController(_) | Self::Run(_) => None,
         }

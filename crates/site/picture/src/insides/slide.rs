@@ -75,7 +75,7 @@ impl Slide {
             outage(report).map(|state| Sentence { text: format!("{state} {}", consequence(report)), is_trouble: true });
         let example = report.example.as_ref().filter(|_| choice.allows_example);
         let drawn = shown_report(report, choice.allows_example);
-        let narrowed = match choice.lesson.map(|lesson| lesson.narrow(drawn)).transpose() {
+        let narrowed = match choice.lesson.map(|lesson| lesson.narrow(drawn, choice.selection.is_some())).transpose() {
             Ok(narrowed) => narrowed,
             Err(promise) => return Self::absent(promise.into(), outage),
         };

@@ -1,6 +1,6 @@
 //! The stages of a decision, and the shapes along which its request or pod travels.
 
-use super::elements::{div, pressable, span};
+use super::elements::{div, kind_icon, pressable, span};
 use super::icons::icon;
 use super::{Action, Node};
 use crate::element::el;
@@ -49,6 +49,16 @@ impl Stage {
 /// What travels through the stages. A picture has at most one, which the page moves from its previous place.
 pub fn traveler(name: &str) -> Node {
     el("span", "in-traveler").kid(span("in-clipped", name))
+}
+
+fn traveling_button(name: &str, press: Option<&Action>) -> Node {
+    let mut node = traveler(name);
+    if let Some(Action::Open(part)) = press
+        && let Some(object) = part.subject()
+    {
+        node.kids.insert(0, kind_icon(&object.kind));
+    }
+    pressable(node, press.cloned())
 }
 
 /// A place for the traveler.
@@ -114,7 +124,7 @@ pub fn track(class: &str, stations: Vec<Station>, stage: Stage, traveler_name: &
         ];
 
         el("li", &format!("in-station {when} {tone}")).kids(vec![
-            el("span", "in-slot").kids_after(is_here.then(|| pressable(traveler(traveler_name), press.cloned()))),
+            el("span", "in-slot").kids_after(is_here.then(|| traveling_button(traveler_name, press))),
             span("in-mark", &mark).with("aria-hidden", "true"),
             div("in-card", card),
         ])

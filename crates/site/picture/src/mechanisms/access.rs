@@ -5,6 +5,7 @@ use super::canvas::{Canvas, Card, GAP, LINE, PADDING, Style, Tone, left_of, righ
 use super::fold::Fold;
 use super::named::Named;
 use crate::layout::Rect;
+use crate::panel::briefs;
 use lesson::scene::Refusal;
 use page::words::count;
 use protocol::mechanisms::{Access, Binding, Credential, Facts, Permission};
@@ -115,6 +116,11 @@ fn chain(canvas: &mut Canvas, access: &Access, context: &Context, is_wide: bool)
         }
     }
     canvas.card(&identity, own);
+    match access.identity.as_ref().map(|identity| (identity.kind.as_str(), &identity.name)) {
+        Some(("User", name)) => canvas.brief_button(briefs::user(name, &access.groups), own),
+        Some(("Group", name)) => canvas.brief_button(briefs::group(name), own),
+        _ => {}
+    }
 
     let (x, mut y) = if is_wide { (own.right() + space, top) } else { (INDENT, own.bottom() + 2.0 * GAP) };
     for link @ (binding, role) in &links {

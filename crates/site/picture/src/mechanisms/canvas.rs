@@ -9,6 +9,7 @@ use crate::layout::{Point, Rect, tenths, towards};
 use crate::{press, shapes};
 use fnv1a::Fnv64;
 use geometry::HEAD;
+use page::shown::{Brief, Selection};
 use page::words::count;
 use protocol::{Part, Subject};
 
@@ -203,7 +204,7 @@ pub struct Canvas {
     pub fold: Fold,
     shapes: Vec<press::Node>,
     texts: Vec<press::Node>,
-    buttons: Vec<Node<Part>>,
+    buttons: Vec<Node<Selection>>,
 }
 
 impl Canvas {
@@ -289,10 +290,18 @@ impl Canvas {
     /// Lays the button of an object over all that is drawn so far.
     pub fn button(&mut self, object: &Subject, area: Rect) {
         let Subject { kind, namespace, name } = object;
+        self.selector(&format!("{kind} {name}"), namespace, Selection::Part(Part::of(object)), area);
+    }
+
+    /// The same for what is not an object.
+    pub fn brief_button(&mut self, brief: Brief, area: Rect) {
+        self.selector(&brief.title.clone(), "", Selection::Brief(brief.into()), area);
+    }
+
+    fn selector(&mut self, label: &str, namespace: &str, selection: Selection, area: Rect) {
         let shape = shapes::rect("m-button", area, (area.h / 3.0).min(10.0)).inert();
-        let button = shape.with("role", "button").with("aria-label", &format!("{kind} {name}"));
-        let key = Fnv64::of(format!("{kind} {namespace} {name}").as_bytes());
-        self.buttons.push(button.key(key).on_press(Part::of(object)));
+        let key = Fnv64::of(format!("{label} {namespace}").as_bytes());
+        self.buttons.push(shape.with("role", "button").with("aria-label", label).key(key).on_press(selection));
     }
 
     pub fn sign(&mut self, object: &Named, at: Point) {
@@ -361,7 +370,7 @@ impl Canvas {
         self.path("sign", tone, &format!("M{}{CROSS}", pair(at)));
     }
 
-    pub fn finish(self, scale: f32) -> Node<Part> {
+    pub fn finish(self, scale: f32) -> Node<Selection> {
         let [width, height] = [self.width, self.headroom + self.bottom].map(|length| length + 2.0 * MARGIN);
         let texts = el("g", "").kids(self.texts).inert();
         let words = texts.words();

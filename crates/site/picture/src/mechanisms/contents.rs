@@ -7,6 +7,7 @@ use super::named::Named;
 use super::stages::{self, Stage};
 use crate::labels::cut;
 use crate::layout::Rect;
+use crate::panel::briefs;
 use protocol::mechanisms::{Container, ContainerRole, Contents, Facts, RunState, Source, Supply};
 
 /// The most letters of a command, and of the names of variables.
@@ -53,12 +54,12 @@ pub(super) fn draw(canvas: &mut Canvas, pod: &Contents, shot: Shot) {
         shown_supplies.iter().partition(|it| matches!(it.source, Source::Own { .. }));
     let mut column = Rect::new(canvas.width - width + PADDING, head.bottom(), width - 2.0 * PADDING, 0.0);
     if !own.is_empty() {
-        let bottom = supplies(canvas, &own, &places, column);
+        let bottom = supplies(canvas, &object, &own, &places, column);
         let bottom = if outside.is_empty() { bottom.max(outline[0].bottom()) } else { bottom };
         outline.push(Rect::new(0.0, top, canvas.width, bottom - top));
         column.y = bottom + GAP;
     }
-    supplies(canvas, &outside, &places, column);
+    supplies(canvas, &object, &outside, &places, column);
     canvas.zone(&outline);
     canvas.omit(&[(more_containers, "container"), (more_supplies, "data source")]);
 }
@@ -139,7 +140,7 @@ fn container_card(container: &Container, fold: Fold) -> Card {
 }
 
 /// Returns where they end.
-fn supplies(canvas: &mut Canvas, all: &[&Supply], containers: &[(&str, Rect)], mut column: Rect) -> f32 {
+fn supplies(canvas: &mut Canvas, pod: &Named, all: &[&Supply], containers: &[(&str, Rect)], mut column: Rect) -> f32 {
     for supply in all {
         let mut card = source_card(&supply.source).dense(canvas.fold.is_tight);
         for (name, path) in supply.users.iter().filter(|_| !canvas.fold.is_brief) {
@@ -150,6 +151,9 @@ fn supplies(canvas: &mut Canvas, all: &[&Supply], containers: &[(&str, Rect)], m
 
         let area = card.at((column.x, column.y), column.w);
         canvas.card(&card, area);
+        if let Some(brief) = briefs::volume(supply, &pod.subject) {
+            canvas.brief_button(brief, area);
+        }
         for (_, user) in containers.iter().filter(|(name, _)| supply.users.iter().any(|(user, _)| user == name)) {
             canvas.arrow(card.tone, right_of(*user), left_of(area));
         }

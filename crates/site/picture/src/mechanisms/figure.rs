@@ -9,7 +9,7 @@ use lesson::scene::Emphasis;
 use lesson::spotlight::Spotlight;
 use page::cluster::Known;
 use page::mechanism::Film;
-use protocol::Part;
+use page::shown::Selection;
 use protocol::mechanisms::{Facts, Query};
 use std::collections::BTreeSet;
 
@@ -70,7 +70,7 @@ pub struct Figure {
 
 impl Figure {
     /// `size` is that of the pane in pixels.
-    pub fn draw(&mut self, film: &Film, known: &Known, spotlight: &Spotlight, size: Point) -> Node<Part> {
+    pub fn draw(&mut self, film: &Film, known: &Known, spotlight: &Spotlight, size: Point) -> Node<Selection> {
         if self.query != film.query || self.pane.size != size {
             *self = Self { query: film.query.clone(), pane: Pane::new(size), ..Self::default() };
         }

@@ -17,7 +17,6 @@ mod tests;
 mod usage;
 
 pub use axis::Period;
-pub(crate) use ensemble::plural;
 pub use figure::Figure;
 
 use crate::element::Node;
@@ -25,7 +24,7 @@ use canvas::{Canvas, Style};
 use lesson::scene::Emphasis;
 use page::cluster::Known;
 use page::mechanism::Film;
-use protocol::Part;
+use page::shown::Selection;
 use protocol::mechanisms::{Facts, Mechanism};
 
 /// A moment of a film, with what a scene wants of it.
@@ -41,7 +40,7 @@ pub(crate) struct Shot<'a> {
 }
 
 /// Draws the moment of a film that the period shows.
-pub(crate) fn draw_shot(shot: Shot, width: f32) -> Node<Part> {
+pub(crate) fn draw_shot(shot: Shot, width: f32) -> Node<Selection> {
     paint(shot, Canvas::new(width)).finish(1.0)
 }
 

@@ -73,7 +73,8 @@ fn each_bar_of_a_workload_selects_another_of_its_pods() {
     let mut film = Film::default();
     film.take(Report { samples: vec![(0, facts)], ..Report::default() });
     let drawing = Figure::default().draw(&film, &known, &Spotlight::default(), (800.0, 300.0));
-    assert_eq!(drawing.actions(), [&Part::Node("worker1".into()), &pod("web-a").part(), &pod("web-b").part()]);
+    let parts = [Part::Node("worker1".into()), pod("web-a").part(), pod("web-b").part()];
+    assert_eq!(drawing.actions(), parts.map(page::shown::Selection::Part).each_ref());
 }
 
 #[test]

@@ -31,16 +31,7 @@ const FAMILIES: [(&str, &str, &str); 12] = [
     ),
     ("Node", "c-node", "M1.5 3h13v10h-13zM4.5 6l2 2-2 2M8.5 10.5h3"),
 ];
-const OTHER: (&str, &str, &str) = (
-    "Namespace ResourceQuota LimitRange PriorityClass CustomResourceDefinition",
-    "c-node",
-    "M8 1.5 14.5 8 8 14.5 1.5 8z",
-);
-
-/// The kinds that have an icon.
-pub fn usual_kinds() -> impl Iterator<Item = &'static str> {
-    FAMILIES.into_iter().chain([OTHER]).flat_map(|(kinds, ..)| kinds.split(' '))
-}
+const OTHER: (&str, &str, &str) = ("", "c-node", "M8 1.5 14.5 8 8 14.5 1.5 8z");
 
 /// How a kind of object looks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

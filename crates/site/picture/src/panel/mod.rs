@@ -1,5 +1,6 @@
 //! What the panel of a component or an object says and offers.
 
+pub(crate) mod briefs;
 pub mod commands;
 pub mod faults;
 pub mod partners;

@@ -44,7 +44,7 @@ impl Easel {
         let packets = if stage.runs.len() == 1 && stage.looks_at.is_none() { packets } else { &[] };
         let mut sides = Vec::new();
         for (index, (present, side)) in stage.runs.iter().zip(&scene.sides).enumerate() {
-            let select = |part: Part| Some(Press::Select(index, Selection::Part(part)));
+            let select = |selection| Some(Press::Select(index, selection));
             let past = stage.past_of(present);
             let earlier = past.map(|at| present.as_of(at));
             let run = earlier.as_ref().unwrap_or(present);
@@ -68,7 +68,7 @@ impl Easel {
                 (_, Some(View::Raft)) => Some(members(scene, index, run, packets)),
                 (_, Some(View::Keys)) => keys(index, run),
                 _ => objects::draw(scene, run, &mut self.heights[index])
-                    .map(|diagram| adopt(diagram, &|control| select(control.part()?.clone()))),
+                    .map(|diagram| adopt(diagram, &|control| select(Selection::Part(control.part()?.clone())))),
             };
 
             let class = if run.film.is_some() { "scene-side has-mechanism" } else { "scene-side" };
@@ -127,7 +127,7 @@ fn keys(side: usize, run: &Run) -> Option<Node> {
     let nodes = store::draw::sentences(&store).into_iter().chain(store::draw::tables(&store, true));
 
     Some(adopt(el("div", "scene-keys").kids(nodes.collect()), &|press| match press {
-        store::Press::Key(key) => Some(Press::Select(side, Selection::Key(key))),
+        store::Press::Select(selection) => Some(Press::Select(side, selection)),
         press => Some(Press::Browse(side, press)),
     }))
 }

@@ -3,6 +3,8 @@
 use super::account::{Account, is_done};
 use super::words::{code, count, list, size};
 use super::{Cell, Mark, Meter, Panel, PanelRow, Station, Tone};
+use page::shown::{Selection, StoreEntry};
+use protocol::Part;
 use protocol::store::{
     Action, Alarm, Deed, KeysView, LastCommand, ListedMember, MemberChange, Operation, Span, ToolReport,
 };
@@ -10,6 +12,10 @@ use protocol::store::{
 /// A member has no name until it has started.
 fn name(member: &ListedMember) -> String {
     code(if member.name.is_empty() { format!("{:x}", member.id) } else { member.name.clone() })
+}
+
+fn select(member: &str) -> Option<Selection> {
+    (!member.is_empty()).then(|| Selection::Part(Part::Member(member.into())))
 }
 
 fn address(member: &ListedMember) -> String {
@@ -103,7 +109,8 @@ fn sorted(members: &[ListedMember]) -> Vec<&ListedMember> {
 fn member_row(member: &ListedMember, mark: Option<Mark>) -> PanelRow {
     let name = if member.name.is_empty() { "not started yet".to_owned() } else { code(&member.name) };
     let vote = if member.is_learner { "learner" } else { "voter" };
-    PanelRow::new([name, address(member), vote.to_owned()], mark)
+    let selection = select(&member.name).unwrap_or(Selection::Entry(StoreEntry::NewMember(member.id)));
+    PanelRow::new([name, address(member), vote.to_owned()], mark).about(selection)
 }
 
 fn members_panel(rows: Vec<PanelRow>) -> Panel {
@@ -121,7 +128,8 @@ pub(super) fn alarms_panel(active: &[Alarm], cleared: &[Alarm], tone: Tone) -> P
             true => ("CORRUPT", "reads and writes fail"),
             false => ("NOSPACE", "writes fail"),
         };
-        PanelRow::new([code(name), code(&alarm.member), effect.to_owned()], Some(mark))
+        let named = select(&alarm.member).map(|member| (member, 1));
+        PanelRow { named, ..PanelRow::new([code(name), code(&alarm.member), effect.to_owned()], Some(mark)) }
     };
     let text = if tone == Tone::Read { "listed as active" } else { "active" };
 
@@ -157,7 +165,7 @@ pub(super) fn tell_each(view: &KeysView, command: &LastCommand, kind: &Action, a
         _ => 0,
     });
     let largest = sizes.max().unwrap_or_default();
-    let rows = deeds.iter().map(|deed| answer_row(deed, largest)).collect();
+    let rows = deeds.iter().map(|deed| answer_row(deed, largest).about(select(&deed.member))).collect();
 
     let (name, columns): (_, &[&str]) = match kind {
         Action::Defragment { .. } => {
@@ -202,7 +210,7 @@ fn answer_row(deed: &Deed, largest: u64) -> PanelRow {
                 Cell::Meter(Meter { value: bytes, max: largest.max(*after), text: size(bytes), name, is_urgent: false })
             };
             let cells = vec![Cell::Text(member), bar(*before, "before"), bar(*after, "after")];
-            PanelRow { cells, mark: Some(Mark::new(Tone::Write, "defragmented")), is_absent: false }
+            PanelRow { cells, mark: Some(Mark::new(Tone::Write, "defragmented")), ..PanelRow::default() }
         }
         Action::Status { is_leader, version, size: bytes, size_in_use, term, .. } => {
             let mark =
@@ -269,21 +277,23 @@ pub(super) fn tell_health(view: &KeysView, command: &LastCommand, account: &mut 
         let mark =
             if error.is_empty() { Mark::new(Tone::Write, "healthy") } else { Mark::new(Tone::Failure, "unhealthy") };
         PanelRow::new([if name.is_empty() { "unknown".to_owned() } else { code(name) }, code(endpoint)], Some(mark))
+            .about(select(name))
     };
     let rows = checks.iter().map(row).collect();
     account.subjects.push(Panel::Table { name: "Health", columns: &["Member", "Endpoint"], rows });
 }
 
 pub(super) fn tell_file(command: &LastCommand, report: &ToolReport, account: &mut Account) {
-    let station = |kind, name: &str, content| Station { kind, name: code(name), content };
+    let station = |kind, name: &str, content| Station { kind, name: code(name), content, named: None };
     let data = |keys: u64, revision: i64| format!("{} at revision {revision}", count(keys, "key"));
 
     let chain = match report {
         ToolReport::Saved { path, bytes } => {
             let sent = command.deeds.iter().rev().find_map(|deed| match deed.action {
-                Action::Snapshot { revision, keys } => {
-                    Some(station("Running member", &deed.member, data(keys, revision)))
-                }
+                Action::Snapshot { revision, keys } => Some(Station {
+                    named: select(&deed.member),
+                    ..station("Running member", &deed.member, data(keys, revision))
+                }),
                 _ => None,
             });
             account.say(Tone::Write, format!("You saved a snapshot of the store as {}", code(path)));

@@ -6,6 +6,7 @@ use super::{VersionChip, VersionState};
 use crate::element::el;
 use fnv1a::Fnv64;
 use page::help::{Span, spans};
+use page::shown::Selection;
 
 /// The most bytes of a key or a value that stays on one line.
 const UNBROKEN_MAX: usize = 24;
@@ -27,7 +28,7 @@ pub fn details(scene: &Scene) -> Option<Node> {
     (!scene.details.is_empty()).then(|| sentence("p", "store-details", &scene.details.join(" ")))
 }
 
-/// The tables. Keys and folders are buttons if the store `is_live`, so that a world can answer them.
+/// The tables. Folders only unfold if the store `is_live`, because a world has to send their keys.
 pub fn tables(scene: &Scene, is_live: bool) -> Vec<Node> {
     let mut nodes: Vec<Node> = scene.subjects.iter().filter_map(|panel| draw_panel(panel, scene.tone)).collect();
     if !scene.lines.is_empty() {
@@ -85,13 +86,29 @@ fn cell(cell: &Cell) -> Node {
     el("td", if *is_urgent { "store-meter is-urgent" } else { "store-meter" }).kid(bar).kid(el("span", "").text(text))
 }
 
+/// Puts a button around the content of an element. It has the action of its row.
+fn with_button(node: &mut Node) {
+    let content = std::mem::take(&mut node.kids);
+    node.kids.push(el("button", "store-name").with("type", "button").kids(content));
+}
+
 fn draw_panel(panel: &Panel, tone: Tone) -> Option<Node> {
     let row = |row: &PanelRow| {
-        let node = el("tr", if row.is_absent { "is-absent" } else { "" }).kids(row.cells.iter().map(cell).collect());
+        let mut node =
+            el("tr", if row.is_absent { "is-absent" } else { "" }).kids(row.cells.iter().map(cell).collect());
+        if let Some((selection, column)) = &row.named {
+            node.action = Some(Press::Select(selection.clone()));
+            with_button(&mut node.kids[*column]);
+        }
         with_tone(node.kid(marks(&row.mark)), row.mark.as_ref().map_or(Tone::Plain, |mark| mark.tone))
     };
-    let station = |Station { kind, name, content }: &Station| {
-        el("li", "").kids(vec![el("small", "").text(kind), sentence("b", "", name), el("span", "").text(content)])
+    let station = |Station { kind, name, content, named }: &Station| {
+        let mut name = sentence("b", "", name);
+        if named.is_some() {
+            with_button(&mut name);
+        }
+        let item = el("li", "").kids(vec![el("small", "").text(kind), name, el("span", "").text(content)]);
+        Node { action: named.clone().map(Press::Select), ..item }
     };
 
     match panel {
@@ -140,7 +157,9 @@ impl Keys<'_> {
 
         // A row keeps its elements, and so the focus, while others come and go.
         let (kind, press) = match line.kind {
-            LineKind::Key(_) | LineKind::Absent { .. } => ("key", Some(Press::Key(line.key.clone()))),
+            LineKind::Key(_) | LineKind::Absent { .. } => {
+                ("key", Some(Press::Select(Selection::Key(line.key.clone()))))
+            }
             LineKind::Folder { is_open, .. } => {
                 ("folder", Some(Press::Folder { prefix: line.key.clone(), open: !is_open }))
             }
@@ -149,7 +168,7 @@ impl Keys<'_> {
         };
         let id = if press.is_some() { Fnv64::of(&[kind.as_bytes(), &line.key].concat()) } else { 0 };
         // The whole row answers the pointer.
-        let own = Node { action: press.filter(|_| self.is_live), ..row(class) };
+        let own = Node { action: press.filter(|press| self.is_live || press.selection().is_some()), ..row(class) };
         let mut rows = vec![own.key(id).kids(cells).kid(marks(&line.marks))];
 
         let wide = |content: Vec<Node>| el("td", "").with("colspan", &(self.columns + 1).to_string()).kids(content);
@@ -220,7 +239,8 @@ impl Keys<'_> {
             LineKind::Folder { is_open, .. } if self.is_live => {
                 self.button(&text).with("aria-expanded", &is_open.to_string())
             }
-            _ => self.button(&text),
+            LineKind::Folder { .. } => self.button(&text),
+            _ => el("button", "").with("type", "button").text(&text),
         };
         data_cell("th", "", text.len()).with("scope", "row").kid(name)
     }

@@ -4,6 +4,7 @@ use super::account::{Account, KeyMark};
 use super::words::{self, code, count, list};
 use super::{Cell, Mark, Meter, Panel, PanelRow, Tone};
 use calendar::micros::SECOND;
+use page::shown::{Selection, StoreEntry};
 use protocol::store::{Action, KeysView, LastCommand, LeaseView, RowContent};
 
 /// From this many seconds on, a lease is about to run out.
@@ -82,6 +83,7 @@ pub(super) fn panel(view: &KeysView, now: u64, account: &Account) -> Option<Pane
         return None;
     }
 
+    let select = |id| Selection::Entry(StoreEntry::Lease(id));
     let mark_of = |id| account.lease_marks.iter().find(|(other, _)| *other == id).map(|(_, mark)| mark.clone());
     let row = |lease: &LeaseView| {
         let mut keys: Vec<String> = lease.keys.iter().take(2).map(code).collect();
@@ -90,11 +92,12 @@ pub(super) fn panel(view: &KeysView, now: u64, account: &Account) -> Option<Pane
 
         let keys = if keys.is_empty() { "no keys".to_owned() } else { list(&keys) };
         let cells = vec![Cell::Text(words::lease(lease.id)), time_left(lease, now), Cell::Text(keys)];
-        PanelRow { cells, mark: mark_of(lease.id), is_absent: false }
+        PanelRow { cells, mark: mark_of(lease.id), ..PanelRow::default() }.about(select(lease.id))
     };
     let ended = |(id, mark): &(i64, Mark)| {
         let mark = if mark.tone == Tone::Delete { mark.clone() } else { Mark::new(Tone::Delete, "has ended since") };
         PanelRow { is_absent: true, ..PanelRow::new([words::lease(*id), String::new(), String::new()], Some(mark)) }
+            .about(select(*id))
     };
 
     let is_gone = |id| view.running && view.leases_skipped == 0 && view.leases.iter().all(|lease| lease.id != id);

@@ -3,6 +3,7 @@
 //! [`Scene`] decides what is shown, and [`draw`] makes elements of it. Sentences have code between backticks.
 
 mod account;
+pub mod briefs;
 mod cluster;
 mod diff;
 pub mod draw;
@@ -23,6 +24,7 @@ pub use fold::Folding;
 pub use table::{KeyLine, Line, LineKind, VersionChip, VersionState};
 
 use account::Account;
+use page::shown::Selection;
 use protocol::store::{Client, KeysQuery, KeysView, REGISTRY, RowContent, Span, ToolReport};
 
 /// With this [`KeysQuery::more_keys`], the world does not shorten a folder around a key. With more, nothing is folded.
@@ -36,13 +38,19 @@ pub enum Press {
         prefix: Vec<u8>,
         open: bool,
     },
-    /// Selects a key, whose panel has its history.
+    /// Opens the panel.
+    Select(Selection),
+    /// Asks for the history of a key, as its panel does.
     Key(Vec<u8>),
     MoreKeys,
     OlderVersions,
 }
 
 impl Press {
+    pub fn selection(&self) -> Option<&Selection> {
+        if let Self::Select(selection) = self { Some(selection) } else { None }
+    }
+
     /// Changes a query so that the world sends what the press asks for. `view` is its latest answer.
     pub fn apply(self, query: &mut KeysQuery, view: &KeysView) {
         match self {
@@ -58,6 +66,7 @@ impl Press {
                 query.key = Some(key);
                 query.more_versions = 0;
             }
+            Self::Select(_) => {}
             Self::MoreKeys => query.more_keys = query.more_keys.max(UNSHORTENED) + 1,
             Self::OlderVersions => query.more_versions += 1,
         }
@@ -142,11 +151,18 @@ pub struct PanelRow {
     pub mark: Option<Mark>,
     /// Whether it shows something that does not exist, or no longer does.
     pub is_absent: bool,
+    /// What it names, and the index of the cell with that name.
+    pub named: Option<(Selection, usize)>,
 }
 
 impl PanelRow {
     fn new<const N: usize>(texts: [String; N], mark: Option<Mark>) -> Self {
-        Self { cells: texts.map(Cell::Text).into(), mark, is_absent: false }
+        Self { cells: texts.map(Cell::Text).into(), mark, ..Self::default() }
+    }
+
+    /// With its name in the first cell.
+    fn about(self, selection: impl Into<Option<Selection>>) -> Self {
+        Self { named: selection.into().map(|selection| (selection, 0)), ..self }
     }
 }
 
@@ -168,6 +184,7 @@ pub struct Station {
     pub kind: &'static str,
     pub name: String,
     pub content: String,
+    pub named: Option<Selection>,
 }
 
 /// Everything that the picture shows.

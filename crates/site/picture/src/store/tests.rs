@@ -356,3 +356,33 @@ fn the_store_looks_like_its_reference() {
     let scene = Scene::new(&view, b"", 0);
     crate::reference::check("store", &[draw::sentences(&scene), draw::tables(&scene, true)].concat());
 }
+
+#[test]
+fn each_row_of_a_still_store_that_names_something_has_a_panel() {
+    let member = |id, name: &str| protocol::store::ListedMember {
+        id,
+        name: name.into(),
+        peer_urls: vec!["http://a:2380".into()],
+        client_urls: Vec::new(),
+        is_learner: false,
+    };
+    let members = vec![member(1, "etcd-0"), member(0xab, "")];
+    let mut view = KeysView { members: members.clone(), ..after(Action::ListMembers(members), Progress::Done(9)) };
+    view.leases.push(LeaseView { id: 0x1f, ttl: 60, ends_at: Some(45 * SECOND), keys: Vec::new(), keys_skipped: 0 });
+    view.accounts.users.push(("mia".into(), vec!["root".into()]));
+    view.accounts.roles.push(("root".into(), Vec::new()));
+
+    let tables = [Scene::new(&view, &[], 0), Scene::at_rest(&view, 0)].map(|it| draw::tables(&it, false)).concat();
+    let panel = |press: &Press| briefs::of(press.selection().unwrap(), &view, 5 * SECOND).unwrap();
+    let panels: Vec<_> = tables.iter().flat_map(Node::actions).map(panel).collect();
+    for (title, facts) in [
+        ("etcd-0", "a voter"),
+        ("Member ab", "not started yet"),
+        ("color", "Revision 9 set it to `blue`"),
+        ("Lease 1f", "40 of 60 seconds"),
+        ("User mia", "has the role `root`"),
+        ("Role root", "may do everything"),
+    ] {
+        assert!(panels.iter().any(|it| it.title == title && it.facts.contains(facts)), "{title}: {panels:?}");
+    }
+}

@@ -3,6 +3,7 @@
 use super::account::Account;
 use super::words::{self, code, count, list, short_span};
 use super::{Mark, Panel, PanelRow, Tone};
+use page::shown::{Selection, StoreEntry};
 use protocol::store::{Access, Action, KeysView, LastCommand, Operation, Permission, UserAction};
 
 /// The user or role with all permissions.
@@ -150,32 +151,44 @@ pub(super) fn tell_missing(view: &KeysView, user: Option<&str>, missing: Option<
     account.subjects.push(panel(view, &Marks { users, roles: Vec::new() }));
 }
 
-pub(super) fn panel(view: &KeysView, marks: &Marks) -> Panel {
-    let roles_of = |roles: &[String]| match roles {
+pub(super) fn roles_of(roles: &[String]) -> String {
+    match roles {
         [] => "has no role".to_owned(),
         [only] => format!("has the role {}", code(only)),
         _ => format!("has {}: {}", count(roles.len() as u64, "role"), list(&Vec::from_iter(roles.iter().map(code)))),
-    };
-    let permissions_of = |name: &str, permissions: &[Permission]| {
-        let describe =
-            |permission: &Permission| format!("may {} {}", verb(permission.access), short_span(&permission.span));
-        match permissions {
-            _ if name == ROOT => "may do everything".to_owned(),
-            [] => "has no permission".to_owned(),
-            _ => permissions.iter().map(describe).collect::<Vec<_>>().join("; "),
-        }
-    };
+    }
+}
 
+pub(super) fn permissions_of(name: &str, permissions: &[Permission]) -> String {
+    let describe =
+        |permission: &Permission| format!("may {} {}", verb(permission.access), short_span(&permission.span));
+    match permissions {
+        _ if name == ROOT => "may do everything".to_owned(),
+        [] => "has no permission".to_owned(),
+        _ => permissions.iter().map(describe).collect::<Vec<_>>().join("; "),
+    }
+}
+
+pub(super) fn panel(view: &KeysView, marks: &Marks) -> Panel {
     let users = view.accounts.users.iter().map(|(name, roles)| (name, roles_of(roles)));
     let roles = view.accounts.roles.iter().map(|(name, permissions)| (name, permissions_of(name, permissions)));
-    let rows = [rows("User", users.collect(), &marks.users), rows("Role", roles.collect(), &marks.roles)].concat();
+    let rows = [
+        rows("User", StoreEntry::User, users.collect(), &marks.users),
+        rows("Role", StoreEntry::Role, roles.collect(), &marks.roles),
+    ]
+    .concat();
     Panel::Table { name: "Users and roles", columns: &[], rows }
 }
 
-fn rows(kind: &str, known: Vec<(&String, String)>, marks: &[(String, Mark)]) -> Vec<PanelRow> {
+fn rows(
+    kind: &str,
+    entry: fn(String) -> StoreEntry,
+    known: Vec<(&String, String)>,
+    marks: &[(String, Mark)],
+) -> Vec<PanelRow> {
     let row = |name: &String, text| {
         let mark = marks.iter().find(|(marked, _)| marked == name).map(|(_, mark)| mark.clone());
-        PanelRow::new([format!("{kind} {}", code(name)), text], mark)
+        PanelRow::new([format!("{kind} {}", code(name)), text], mark).about(Selection::Entry(entry(name.clone())))
     };
     let deleted =
         marks.iter().filter(|(name, mark)| mark.tone == Tone::Delete && known.iter().all(|(it, _)| *it != name));

@@ -5,13 +5,14 @@ use crate::insides::Action;
 use crate::poster::healthy_member;
 use protocol::{MemberView, Part};
 
-fn creation() -> ApiRequest {
+pub fn creation() -> ApiRequest {
     ApiRequest {
         at: NOW,
         command: 1,
         client: Part::Learner,
         verb: "create".into(),
         resource: "pods".into(),
+        kind: "Pod".into(),
         object: object("web"),
         label_selector: None,
         is_write: true,
@@ -72,7 +73,7 @@ fn a_forbidden_request_ends_at_authorization() {
 }
 
 /// Three members, of which the last `stopped` ones are down, and a key that was created and deleted.
-fn store(stopped: usize) -> Revisions {
+pub fn store(stopped: usize) -> Revisions {
     let member = |index: usize| MemberView {
         name: format!("etcd-{index}"),
         power: if index + stopped < 3 { Power::Running } else { Power::Stopped },
@@ -83,6 +84,7 @@ fn store(stopped: usize) -> Revisions {
         key: "my color".into(),
         revision,
         version,
+        after: None,
         writer: None,
         changes: Vec::new(),
         is_compacted: false,
@@ -234,6 +236,7 @@ fn a_scheduler_without_the_lease_stands_by() {
 fn scaling(error: Option<&str>) -> Picture {
     let pass = |name: &str, at, verb: &'static str, resource: &'static str, count| Reconciliation {
         at,
+        kind: if resource == "pods" { "ReplicaSet" } else { "Deployment" }.into(),
         object: object(name),
         comparison: Some(Comparison { desired: 5, current: 3 }),
         latest: None,
@@ -269,6 +272,7 @@ fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
 fn a_controller_whose_numbers_agree_gives_its_reason_instead() {
     let pass = Reconciliation {
         at: NOW,
+        kind: "Service".into(),
         object: object("website"),
         comparison: Some(Comparison { desired: 2, current: 2 }),
         latest: None,

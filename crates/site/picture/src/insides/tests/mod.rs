@@ -1,6 +1,7 @@
 //! What each inside shows and says.
 
 mod control_plane;
+mod lesson;
 mod node;
 
 use super::slide::{Body, Choice, Slide};
@@ -40,6 +41,7 @@ fn report(decisions: Decisions) -> Report {
     Report {
         target: Target::new(component),
         now: NOW,
+        prepared_at: 10 * SECOND,
         is_past: false,
         instances: vec!["worker1".into()],
         process: Some(process),

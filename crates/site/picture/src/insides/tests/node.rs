@@ -5,6 +5,7 @@ use super::*;
 pub fn pod(name: &str, step: PodStep) -> PodProgress {
     PodProgress {
         pod: object(name),
+        since: 0,
         is_static: false,
         step,
         obstacle: None,
@@ -59,6 +60,7 @@ fn runtime(containers: &[(&str, i64, Option<i64>)]) -> Picture {
     };
     let sandbox = SandboxState {
         pod: object("web"),
+        since: 0,
         address: Some("10.244.1.5".into()),
         is_ready: true,
         containers: containers.iter().map(container).collect(),
