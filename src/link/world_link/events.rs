@@ -224,9 +224,11 @@ impl WorldLink {
         self.core().session().log.clone()
     }
 
-    /// The world time at which your work in a chapter begins; 0 anywhere else.
+    /// The world time of your first command or fault, and `u64::MAX` until then. It tracks the log.
     pub fn began_at(self) -> u64 {
-        page::beginning::Beginning::of(self.core().session()).at
+        self.playback.logged.track();
+        let is_deed = |logged: &&Logged| matches!(logged.input, Input::Submit { .. } | Input::Fault { .. });
+        page::beginning::own_inputs(self.core().session()).iter().find(is_deed).map_or(u64::MAX, |logged| logged.at)
     }
 
     /// The name of the exercise or the note that the cluster was prepared for.

@@ -38,8 +38,7 @@ test('a user and a volume answer, although they are not objects', async ({ site,
     ['roles-and-rights', 'where-it-applies', 'User mia', 'stores no object for it'],
     ['storage', 'what-survives', 'emptyDir scratch', 'The container shop mounts it at'],
   ] as const) {
-    await site.ready(`notes/${note}`);
-    await page.locator(`#scene-${scene}`).evaluate((scene) => scene.scrollIntoView());
+    await site.open(`notes/${note}#scene-${scene}`);
     await page.locator('.scene-picture [data-selects]').and(button(page, name)).press('Enter', SLOW);
     await expect(page.getByRole('region', { name: `${name} details` })).toContainText(words);
   }

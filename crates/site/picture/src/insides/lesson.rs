@@ -8,7 +8,7 @@ use protocol::decisions::{Decisions, ObjectName, Report};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lesson {
     pub subject: Spotlight,
-    /// The world time at which the author's solutions of the earlier chapters end.
+    /// The world time at which you first act. Until then, the cluster may still be reacting to the preparation.
     pub began_at: u64,
 }
 
