@@ -156,9 +156,10 @@ fn sent_by<'a>(case: &Case, line: &TypedLine, lines: &[TypedLine], all: &'a [Way
     let next = lines.iter().find(|next| next.id > line.id && next.started_at > line.started_at);
     let period = line.started_at..next.map_or(u64::MAX, |next| next.started_at);
 
-    // A line in the shell of a pod belongs to no command.
+    // A line in the shell of a pod has not entered that pod itself.
     let command = Some(line.command).filter(|id| *id != 0);
-    let pods = case.scene.journal().places_of(command);
+    let is_in_pod = case.scene.commands().iter().any(|known| known.id == line.command && known.container.is_some());
+    let pods = case.scene.journal().places_of(command.filter(|_| !is_in_pod));
     let is_own = |way: &&Way| match way.client() {
         Some(client) => pods.contains(&case.key("Pod", &client.namespace, &client.pod).as_str()),
         None => Some(way.first.command) == command,

@@ -184,7 +184,6 @@ impl Replay {
                     self.check_at = world.now() + STRIDE;
                     continue;
                 }
-                // A terminal lists a command as ended once its output is taken.
                 if !self.recorded.log.is_empty() {
                     self.collect_output(world);
                 }

@@ -262,6 +262,7 @@ impl Machine for Local {
         if polls == 0 {
             return Turn { next_timer, ..Turn::default() };
         }
+        self.terminals.values_mut().for_each(ConsoleTerminal::list_finished);
         let sendings = self.net.take_outbox();
         // A service that starts must find the files that were written before.
         let mut requests = if self.setup.kubernetes { self.changed_files() } else { Vec::new() };

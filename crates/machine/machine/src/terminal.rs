@@ -103,7 +103,7 @@ impl ConsoleTerminal {
         out
     }
 
-    /// Updates the list of commands from the shell.
+    /// Takes what the shell has printed and finished.
     fn collect(&mut self) {
         let command = self.terminal.command_id();
         for (stream, bytes) in self.terminal.take_output() {
@@ -115,6 +115,11 @@ impl ConsoleTerminal {
             let text = String::from_utf8_lossy(&bytes).into_owned();
             self.output.push_back(ConsoleChunk { terminal: self.id, stream, text, command });
         }
+        self.list_finished();
+    }
+
+    /// Updates the list of commands from the shell.
+    pub fn list_finished(&mut self) {
         for ended in self.terminal.take_finished() {
             let state = CommandState::Ended { code: ended.code, at: ended.ended, digest: ended.digest };
             self.commands.push_back(self.describe(ended.run, state));

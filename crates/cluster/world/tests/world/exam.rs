@@ -12,12 +12,12 @@ fn on_worker() -> Page {
     Page::open(Session::of_lab(1, pool.world(&task, 1, "task".into())))
 }
 
-/// Gives an input, and returns what the next second shows.
+/// Gives an input, and returns what the next second shows, up to the prompt.
 fn shown(page: &mut Page, input: Input) -> String {
     let from = page.printed[0].len();
     page.give(input);
     page.wait(1_000_000);
-    page.printed[0][from..].to_owned()
+    page.printed[0][from..].to_owned() + &page.driver.world().prompts()[0].text
 }
 
 fn check(page: &mut Page, line: &str, expected: &str) {

@@ -116,7 +116,7 @@ impl World {
     }
 }
 
-/// The list of commands lacks a line that has just ended with `&`, and the shell only remembers the latest lines.
+/// The shell only remembers the latest lines, and the list of commands reaches further back.
 fn terminal_of(machine: &dyn Machine, command: u64) -> Option<TerminalId> {
     if command == 0 {
         return None;
