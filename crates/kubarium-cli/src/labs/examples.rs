@@ -35,6 +35,7 @@ fn record(bench: &mut Bench, drills: &Drills, deck: &Deck, drill: &Drill) -> Res
     let notices = outcome.console.iter().filter(|chunk| chunk.stream == Stream::Notice);
     let printed = outcome.console.iter().filter(|chunk| chunk.stream.is_output());
     let output: String = printed.map(|chunk| chunk.text.as_str()).collect();
+    let output = output.lines().filter(|line| !is_etcd_log(line)).collect::<Vec<_>>().join("\n");
     let lines = output.trim_end().lines();
 
     Ok(Example {
@@ -46,6 +47,11 @@ fn record(bench: &mut Bench, drills: &Drills, deck: &Deck, drill: &Drill) -> Res
         notices: notices.map(|chunk| chunk.text.clone()).collect(),
         keeps_running: outcome.end == Some(End::Running),
     })
+}
+
+/// Whether a line has one of the two formats in which etcd's tools log their progress.
+fn is_etcd_log(line: &str) -> bool {
+    line.starts_with(r#"{"level":"info","#) || line.split('\t').nth(1) == Some("info")
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use crate::sh;
 /// Remarks on releases, under `content/`: in each line, the slug of a deck or the id of a drill, a colon, and the text.
 const REMARKS_FILE: &str = "drills/releases.txt";
 
-/// Enough for the widest table of etcdctl. Longer lines are mostly logs.
+/// Enough for the widest table of etcdctl.
 const MAX_COLUMNS: usize = 150;
 
 /// What the sheets are made of.
@@ -76,9 +76,10 @@ impl Sheets<'_> {
         }
 
         let pages = if tool == "etcdctl" { super::etcd::door_pages(self.base, page.path) } else { String::new() };
+        let omission = if tool == "etcdctl" { ", without the tools' logs" } else { "" };
         format!(
-            "<div class=\"cheat-sheet\">{pages}{}<p>The output comes from Kubarium's simulated cluster. A ★ marks the everyday \
-             commands. <span class=\"on-screen\"><b>Try it</b> prepares a cluster for the task, with other names, and checks \
+            "<div class=\"cheat-sheet\">{pages}{}<p>The output comes from Kubarium's simulated cluster{omission}. A ★ marks the \
+             everyday commands. <span class=\"on-screen\"><b>Try it</b> prepares a cluster for the task, with other names, and checks \
              your command.</span></p><input type=\"checkbox\" id=\"print-all\"> <label for=\"print-all\">Print all \
              commands with their output, instead of the everyday ones on one page</label>{}<nav \
              aria-label=\"Subjects\"><ul>{contents}{appendix_contents}</ul></nav>{sections}<div \
@@ -169,6 +170,7 @@ mod tests {
         for (deck, drill) in drills.all() {
             let sheet = postbuild::read(&folder.path().join(format!("docs/{}-cheat-sheet.html", deck.tool))).unwrap();
             assert!(sheet.contains(&format!("href=\"/x/drills#{}\"", drill.id)), "{}", drill.id);
+            assert!(!sheet.contains("\tinfo\t") && !sheet.contains(&escape("{\"level\"")), "it prints logs");
         }
         assert!(parse_remarks("keys/no-such-drill: Removed.", &drills).is_err());
     }
