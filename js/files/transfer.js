@@ -153,7 +153,8 @@ async function readNotes(listed, select, signal, progress) {
   for await (const note of batched(kept, async (one) => ({ path: one.path, content: await one.read() }), signal)) {
     progress(`Reading file ${notes.push(note)} of ${kept.length}…`);
   }
-  return { notes, leftOut: listed.length - kept.length };
+  const keptFiles = new Set(kept);
+  return { notes, leftOut: listed.filter((one) => !keptFiles.has(one)) };
 }
 
 /**

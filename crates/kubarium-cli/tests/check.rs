@@ -174,3 +174,18 @@ fn a_killercoda_folder_gets_its_nodes_assets_and_scripts() {
         check(&folder, ".", 1, &["index.json:4: `assets/out.sh` cannot be read: it is a link that leads out"]);
     }
 }
+
+#[test]
+fn a_page_in_another_encoding_is_checked_but_never_rewritten() {
+    let page = "Café\n```sh\n$ echo a\nb\n```\n";
+    let utf_16: Vec<u8> = format!("\u{feff}{page}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let windows_1252: Vec<u8> = page.chars().map(|letter| letter as u8).collect();
+
+    let folder = folder("encodings", &[]);
+    for bytes in [utf_16, windows_1252] {
+        std::fs::write(folder.join("a.md"), &bytes).unwrap();
+        check(&folder, "a.md", 1, &["a.md:4: the output differs"]);
+        check(&folder, "--update a.md", 2, &["save it as UTF-8"]);
+        assert_eq!(std::fs::read(folder.join("a.md")).unwrap(), bytes);
+    }
+}

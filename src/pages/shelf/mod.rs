@@ -39,6 +39,7 @@ fn ClustersDialog() -> impl IntoView {
     let status = move || shelf.said.get().or_else(|| listing.read().warning.clone());
     let import = move |event: Event| {
         let chosen = Chosen::of(&event);
+        shelf.said.set(Some("Importing…".to_owned()));
         shelf.change(async move { shelf.import(chosen.await?).await });
     };
 

@@ -11,15 +11,16 @@ use tutorial::notes::Address;
 use tutorial::notes::intake::{self, File, Kind, Place};
 use wasm_bindgen::{JsCast, JsValue};
 
+fn listed(files: &Array) -> Vec<File> {
+    let files = files.iter().map(JsCast::unchecked_into::<DroppedNote>);
+    files.map(|file| File { path: file.path(), size: file.size() as u64 }).collect()
+}
+
 /// The `SelectNotes` of `js/files/notes.js`.
 pub fn selector(place: Place) -> JsValue {
     scripts::callback(move |listing| {
         let listing: Array = listing.unchecked_into();
-        let file = |file: JsValue| {
-            let file: DroppedNote = file.unchecked_into();
-            File { path: file.path(), size: file.size() as u64 }
-        };
-        let files: Vec<File> = listing.get(0).unchecked_into::<Array>().iter().map(file).collect();
+        let files = listed(&listing.get(0).unchecked_into());
         if !intake::has_notes(&files, &listing.get(1).as_string().unwrap_or_default(), place) {
             return JsValue::UNDEFINED;
         }
@@ -36,7 +37,7 @@ impl Hub {
     /// Why the browser has not stored them, as the end of a sentence.
     pub(super) async fn keep_notes(self, dropped: DroppedNotes) -> Result<Option<Report>, String> {
         let files: Vec<DroppedNote> = dropped.notes().iter().map(JsCast::unchecked_into).collect();
-        let mut receipt = intake::Receipt::new(dropped.left_out());
+        let mut receipt = intake::Receipt::new(listed(&dropped.left_out()));
 
         let paths: Vec<String> = files.iter().map(DroppedNote::path).collect();
         let copied = intake::copied(&paths);

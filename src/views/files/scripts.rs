@@ -43,7 +43,7 @@ extern "C" {
     #[wasm_bindgen(method, getter)]
     pub fn notes(this: &DroppedNotes) -> Array;
     #[wasm_bindgen(method, getter, js_name = leftOut)]
-    pub fn left_out(this: &DroppedNotes) -> usize;
+    pub fn left_out(this: &DroppedNotes) -> Array;
 
     /// It only has its content among [`DroppedNotes`].
     pub type DroppedNote;

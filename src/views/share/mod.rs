@@ -72,6 +72,7 @@ fn ShareDialog() -> impl IntoView {
     let download = move |_| paint::download(FILE, &session::to_text(&world.session()));
     let open_file = move |event: Event| {
         let chosen = Chosen::of(&event);
+        said.set("Opening the file…".to_owned());
         spawn_local(async move {
             match async { chosen.await?.open(*world).await }.await {
                 Ok(None) => dialogs.close(),

@@ -46,12 +46,26 @@ fn bytes(path: &Path) -> Result<Vec<u8>, String> {
     read.map(|_| bytes).map_err(|error| error.to_string())
 }
 
-/// Reads a text file.
+/// Reads a text file, as the site reads your notes.
 ///
 /// # Errors
 /// The cause, as the end of a sentence.
 pub fn text(path: &Path) -> Result<String, String> {
-    String::from_utf8(bytes(path)?).map_err(|_| "it is not text in UTF-8".to_owned())
+    let bytes = bytes(path)?;
+    if bytes.len() > FILE_MAX && str::from_utf8(&bytes).is_err() {
+        // Decoded, its beginning could pass for a whole file.
+        return Err(format!("it is larger than {} KiB", FILE_MAX >> 10));
+    }
+    Ok(tutorial::notes::intake::decode(&bytes))
+}
+
+/// Replaces the text of a file, unless that would change its encoding and lose letters.
+///
+/// # Errors
+/// The cause, as the end of a sentence.
+pub fn rewrite(path: &Path, text: &str) -> Result<(), String> {
+    String::from_utf8(bytes(path)?).map_err(|_| "it was not updated; save it as UTF-8 first")?;
+    std::fs::write(path, text).map_err(|error| error.to_string())
 }
 
 /// A page with other output in these lines, which are in ascending order. It keeps its indentation and its line endings.

@@ -119,7 +119,7 @@ fn check(given: &Path, options: &Options) -> Result<bool, String> {
     play.all(&scenario);
     play.count_unmarked(unmarked);
     if !play.updates.is_empty() {
-        std::fs::write(&path, disk::updated(&text, &play.updates))
+        disk::rewrite(&path, &disk::updated(&text, &play.updates))
             .map_err(|error| format!("{}: {error}", path.display()))?;
     }
     let result = match play.failures {

@@ -19,6 +19,7 @@ pub fn Transfer() -> impl IntoView {
     // An import goes on if you leave the page.
     let import = move |event: Event| {
         let chosen = Chosen::of(&event);
+        status.set("Importing…".to_owned());
         spawn_local(async move {
             status.try_set(match async { chosen.await?.open(*world).await }.await {
                 Ok(Some(report)) => report,

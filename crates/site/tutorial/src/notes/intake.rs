@@ -159,6 +159,18 @@ pub fn select(files: &[File]) -> Result<Vec<usize>, Refusal> {
     }
 }
 
+/// Why [`select`] has not kept a file.
+fn why_left_out(File { path, size }: &File) -> String {
+    let limit = if is_picture(path) { PICTURE_MAX } else { NOTE_MAX };
+    if *size > limit {
+        format!("larger than {} MiB", limit >> 20)
+    } else if is_hidden(path) {
+        "hidden, or part of a package".to_owned()
+    } else {
+        format!("the files beside your notes exceed {} MiB", OTHERS_MAX >> 20)
+    }
+}
+
 /// The text of a file in UTF-8, or in UTF-16 with a byte order mark. Other bytes become U+FFFD.
 pub fn decode(bytes: &[u8]) -> String {
     let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
@@ -178,7 +190,7 @@ pub fn decode(bytes: &[u8]) -> String {
 pub struct Receipt {
     notes: Vec<String>,
     pictures: usize,
-    left_out: usize,
+    left_out: Vec<File>,
     /// The number of files for the home directory.
     pub copied: usize,
     /// Those of them that were not written, because the learner has another version there.
@@ -188,8 +200,8 @@ pub struct Receipt {
 }
 
 impl Receipt {
-    /// Begins with the number of files that are not kept.
-    pub fn new(left_out: usize) -> Self {
+    /// Begins with the files that are not kept.
+    pub fn new(left_out: Vec<File>) -> Self {
         Self { left_out, ..Self::default() }
     }
 
@@ -217,7 +229,7 @@ impl Receipt {
     /// Sentences for the learner. `replaced` has the names of the files and folders that were there before.
     /// `None` if the page that opens says it all.
     pub fn words(&self, replaced: &[String]) -> Option<String> {
-        if replaced.is_empty() && self.left_out == 0 && self.copied == 0 && self.undecoded.is_none() {
+        if replaced.is_empty() && self.left_out.is_empty() && self.copied == 0 && self.undecoded.is_none() {
             return None;
         }
         let count = |number: usize, noun: &str| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
@@ -239,8 +251,13 @@ impl Receipt {
             [path] => words += &format!(" Kept your version of {path}."),
             [path, rest @ ..] => words += &format!(" Kept your versions of {path} and {} more.", rest.len()),
         }
-        if self.left_out > 0 {
-            words += &format!(" Left out {}.", count(self.left_out, "other file"));
+        // You are more likely to miss a large file than a hidden one.
+        if let Some(file) = self.left_out.iter().min_by_key(|file| is_hidden(&file.path)) {
+            words += &format!(" Left out {} ({})", file.path, why_left_out(file));
+            words += &match self.left_out.len() - 1 {
+                0 => ".".to_owned(),
+                others => format!(" and {}.", count(others, "other file")),
+            };
         }
         if let Some(path) = &self.undecoded {
             words += &format!(" If letters are missing in {path}, save it as UTF-8 and drop it again.");

@@ -309,8 +309,10 @@ fn a_round_has_the_drills_for_the_present_forms_of_the_commands() {
 
 #[test]
 fn a_drop_opens_its_note_or_its_folder_and_says_what_it_has_changed() {
-    let receipt = |paths: &str, left_out| {
-        let mut receipt = intake::Receipt::new(left_out);
+    let others = [("c/.git/HEAD", 20), ("c/data.csv", 2_400_000)];
+    let others = others.map(|(path, size)| intake::File { path: path.to_owned(), size });
+    let receipt = |paths: &str, left_out: usize| {
+        let mut receipt = intake::Receipt::new(others[..left_out].to_vec());
         paths.split(' ').for_each(|path| receipt.add(path, ""));
         receipt
     };
@@ -321,7 +323,7 @@ fn a_drop_opens_its_note_or_its_folder_and_says_what_it_has_changed() {
     assert_eq!(receipt("a.md", 0).words(&[]), None);
     assert_eq!(
         receipt("c/a.md c/a.png", 2).words(&["c".to_owned()]).unwrap(),
-        "Added 1 note and 1 picture, in place of the earlier c. Left out 2 other files."
+        "Added 1 note and 1 picture, in place of the earlier c. Left out c/data.csv (larger than 2 MiB) and 1 other file."
     );
 }
 
