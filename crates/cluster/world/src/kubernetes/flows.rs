@@ -32,7 +32,7 @@ impl Flows {
             return None;
         }
         let flow = |load| flow(world, registry, load, self.until);
-        let flows: Vec<Flow> = traffic::loads(&world.cluster).into_iter().map(flow).collect();
+        let flows: Vec<Flow> = traffic::shown_loads(world).into_iter().map(flow).collect();
         (self.waited, self.until) = (self.waited % INTERVAL, world.now());
         (std::mem::replace(&mut self.had_any, !flows.is_empty()) || self.had_any).then_some(flows)
     }

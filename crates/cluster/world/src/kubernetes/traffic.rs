@@ -22,6 +22,13 @@ const PROXIES: [&str; 3] = ["ingress-nginx/controller", "nginx-gateway-fabric/ng
 /// Starts or ends the requests from the console's node to a Service. Does nothing if the Service has no address.
 pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, rate: Option<u64>) {
     let to = address_of(&world.cluster, namespace, service).filter(|_| rate.is_some());
+    let now = world.now();
+    let was_on = loads(&world.cluster).iter().any(|load| load.namespace == namespace && load.service == service);
+    if let Some(history) = &mut world.history {
+        let switches = history.traffic.entry((namespace.into(), service.into())).or_insert_with(|| vec![(0, was_on)]);
+        switches.push((now, to.is_some()));
+    }
+
     send_load(world, Load { namespace: namespace.into(), service: service.into(), to, rate: rate.unwrap_or(0) });
 }
 
@@ -79,6 +86,19 @@ pub(super) fn address(service: &Object) -> Option<SocketAddrV4> {
 /// The loads of all nodes.
 pub(super) fn loads(cluster: &Cluster) -> Vec<&Load> {
     cluster.components().iter().flat_map(|component| loads_of(cluster, component.node)).collect()
+}
+
+/// The same, without those that were switched off at the moment that the page looks at.
+pub(super) fn shown_loads(world: &World) -> Vec<&Load> {
+    let mut loads = loads(&world.cluster);
+    if let Some((moment, history)) = world.cluster.past.as_ref().zip(world.history.as_ref()) {
+        loads.retain(|load| match history.traffic.get(&(load.namespace.clone(), load.service.clone())) {
+            Some(switches) => switches.iter().rfind(|(at, _)| *at <= moment.at).is_some_and(|(_, is_on)| *is_on),
+            // The visitors of a lab have always been there.
+            None => true,
+        });
+    }
+    loads
 }
 
 fn loads_of(cluster: &Cluster, host: NodeId) -> Vec<&Load> {

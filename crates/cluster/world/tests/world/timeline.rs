@@ -98,3 +98,17 @@ fn a_pod_that_crashes_or_lacks_its_image_is_marked_as_failing() {
     pods.dedup();
     assert_eq!(pods, ["crashing", "lacking"]);
 }
+
+#[test]
+fn the_past_has_no_traffic_that_began_later() {
+    let mut page = Page::open(Session::fresh(1, Setup::Serving(Nodes::FEW)));
+    page.wait(3 * SECOND);
+    let began = timeline(&mut page).now;
+    crate::objects::traffic(&mut page, true);
+    page.wait(3 * SECOND);
+
+    for (at, expected) in [(began + SECOND, 1), (began - SECOND, 0)] {
+        let flows = |message: &FromWorld| if let FromWorld::Flows(flows) = message { Some(flows.len()) } else { None };
+        assert_eq!(ask(&mut page, TimelineRequest::LookAt(Some(at))).iter().find_map(flows), Some(expected));
+    }
+}

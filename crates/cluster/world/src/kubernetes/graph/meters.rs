@@ -54,7 +54,7 @@ pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &
     let forgotten = traffic::forgotten_before(&world.cluster);
     let span = SPANS.into_iter().find(|span| forgotten.is_none_or(|at| at <= first_of(*span) * SECOND)).unwrap_or(1);
     let first = first_of(span);
-    let (requests, loads) = (traffic::requests(&world.cluster, first * SECOND), traffic::loads(&world.cluster));
+    let (requests, loads) = (traffic::requests(&world.cluster, first * SECOND), traffic::shown_loads(world));
     if requests.is_empty() && loads.is_empty() && calls.is_empty() {
         return;
     }
