@@ -159,7 +159,7 @@ fn Story() -> impl IntoView {
         // A followed command has the player meanwhile.
         <Show when=move || world.shown.followed.with(Option::is_none)>
             <Seat panel=Panel::Story>
-                <PlayerBar player on_close=close>
+                <PlayerBar player on_close=close is_kept=world.playback.is_kept>
                     <Show when=move || is_at_end.get()>
                         <Choices card=card.read_only() breakage repair on_choice />
                     </Show>

@@ -19,6 +19,9 @@ pub fn PlayerBar(
     /// A figure in a text cannot be presented, and the remote leaves it alone.
     #[prop(optional)]
     is_figure: bool,
+    /// Whether a story's copy has become your cluster. That replaces the title, so that the caption keeps its room.
+    #[prop(optional, into)]
+    is_kept: Signal<bool>,
     /// What a step shows below its words.
     #[prop(optional, into)]
     evidence: Option<ViewFn>,
@@ -51,7 +54,9 @@ pub fn PlayerBar(
     view! {
         <section class="player" id=player.id() aria-label=title tabindex="-1" node_ref=host>
             <div class="player-grid">
-                <p class="player-title eyebrow">{title}</p>
+                <p class="player-title eyebrow" class:is-kept=is_kept aria-live="polite">
+                    {move || if is_kept.get() { "This is now your cluster.".to_owned() } else { title.get() }}
+                </p>
                 <Show when=move || has_steps.get()>
                     <Progress player />
                 </Show>

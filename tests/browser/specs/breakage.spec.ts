@@ -134,7 +134,9 @@ test('a command makes the copy yours, with its fault, and the next story offers 
   await site.ready('./');
   await press(page, 'image');
   await playToEnd(card(page));
+  await expect(card(page)).not.toContainText('This is now your cluster.');
   expect(await image()).toEqual(['nginx:no-such-tag']);
+  await expect(card(page)).toContainText('This is now your cluster.');
   await expect(button(page, 'Roll back')).toBeVisible();
 
   await page.reload();
