@@ -204,7 +204,7 @@ impl Documents {
                 Ok(match self.hub.ask(query(value)).await {
                     FileAnswer::Content(content) => String::from_utf8_lossy(&content.0).as_ref().into(),
                     FileAnswer::Messages(all) => all.iter().map(JsValue::from).collect::<Array>().into(),
-                    FileAnswer::Nothing | FileAnswer::Folders(_) => JsValue::UNDEFINED,
+                    _ => JsValue::UNDEFINED,
                 })
             };
             future_to_promise(answer).into()

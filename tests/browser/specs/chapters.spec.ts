@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { button, choose, expect, test } from '../support/site';
 import { storedText } from '../support/stored';
-import { taskBar } from '../support/task';
+import { taskBar, taskButton } from '../support/task';
 import type { Page } from '@playwright/test';
 
 const NOTE = 'notes/etcd-maintenance';
@@ -13,7 +13,7 @@ test('a link and the list lead to the chapter of their cluster', async ({ site, 
   await site.ready(NOTE);
   await turnTo(page, /Metrics warn you in time/);
   await expect(taskBar(page)).toContainText('Step 1 of 4', { timeout: 60_000 });
-  await site.outputOf('touch mine');
+  await site.outputOf('touch /tmp/mine');
   await choose(page, 'Clusters', 'Share');
   const link = await page.getByRole('textbox', { name: 'Link to this cluster' }).inputValue();
   await page.keyboard.press('Escape');
@@ -29,18 +29,32 @@ test('a link and the list lead to the chapter of their cluster', async ({ site, 
   await page.goto(link);
   await site.answers();
   await expect(heading(page)).toHaveText(['Metrics warn you in time']);
-  expect(await site.outputOf('ls mine')).toEqual(['mine']);
+  expect(await site.outputOf('ls /tmp/mine')).toEqual(['/tmp/mine']);
 });
 
 test('an embedded note has a cluster for each chapter', async ({ site, page }) => {
   await page.goto(`embed.htm?page=${NOTE}#chapter-metrics-warn-you-in-time`);
   await expect(taskBar(page)).toContainText('Step 1 of 4', { timeout: 120_000 });
   expect(await site.outputOf('etcdctl del orders/1')).toEqual(['1']);
+  await site.outputOf('echo mine > one.txt');
 
   await turnTo(page, /Restart one member at a time/);
   await expect(heading(page)).toHaveText(['Restart one member at a time']);
   await site.answers();
   expect(await site.outputOf('etcdctl get orders/1 --print-value-only')).toEqual(['rye']);
+  expect(await site.outputOf('cat earlier/one.txt')).toEqual(['mine']);
+});
+
+test('a file survives when Do it for me takes back an earlier try', async ({ site, page }) => {
+  await site.ready('notes/how-kubernetes-works');
+  await site.outputOf('docker run -d --name hello nginx');
+  await site.outputOf('echo mine > notes.txt');
+  await taskButton(page, 'Do it for me').click();
+
+  const about = page.getByRole('status', { name: 'About your cluster' });
+  await expect(about).toContainText('Your files are in ~/earlier: notes.txt.', { timeout: 60_000 });
+  await expect(taskButton(page, 'Next')).toBeVisible({ timeout: 60_000 });
+  expect(await site.outputOf('cat earlier/notes.txt')).toEqual(['mine']);
 });
 
 test('each action of a row covers all clusters of its note', { tag: '@gate' }, async ({ site, page }) => {

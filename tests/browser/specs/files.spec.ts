@@ -46,6 +46,8 @@ test('a dropped manifest is corrected in the editor, applied and downloaded', as
   expect(readFileSync(await (await download).path(), 'utf8')).toBe(`${MAP}immutable: true\n`);
   await site.run('echo "# from the shell" >> map.yaml');
   await expect(view.getByRole('textbox', { name: 'Text of /root/map.yaml' })).toContainText('# from the shell');
+  await site.run(`sed -i 's/true/"yes"/' map.yaml`);
+  await expect(view.getByRole('button', { name: /^Line 5 .*cannot unmarshal string/ })).toBeVisible();
 });
 
 test('archives are unpacked, and bad ones change nothing', async ({ site, page }) => {

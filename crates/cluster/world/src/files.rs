@@ -1,6 +1,6 @@
 //! Answers the page's questions about files. Those that need a program run it in a fork, so none changes the world.
 
-use crate::{World, check::Check};
+use crate::{World, check::Check, own_files};
 use protocol::files::{Bytes, DOCUMENTS_MAX, FileAnswer, FileNews, FileQuery};
 use protocol::{FromWorld, Input, objects::Packed};
 
@@ -36,6 +36,8 @@ impl Queries {
                 FileAnswer::Folders(folders.iter().map(|folder| world.machine().list(folder)).collect())
             }
             Some((world, FileQuery::Read(path))) => content(world, path),
+            Some((world, FileQuery::Own { submissions, paths })) => own_files::find(world, submissions, paths),
+            Some((world, FileQuery::Earlier(own))) => own_files::pack(world, own),
             Some((world, query)) if self.0.len() < WAITING_MAX => return self.0.push((id, Trial::start(world, query))),
             _ => FileAnswer::Nothing,
         };
@@ -70,12 +72,19 @@ impl Trial {
             FileQuery::Apply(documents) => {
                 let apply = |(at, text): (usize, &String)| {
                     write(&format!("{at}.yaml"), text);
-                    format!("kubectl apply -f {at}.yaml 2> {at}\n")
+                    // If the server cannot decode a patch, it quotes the whole object. For a new one, it names the field.
+                    format!(
+                        "kubectl apply -f {at}.yaml 2> {at} || {{\n\
+                         kubectl create --dry-run=server -f {at}.yaml 2> new\n\
+                         grep -qF '(BadRequest)' new && mv new {at}\n}}\n"
+                    )
                 };
                 let script = documents.iter().take(DOCUMENTS_MAX).enumerate().map(apply).collect::<String>();
                 (script + "true", Some(documents.len().min(DOCUMENTS_MAX)))
             }
-            FileQuery::List(_) | FileQuery::Read(_) => ("false".to_owned(), None),
+            FileQuery::List(_) | FileQuery::Read(_) | FileQuery::Own { .. } | FileQuery::Earlier(_) => {
+                ("false".to_owned(), None)
+            }
         };
         Self { check: Check::in_fork(fork, &format!("cd {WORK} || exit\n{script}")), documents }
     }

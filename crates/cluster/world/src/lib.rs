@@ -36,6 +36,7 @@ mod node_requests;
 mod notices;
 mod operations;
 mod outside;
+mod own_files;
 mod peers;
 mod pipe;
 mod power;

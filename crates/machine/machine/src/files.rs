@@ -87,7 +87,8 @@ pub(crate) fn list(files: &Files, folder: &str) -> Vec<FileEntry> {
         let is_link = own.kind == Kind::Link;
         let about = if is_link { files.metadata(&path::join(folder, &name)).ok()? } else { own };
         let (is_folder, is_executable) = (about.kind == Kind::Dir, about.mode & 0o100 != 0);
-        let entry = FileEntry { name, is_folder, is_link, is_executable, size: about.size, modified: about.modified };
+        let shell::Metadata { size, modified, writer, .. } = about;
+        let entry = FileEntry { name, is_folder, is_link, is_executable, size, modified, writer };
         (!matches!(about.kind, Kind::Device | Kind::Socket)).then_some(entry)
     };
     files.list(folder).unwrap_or_default().into_iter().filter_map(entry).collect()

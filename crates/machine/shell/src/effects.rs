@@ -116,6 +116,11 @@ pub(crate) fn note_file(file: &str, change: FileChange) {
     }
 }
 
+/// The [`Line::submission`] that is changing a file; `None` if the machine itself is.
+pub(crate) fn current_writer() -> Option<usize> {
+    if IS_OWN_ACCESS.get() { current_line().upgrade().map(|line| line.submission) } else { None }
+}
+
 pub(crate) fn current_line() -> Weak<Line> {
     RUNNING.with_borrow(|running| running.as_ref().map_or_else(Weak::new, |process| process.origin.borrow().clone()))
 }

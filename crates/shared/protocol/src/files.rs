@@ -9,6 +9,8 @@ pub const FILES_MAX: usize = 10_000;
 pub const BYTES_MAX: usize = 64 << 20;
 /// The most documents in a [`FileQuery::Apply`].
 pub const DOCUMENTS_MAX: usize = 50;
+/// The folder in the home directory for your files from an earlier cluster.
+pub const EARLIER: &str = "earlier/";
 
 /// Bytes that are encoded in one piece, and shared by their copies.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,6 +52,11 @@ pub enum FileQuery {
     List(Vec<String>),
     /// The content of a file.
     Read(String),
+    /// The files in the home directory whose [writer](FileEntry::writer) is among the sorted `submissions`, or that are at
+    /// or below one of the `paths`, which are like those of a [`ParcelFile`].
+    Own { submissions: Vec<usize>, paths: Vec<String> },
+    /// The parcel that puts the files of another world into [`EARLIER`], except those that this world already has.
+    Earlier(OwnFiles),
     /// A folder as a `.tar.gz`.
     Archive(String),
     /// What `kubectl apply` writes to standard error for each of these documents, one after another.
@@ -66,6 +73,19 @@ pub enum FileAnswer {
     Folders(Vec<Vec<FileEntry>>),
     Content(Bytes),
     Messages(Vec<String>),
+    Own(OwnFiles),
+    Earlier {
+        parcel: Parcel,
+        left_out: Vec<String>,
+    },
+}
+
+/// Your files on their way from one world to another. All paths are relative to the home directory.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnFiles {
+    pub files: Vec<(ParcelFile, Bytes)>,
+    /// Those for which there is no room.
+    pub left_out: Vec<String>,
 }
 
 /// An entry of a folder. A symbolic link has the properties of its target.
@@ -78,6 +98,8 @@ pub struct FileEntry {
     pub size: u64,
     /// The world time of the last change.
     pub modified: i64,
+    /// The [submission](crate::record::LineRecord::submission) of the last line that has changed or moved it.
+    pub writer: Option<usize>,
 }
 
 /// What the world reports about files.

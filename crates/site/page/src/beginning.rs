@@ -3,7 +3,7 @@
 
 use crate::provenance::Section;
 use lesson::chapter::ONE_PAGE;
-use protocol::{LabSetup, Logged, Session};
+use protocol::{Input, LabSetup, Logged, Session, record::Author};
 use serde::{Deserialize, Serialize};
 
 /// All chapters have this seed, so that pods keep their names from one to the next.
@@ -50,6 +50,11 @@ impl Beginning {
 /// The inputs since the beginning.
 pub fn own_inputs(session: &Session) -> &[Logged] {
     &session.log[Beginning::of(session).inputs..]
+}
+
+/// Whether the page has filled `~/earlier` with this input, which is therefore no work of yours.
+pub fn brings_earlier_files(session: &Session, logged: &Logged) -> bool {
+    matches!(logged.input, Input::Files(_)) && session.author_of(logged) == Author::Page
 }
 
 /// The ID of the chapter to which a session belongs; `None` for a whole note, and for any other cluster.

@@ -193,7 +193,11 @@ fn essay(worker: &mut Worker, content: &Content, seed: u64) -> Result<()> {
     worker.send(&ToWorld::Clock(ClockControl::Speed(1_000)))?;
     worker.send(&ToWorld::Clock(ClockControl::Play))?;
     worker.pass(IDLE_TIME)?;
-    do_steps(worker, note, ESSAY_STEPS)
+    do_steps(worker, note, ESSAY_STEPS)?;
+
+    // The next chapter waits for this answer.
+    let query = protocol::files::FileQuery::Own { submissions: vec![1], paths: Vec::new() };
+    worker.send(&ToWorld::Files { id: 0, query: Packed::of(&query) })
 }
 
 /// Does and checks the first steps of a note.

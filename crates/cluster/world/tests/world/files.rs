@@ -111,3 +111,15 @@ fn questions_are_answered_by_the_cluster_and_change_nothing() {
     assert!(String::from_utf8_lossy(&archive).contains("it's $(mine)/a.txt"));
     assert!(state(&page) == before);
 }
+
+#[test]
+fn a_value_of_the_wrong_type_has_the_same_message_once_its_object_exists() {
+    let mut page = Page::open(Session::fresh(5, Setup::AtWork(Nodes::FEW)));
+    let right = page.run("kubectl create deployment a --image=nginx --dry-run=client -o yaml").join("\n");
+    let wrong = right.replace("replicas: 1", "replicas: \"3\"");
+
+    let found = ask(&mut page, FileQuery::Apply(vec![wrong.clone(), right, wrong]));
+    let FileAnswer::Messages(messages) = found else { panic!("{found:?}") };
+    assert!(messages[0].contains("spec.replicas"), "{messages:?}");
+    assert_eq!(messages[1..], [String::new(), messages[0].replace("0.yaml", "2.yaml")]);
+}

@@ -61,6 +61,8 @@ struct Node {
     body: Body,
     /// The size of a large file of which only the beginning is stored; 0 for all others.
     reserved: u64,
+    /// See [`Metadata::writer`].
+    writer: Option<usize>,
 }
 
 #[derive(Clone)]
@@ -109,4 +111,6 @@ pub struct Metadata {
     pub modified: i64,
     /// The file's id, unique during the lifetime of the file system.
     pub id: u64,
+    /// The submission of the last line that has changed or moved it. No program reads this.
+    pub writer: Option<usize>,
 }

@@ -2,7 +2,7 @@
 
 use super::access::{READ, SEARCH, WRITE};
 use super::{Body, Device, FsError, Kind, Metadata, Node, Vfs, path};
-use crate::effects::{FileChange, note_file};
+use crate::effects::{FileChange, current_writer, note_file};
 use sorted::SortedMap;
 use std::rc::Rc;
 
@@ -105,7 +105,7 @@ impl Vfs {
         self.changes += 1;
         self.used += NODE_COST + size_of(&body);
         let (owner, mode) = self.belongings(name, mode, &body);
-        let node = Node { id, owner, mode, modified: self.clock as i64, body, reserved: 0 };
+        let node = Node { id, owner, mode, modified: self.clock as i64, body, reserved: 0, writer: current_writer() };
         let old = Rc::make_mut(&mut self.nodes).insert(name.to_owned(), Rc::new(node));
         note_file(name, if old.is_some() { FileChange::Modified } else { FileChange::Created });
         if let Some(old) = old {
@@ -132,7 +132,10 @@ impl Vfs {
 
     pub(super) fn node_mut(&mut self, name: &str) -> Option<&mut Node> {
         self.changes += 1;
-        Rc::make_mut(&mut self.nodes).get_mut(name).map(Rc::make_mut).inspect(|_| note_file(name, FileChange::Modified))
+        let node = Rc::make_mut(Rc::make_mut(&mut self.nodes).get_mut(name)?);
+        note_file(name, FileChange::Modified);
+        node.writer = current_writer().or(node.writer);
+        Some(node)
     }
 
     pub(super) fn check_writable(&self) -> Result<(), FsError> {
@@ -466,10 +469,11 @@ impl Vfs {
         self.steps.set(self.steps.get().saturating_add(moved.len()));
         let nodes: &mut SortedMap<String, Rc<Node>> = Rc::make_mut(&mut self.nodes);
         let taken: Vec<_> = moved.iter().rev().filter_map(|old| nodes.remove_entry(old)).collect();
-        for (old, node) in taken.into_iter().rev() {
+        for (old, mut node) in taken.into_iter().rev() {
             let new = format!("{to}{}", &old[from.len()..]);
             note_file(&old, FileChange::Removed);
             note_file(&new, FileChange::Created);
+            Rc::make_mut(&mut node).writer = current_writer().or(node.writer);
             nodes.insert(new, node);
         }
         Ok(())
@@ -578,5 +582,13 @@ fn describe(node: &Node) -> Metadata {
         Body::Device(Device::Socket) => (Kind::Socket, 0),
         Body::Device(_) => (Kind::Device, 0),
     };
-    Metadata { kind, size, mode: node.mode, owner: node.owner, modified: node.modified, id: node.id }
+    Metadata {
+        kind,
+        size,
+        mode: node.mode,
+        owner: node.owner,
+        modified: node.modified,
+        id: node.id,
+        writer: node.writer,
+    }
 }

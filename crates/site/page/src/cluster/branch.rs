@@ -101,6 +101,7 @@ impl<B: Browser> Cluster<'_, B> {
             return self.hold(Held::StartOver(lab));
         }
 
+        self.collect_files(0, self.entry().id.clone());
         self.put_copy_aside(Remark::EarlierAttempt);
         self.keeper.replace(next_attempt(self.session(), lab, self.store.browser().random()));
         self.keeper.standing = Standing::Current;
@@ -158,6 +159,7 @@ impl<B: Browser> Cluster<'_, B> {
         let has_later_inputs = input < earlier.log.len() && self.is_touched();
         let first = earlier.log.iter().enumerate().skip(input).find_map(|(index, it)| Some(Deed::of(index, it)?.label));
         earlier.cut(input, at);
+        self.collect_files(input, self.entry().id.clone());
         self.put_copy_aside(Remark::BeforeGoingBack);
         self.keeper.replace(earlier);
         self.restart();

@@ -109,7 +109,11 @@ impl<B: Browser> Cluster<'_, B> {
             false => has_turned && !self.keeper.is_in_exam,
         };
         if is_outdated {
-            self.switch(book.keeper(chapter));
+            let next = book.keeper(chapter);
+            if book.note.owns(self.session()) {
+                self.collect_files(0, next.entry.id.clone());
+            }
+            self.switch(next);
         }
     }
 

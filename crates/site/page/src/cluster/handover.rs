@@ -2,7 +2,6 @@
 //! with what the writer has stored.
 
 use super::keeper::Role;
-use super::note::Restart;
 use super::{Claim, Cluster, Deed, Phase};
 use crate::store::{Browser, Draft};
 use protocol::{Input, LabSetup, TerminalId};
@@ -18,7 +17,7 @@ pub enum Held {
     },
     TakeBack(Deed),
     StartOver(LabSetup),
-    RestartSteps(Restart),
+    RestartSteps(LabSetup),
     BringBack(Box<Draft>),
 }
 
@@ -109,7 +108,7 @@ impl<B: Browser> Cluster<'_, B> {
                 Held::GoBack { input, at } => self.go_back(input, at),
                 Held::TakeBack(deed) => self.take_back(&deed),
                 Held::StartOver(lab) => self.start_over(lab),
-                Held::RestartSteps(restart) => self.restart_with_files(restart),
+                Held::RestartSteps(setup) => self.restart_steps(setup),
                 Held::BringBack(attempt) => self.bring_back(attempt),
             }
         }

@@ -2,7 +2,8 @@
 
 use super::Claim;
 use super::disks::Boot;
-use crate::beginning::own_inputs;
+use crate::beginning::{brings_earlier_files, own_inputs};
+use crate::console::continued::Continued;
 use crate::route::Route;
 use crate::session::{self, Record};
 use crate::store::heads::{self, Slot};
@@ -161,7 +162,8 @@ impl Keeper {
     /// Whether this session has any inputs. Traffic alone is no work, and the front page starts it by itself.
     pub fn is_touched(&self) -> bool {
         let is_traffic = |input: &Input| matches!(input, Input::Traffic { .. } | Input::TrafficRate { .. });
-        own_inputs(self.own_record().session()).iter().any(|logged| !is_traffic(&logged.input))
+        let session = self.own_record().session();
+        own_inputs(session).iter().rev().any(|it| !is_traffic(&it.input) && !brings_earlier_files(session, it))
     }
 
     pub fn lab(&self) -> Option<&str> {
@@ -185,10 +187,16 @@ impl Keeper {
     }
 
     pub fn lines(&self, typed_at: TerminalId) -> Vec<String> {
+        let session = self.record.session();
+        let continued = Continued::of(session);
+        let first_own = session.log.len() - own_inputs(session).len();
+
         let mut lines = Vec::new();
-        for logged in own_inputs(self.record.session()) {
+        for (index, logged) in session.log.iter().enumerate().skip(first_own) {
             match &logged.input {
-                Input::Submit { terminal, text } if *terminal == typed_at => lines.push(text.clone()),
+                Input::Submit { terminal, .. } if *terminal == typed_at => {
+                    lines.extend(continued.command_at(session, index))
+                }
                 Input::CloseTerminal { terminal } if *terminal == typed_at => lines.clear(),
                 _ => {}
             }

@@ -4,14 +4,18 @@ use super::disks::Event;
 use super::handover::is_automatic;
 use super::keeper::Standing;
 use super::{Cluster, Phase, wording};
+use crate::console::continued::Continued;
 use crate::provenance::Provenance;
 use crate::session;
 use crate::store::Browser;
-use protocol::{CommandState, Frame, FromWorld, Logged};
+use protocol::{CommandState, Frame, FromWorld, Input, Logged, PromptState};
 
 impl<B: Browser> Cluster<'_, B> {
     /// Takes a message. Returns `false` if it is outdated, so that the views must not see it.
     pub fn receive(&mut self, message: &FromWorld) -> bool {
+        if let FromWorld::Files(news) = message {
+            self.receive_files(news);
+        }
         if let Some(mut rehearsal) = self.run.rehearsal.take() {
             let answers = rehearsal.receive(message);
             self.follow_rehearsal(rehearsal, answers);
@@ -55,6 +59,7 @@ impl<B: Browser> Cluster<'_, B> {
         self.tell_disks(Event::Opened);
         self.show_caveat();
         self.prepare_next_chapter();
+        self.offer_files();
         self.release_held();
     }
 
@@ -66,6 +71,7 @@ impl<B: Browser> Cluster<'_, B> {
             self.keeper.record.attribute_to_page(logged);
         }
         self.run.confirmed += 1;
+        self.note_continuation(logged);
         self.add_to_log(logged);
 
         // It was under way when another tab took over.
@@ -77,6 +83,18 @@ impl<B: Browser> Cluster<'_, B> {
         // A new tab opens the session with the latest input.
         self.write_heads();
         self.store_soon();
+    }
+
+    /// Records whether the next input of the log continues a command.
+    fn note_continuation(&mut self, logged: &Logged) {
+        let Input::Submit { terminal, .. } = logged.input else { return };
+        let prompt = self.state.terminals.prompts.iter().find(|prompt| prompt.terminal == terminal);
+
+        if prompt.is_some_and(|prompt| prompt.state == PromptState::Continuation) {
+            let mut continued = Continued::of(self.session());
+            continued.add(self.session().log.len(), logged.at);
+            self.keeper.record.write_section(&continued);
+        }
     }
 
     pub(super) fn add_to_log(&mut self, logged: &Logged) {

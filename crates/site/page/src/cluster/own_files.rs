@@ -1,146 +1,118 @@
-//! Finds the files that a reader has made beside the steps of a note, so that a new cluster can have them too.
+//! When the page takes a cluster back or starts it again, the files that you wrote in its home directory go to `~/earlier`.
 //!
-//! What the steps make stays behind, because it would be in their way when they run again. So does everything hidden or
-//! outside the home directory, which may be the reason why the reader needs a new cluster.
+//! The old world hands them over just before it ends. The new one packs those that it lacks, and gets them as an input.
 
-use super::handover::is_automatic;
-use super::keeper::Keeper;
-use crate::store::Snapshot;
-use protocol::disks::{FileBody, FileRecord};
-use protocol::files::{Bytes, FILES_MAX, Parcel, ParcelFile};
-use protocol::{Input, Preparation, Session};
+use super::worker::Worker;
+use super::{Cluster, Phase, wording};
+use crate::beginning::Beginning;
+use crate::files::HOME;
+use crate::store::Browser;
+use protocol::files::{FileAnswer, FileNews, FileQuery, OwnFiles, Parcel};
+use protocol::objects::Packed;
+use protocol::record::Author;
+use protocol::{Input, ToWorld};
 
-const HOME: &str = "/root/";
-/// What every data directory of etcd has.
-const ETCD_FOLDER: &str = "/member/wal/";
+/// The views count their questions from 1.
+const QUERY_ID: u64 = 0;
 
-/// The reader's files in a cluster.
-#[derive(Default)]
-pub struct OwnFiles {
-    /// The inputs that write them.
-    pub inputs: Vec<Input>,
-    /// The files and folders directly in the home directory, sorted.
-    pub names: Vec<String>,
+/// Your files between two worlds.
+pub(super) struct Transfer {
+    /// The IDs of the clusters. They only differ if you turn to another chapter.
+    from: String,
+    to: String,
+    /// `None` until the old world has answered.
+    files: Option<OwnFiles>,
 }
 
-/// The commands of a note's setup and steps.
-struct Scripts<'a>(Vec<&'a str>);
-
-impl Scripts<'_> {
-    fn mention(&self, name: &str) -> bool {
-        let is_separator = |letter: char| !letter.is_alphanumeric() && !"._-".contains(letter);
-        self.0.iter().any(|script| script.split(is_separator).any(|word| word == name))
-    }
-
-    fn include(&self, input: &Input) -> bool {
-        let Input::Submit { text, .. } = input else { return false };
-        let first_line = text.trim().lines().next();
-        self.0.iter().flat_map(|script| script.lines()).any(|line| Some(line.trim()) == first_line)
-    }
-
-    /// The file or folder in the home directory with which a path begins, if it is not hidden and not the note's.
-    fn free_name<'path>(&self, path: &'path str) -> Option<&'path str> {
-        let relative = if path.starts_with('/') { path.strip_prefix(HOME)? } else { path };
-        relative.split('/').next().filter(|name| !name.starts_with('.') && !self.mention(name))
-    }
-}
-
-impl OwnFiles {
-    /// `steps` are the commands of the note's steps.
-    pub(super) fn find(keeper: &Keeper, steps: &[String]) -> Self {
-        let course = keeper.record_to_store().course();
-        let session = course.session();
-        let setup = session.lab.iter().flat_map(|lab| &lab.steps).filter_map(|step| match step {
-            Preparation::Script(script) => Some(script),
-            _ => None,
-        });
-        let scripts = Scripts(setup.chain(steps).map(String::as_str).collect());
-
-        let mut found = Self::default();
-        let disks = keeper.disks.as_deref().filter(|disks| disks.header.fits(&course));
-        if let Some(disks) = disks {
-            found.add_from_disks(disks, session, &scripts);
+impl<B: Browser> Cluster<'_, B> {
+    /// Asks the world for the files that your inputs have written, from the one with the index `first` on. The cluster
+    /// with the ID `to` gets them when it is next ready.
+    pub(super) fn collect_files(&mut self, first: usize, to: String) {
+        let from = self.entry().id.clone();
+        if let Some(undelivered) = self.transfer.as_mut().filter(|transfer| transfer.to == from) {
+            undelivered.to = to;
+            return;
         }
 
-        // The disks are taken a moment after each input, so they may lack what the editor has just saved.
-        let captured = disks.and_then(|disks| course.inputs_at(disks.header.digest)).unwrap_or(0);
-        for logged in &session.log[captured..] {
-            if let Input::Files(parcel) = &logged.input {
-                found.add(parcel.clone(), &scripts);
+        let session = self.session();
+        let first = first.max(Beginning::of(session).inputs);
+        let mut submissions = Vec::new();
+        let mut paths = Vec::new();
+        let mut submission = 0;
+
+        for (index, logged) in session.log.iter().enumerate() {
+            submission += usize::from(matches!(logged.input, Input::Submit { .. }));
+            match &logged.input {
+                _ if index < first => {}
+                Input::Submit { .. } if session.author_of(logged) == Author::Learner => submissions.push(submission),
+                Input::Files(parcel) => paths.extend(parcel.files.iter().map(|file| file.path.clone())),
+                // Disks do not say who has written a file.
+                Input::Disks(_) => paths.push(HOME.to_owned()),
+                _ => {}
             }
         }
 
-        found.names.sort_unstable();
-        found.names.dedup();
-        found
-    }
-
-    fn add_from_disks(&mut self, disks: &Snapshot, session: &Session, scripts: &Scripts) {
-        let mut files = disks.files_of_console().unwrap_or_default();
-        let data_folders: Vec<String> =
-            files.iter().filter_map(|file| Some(format!("{}/", file.path.split_once(ETCD_FOLDER)?.0))).collect();
-        files.retain(|file| {
-            matches!(file.body, FileBody::File { sparse_size: 0, .. })
-                && scripts.free_name(&file.path).is_some()
-                && !data_folders.iter().any(|folder| file.path.starts_with(folder))
-                && is_by_reader(file, session, scripts)
-        });
-
-        for some in files.chunks(FILES_MAX) {
-            self.add(parcel(some), scripts);
+        if self.state.phase == Phase::Ready && !(submissions.is_empty() && paths.is_empty()) {
+            self.ask_about_files(&FileQuery::Own { submissions, paths });
+            self.transfer = Some(Transfer { from, to, files: None });
         }
     }
 
-    /// Takes a parcel if all its files are the reader's.
-    fn add(&mut self, parcel: Parcel, scripts: &Scripts) {
-        let names = parcel.files.iter().map(|file| scripts.free_name(&file.path).map(str::to_owned));
-        if let Some(names) = names.collect::<Option<Vec<_>>>() {
-            self.names.extend(names);
-            self.inputs.push(Input::Files(parcel));
+    /// Whether the worker has yet to hand the files over.
+    pub(super) fn is_collecting_files(&self) -> bool {
+        self.transfer.as_ref().is_some_and(|transfer| transfer.files.is_none())
+    }
+
+    /// Shows the files to a world that has become ready, if they are for it.
+    pub(super) fn offer_files(&mut self) {
+        let Some(Transfer { from, to, files: Some(files) }) = &self.transfer else { return };
+        if *to != self.entry().id {
+            return;
+        }
+
+        // A chapter in which you have worked continues as you left it.
+        if from != to && (self.is_touched() || !self.keeper.may_write()) {
+            self.transfer = None;
+        } else {
+            self.ask_about_files(&FileQuery::Earlier(files.clone()));
         }
     }
-}
 
-/// Whether the latest input before a file's last change was the reader's own.
-fn is_by_reader(file: &FileRecord, session: &Session, scripts: &Scripts) -> bool {
-    let Ok(modified) = u64::try_from(file.modified) else { return false };
-    let earlier = &session.log[..session.log.partition_point(|logged| logged.at <= modified)];
+    /// Takes the answer of the old world or of the new one.
+    pub(super) fn receive_files(&mut self, news: &Packed<FileNews>) {
+        let Some(transfer) = &mut self.transfer else { return };
+        let Some(FileNews::Answer { id: QUERY_ID, answer }) = news.open() else { return };
 
-    match earlier.iter().rfind(|logged| !is_automatic(&logged.input)) {
-        Some(logged) => !scripts.include(&logged.input),
-        // A log that begins with disks has lost its earlier inputs, but the setup was over before the first tick.
-        None => session.finished_steps().any(|(at, _)| at <= modified),
-    }
-}
+        match answer {
+            FileAnswer::Own(files) if files != OwnFiles::default() => transfer.files = Some(files),
+            // That world is already being replaced, so the next one is asked again.
+            FileAnswer::Earlier { .. } if self.state.phase != Phase::Ready => {}
+            FileAnswer::Earlier { parcel, left_out } => self.deliver_files(parcel, &left_out),
+            _ => self.transfer = None,
+        }
 
-fn parcel(records: &[FileRecord]) -> Parcel {
-    let mut files = Vec::new();
-    let mut contents = Vec::new();
-
-    for (record, content) in records.iter().filter_map(|record| Some((record, record.content()?))) {
-        let is_executable = record.mode & 0o100 != 0;
-        files.push(ParcelFile { path: record.path.clone(), size: content.len() as u32, is_executable });
-        contents.extend_from_slice(content);
-    }
-    Parcel { files, gzip: Bytes(stored_gzip(&contents).into()) }
-}
-
-/// A gzip file (RFC 1952) whose blocks are not compressed, so that the site needs no compressor.
-fn stored_gzip(plain: &[u8]) -> Vec<u8> {
-    const HEADER: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 3];
-    const CRC_POLYNOMIAL: u32 = 0xedb8_8320;
-
-    let mut gzip = HEADER.to_vec();
-    let blocks = plain.chunks(u16::MAX.into()).map(|block| (false, block));
-    for (is_last, block) in blocks.chain([(true, &[][..])]) {
-        let length = block.len() as u16;
-        gzip.push(is_last.into());
-        gzip.extend([length.to_le_bytes(), (!length).to_le_bytes()].as_flattened());
-        gzip.extend(block);
+        if matches!(self.worker, Worker::Idle(_)) {
+            self.start_session();
+        }
     }
 
-    let shift = |crc: u32, _| (crc >> 1) ^ (CRC_POLYNOMIAL * (crc & 1));
-    let crc = !plain.iter().fold(u32::MAX, |crc, byte| (0..8).fold(crc ^ u32::from(*byte), shift));
-    gzip.extend([crc.to_le_bytes(), (plain.len() as u32).to_le_bytes()].as_flattened());
-    gzip
+    fn deliver_files(&mut self, parcel: Parcel, left_out: &[String]) {
+        let Some(Transfer { from, to, files: Some(own) }) = self.transfer.take() else { return };
+
+        // It is no news that a file stays in `~/earlier` from one chapter to the next.
+        let mut paths: Vec<String> = parcel.files.iter().map(|file| file.path.clone()).collect();
+        paths.retain(|path| from == to || !own.files.iter().any(|(file, _)| file.path == *path));
+        if !paths.is_empty() || !left_out.is_empty() {
+            self.state.notice = Some(wording::kept_files(self.state.notice.take(), &paths, left_out));
+        }
+
+        if !parcel.files.is_empty() {
+            self.pin();
+            self.make_move(Input::Files(parcel));
+        }
+    }
+
+    fn ask_about_files(&mut self, query: &FileQuery) {
+        self.send(ToWorld::Files { id: QUERY_ID, query: Packed::of(query) });
+    }
 }

@@ -2,6 +2,7 @@
 
 use super::handover::Held;
 use super::{Cluster, wording};
+use crate::console::continued::Continued;
 use crate::store::{Browser, Remark};
 use lesson::judge::is_in_the_way;
 use lesson::step::Task;
@@ -75,6 +76,7 @@ impl<B: Browser> Cluster<'_, B> {
 
         let mut earlier = self.session().clone();
         earlier.cut(deed.input, at);
+        self.collect_files(deed.input, self.entry().id.clone());
         self.put_copy_aside(Remark::BeforeGoingBack);
         self.keeper.replace(earlier);
         self.restart();
@@ -108,8 +110,10 @@ impl<B: Browser> Cluster<'_, B> {
 
         let inputs = session.log.iter().enumerate().rev();
         let since_tick = inputs.take_while(move |(_, logged)| last_tick_at.is_none_or(|at| logged.at >= at));
+        let continued = Continued::of(session);
         since_tick.filter_map(move |(input, logged)| {
-            Deed::of(input, logged).filter(|_| session.author_of(logged) == Author::Learner)
+            let deed = Deed::of(input, logged).filter(|_| session.author_of(logged) == Author::Learner)?;
+            (!continued.has(session, input)).then(|| Deed { line: continued.command_at(session, input), ..deed })
         })
     }
 }

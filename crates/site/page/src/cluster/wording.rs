@@ -6,10 +6,12 @@ use super::state::Topic;
 use super::{Notice, Offer, Stage};
 use crate::provenance::{BootReason, Caveat};
 use crate::store::{Entry, Origin, Unreadable, heads::Slot};
-use protocol::{Input, disks::DISKS_MAX};
+use protocol::{Input, disks::DISKS_MAX, files::EARLIER};
 
 /// The most characters of a command that a notice quotes.
 const QUOTED_MAX: usize = 80;
+/// The most files that it names.
+const NAMED_MAX: usize = 4;
 
 pub(super) const STORE_NOT_LOADED: &str = "the code for storing it could not be loaded";
 
@@ -73,18 +75,22 @@ pub(super) fn started_fresh() -> Notice {
     with_aside("A new cluster was started.", Some("The one before is in Your clusters.")).about(Topic::NewCluster)
 }
 
-/// `names` are the reader's files and folders that the new cluster has too.
-pub(super) fn restarted_steps(names: &[String]) -> Notice {
-    let kept = match names {
-        [] => return started_fresh(),
-        [only] => only.clone(),
-        [first, second] => format!("{first} and {second}"),
-        [first, others @ ..] => format!("{first} and {} more", others.len()),
-    };
-    with_aside(
-        &format!("A new cluster was started with your own files ({kept})."),
-        Some("The one before was put aside."),
-    )
+/// Adds to the notice that is shown which files are now in `~/earlier`. All paths are relative to the home directory.
+pub(super) fn kept_files(shown: Option<Notice>, kept: &[String], left_out: &[String]) -> Notice {
+    let mut notice = shown.unwrap_or_else(|| Notice::plain("").about(Topic::NewCluster));
+    if !kept.is_empty() {
+        notice.text += &format!(" Your files are in ~/earlier: {}.", file_names(kept));
+    }
+    if !left_out.is_empty() {
+        notice.text += &format!(" There was no room in ~/earlier for {}.", file_names(left_out));
+    }
+    Notice { text: notice.text.trim_start().to_owned(), ..notice }
+}
+
+fn file_names(paths: &[String]) -> String {
+    let names = paths.iter().take(NAMED_MAX).map(|path| shortened(path.strip_prefix(EARLIER).unwrap_or(path)));
+    let names = names.collect::<Vec<_>>().join(", ");
+    if paths.len() > NAMED_MAX { format!("{names} and {} more", paths.len() - NAMED_MAX) } else { names }
 }
 
 pub(super) fn brought_back() -> Notice {

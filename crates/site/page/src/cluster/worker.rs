@@ -12,7 +12,7 @@ pub enum Worker {
     Absent,
     /// Its code is loading.
     Loading(Module),
-    /// It waits for the session, which the store has not returned yet.
+    /// It waits for the session, which the store has not returned yet, or is handing over your files.
     Idle(Module),
     /// It plays the steps before the open chapter.
     Rehearsing,
@@ -34,6 +34,10 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Opens the current session in a new worker.
     pub fn load(&mut self) {
+        // The old worker can no longer answer.
+        if self.is_collecting_files() {
+            self.transfer = None;
+        }
         self.forget_world();
         self.state.phase = Phase::Loading;
         self.state.can_answer = false;
@@ -107,7 +111,8 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Gives the session to a worker that has loaded, as soon as the store has returned it.
     pub(super) fn start_session(&mut self) {
-        if self.keeper.standing == Standing::Awaited {
+        // A rehearsal may replace the worker that still has your files.
+        if self.keeper.standing == Standing::Awaited || self.is_collecting_files() && self.needs_rehearsal() {
             self.worker = Worker::Idle(self.module());
             return;
         }

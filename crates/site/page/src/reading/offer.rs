@@ -225,8 +225,8 @@ impl Situation {
     pub fn remark(&self) -> &'static str {
         match &self.state {
             _ if self.is_confirming => {
-                "Go back to this step in a new cluster? You keep your progress and your own files, and this cluster \
-                 stays in Your clusters."
+                "Go back to this step in a new cluster? You keep your progress, your files go to ~/earlier, and this \
+                 cluster stays in Your clusters."
             }
             StepState::Later if self.is_next => "",
             StepState::Later if self.is_place => {

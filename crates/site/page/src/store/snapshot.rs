@@ -121,13 +121,6 @@ impl Snapshot {
         Some(session)
     }
 
-    /// The files of the machine that has the terminals; `None` if the disks are invalid.
-    pub(crate) fn files_of_console(&self) -> Option<Vec<FileRecord>> {
-        let archive = self.archive()?;
-        let system = archive.disks.file_systems.iter().find(|system| matches!(system.owner, Owner::Machine { .. }))?;
-        archive.files(system).ok()
-    }
-
     /// The files for an archive, with a folder for each machine and volume; `None` if the disks are invalid.
     pub fn tar_entries(&self) -> Option<Vec<tar::Entry>> {
         let archive = self.archive()?;

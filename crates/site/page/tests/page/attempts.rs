@@ -210,12 +210,11 @@ fn going_back_keeps_the_readers_files_but_not_those_of_the_steps() {
         enter(&mut window, "mkdir work; seq 20000 > work/a; echo 'echo hi' > b.sh; chmod +x b.sh; touch .c /tmp/d");
 
         for step in [2, 0] {
-            window.click(Request::GoTo(step));
-            assert!(window.tab.notice().contains("your own files (b.sh and work)"), "{}", window.tab.notice());
-            window.rest(REST);
-            assert_eq!(window.current(), step);
+            go_to(&mut window, step);
+            assert!(window.tab.notice().ends_with("in ~/earlier: .c, b.sh, work/a."), "{}", window.tab.notice());
 
-            let output = enter(&mut window, "./b.sh; tail -1 work/a; ls -d made-2 .c /tmp/d 2>&1 | grep -c 'No such'");
+            let line = "earlier/b.sh; tail -1 earlier/work/a; ls -d made-2 .c /tmp/d 2>&1 | grep -c 'No such'";
+            let output = enter(&mut window, line);
             assert!(output.ends_with("hi\n20000\n3\n"), "{output}");
         }
     }
@@ -300,7 +299,7 @@ fn an_outdated_tab_goes_back_with_the_files_of_the_other() {
     enter(&mut first, "echo from-first > mine");
 
     go_to(&mut second, 1);
-    assert!(enter(&mut second, "cat mine").ends_with("from-first\n"));
+    assert!(enter(&mut second, "cat earlier/mine").ends_with("from-first\n"));
     first.tab.act(Core::take_over);
     first.rest(2);
     assert_eq!(first.current(), 1);

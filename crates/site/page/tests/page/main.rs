@@ -12,6 +12,7 @@ mod inputs;
 mod limits;
 mod moved;
 mod navigation;
+mod own_files;
 mod questions;
 mod reading;
 mod readline;

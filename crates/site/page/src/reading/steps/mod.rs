@@ -4,6 +4,7 @@
 //! [`onward`] leads from one step to the next, and [`credit`] records how each step was done.
 
 mod attempt;
+mod copying;
 mod credit;
 mod onward;
 mod repair;
@@ -257,9 +258,10 @@ impl Steps {
             self.current = position;
         }
 
+        let latest = session.log.iter().rfind(|logged| !crate::beginning::brings_earlier_files(session, logged));
         self.turn = Turn {
             attempt: Attempt::resumed(since),
-            has_earlier_work: session.log.last().is_some_and(|logged| logged.at >= since),
+            has_earlier_work: latest.is_some_and(|logged| logged.at >= since),
             ..Turn::default()
         };
     }

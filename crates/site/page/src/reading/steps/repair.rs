@@ -5,7 +5,6 @@ use super::{Effect, Plan, Steps};
 use crate::cluster::Cluster;
 use crate::reading::trouble::Repair;
 use crate::store::Browser;
-use lesson::step::Task;
 use protocol::Session;
 
 impl Steps {
@@ -67,12 +66,7 @@ impl Steps {
             self.plan = Some(Plan { may_restart: false, ..plan });
             self.is_being_replaced = true;
             self.tries.leave_cluster();
-
-            // The files of an earlier draw would solve the last step when its values return.
-            let draws = self.last_template.iter().flat_map(|last| (0..last.draws.len()).map(|draw| last.drawn(draw)));
-            let tasks: Vec<Task> = self.tasks.iter().cloned().chain(draws).collect();
-            let scripts = tasks.iter().flat_map(Task::scripts).map(str::to_owned).collect();
-            effects.push(Effect::StartOver(setup, scripts));
+            effects.push(Effect::StartOver(setup));
         }
     }
 }

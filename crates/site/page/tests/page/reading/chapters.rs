@@ -332,3 +332,23 @@ fn the_cluster_of_a_rebuilt_note_opens_although_its_chapter_is_gone() {
         assert_eq!(reader.keys(), "mine", "{slug}");
     }
 }
+
+#[test]
+fn your_files_follow_you_to_new_chapters_and_to_the_single_page() {
+    let mut reader = reader();
+    reader.enter("etcdctl put a1 x");
+    reader.enter("echo mine > one.txt");
+
+    for (chapter, notice) in [(Some(1), "Your files are in ~/earlier: one.txt."), (Some(2), ""), (None, "")] {
+        reader.turn(chapter);
+        reader.tab.idle();
+        assert_eq!(reader.tab.notice(), notice);
+    }
+    reader.enter("cat earlier/one.txt");
+    assert!(reader.console.ends_with("mine\n"), "{}", reader.console);
+
+    reader.turn(Some(0));
+    reader.tab.idle();
+    reader.enter("ls earlier");
+    assert!(reader.console.ends_with("No such file or directory\n"), "{}", reader.console);
+}

@@ -1,0 +1,63 @@
+//! Your files go to `~/earlier` when the page takes a cluster back or starts it again.
+
+use crate::tab::{Browser, Tab};
+use page::cluster::Arrival;
+use page::route::Route;
+use protocol::Setup;
+
+fn undo(tab: &Tab) -> String {
+    let deed = tab.core().latest_change().unwrap();
+    tab.act(|core| core.take_back(&deed));
+    tab.settle();
+    tab.idle();
+    tab.notice()
+}
+
+#[track_caller]
+fn assert_prints(tab: &Tab, line: &str, expected: &str) {
+    tab.enter(line);
+    assert!(tab.output().ends_with(expected), "{}", tab.output());
+}
+
+#[test]
+fn undo_keeps_the_latest_version_of_what_it_takes_back_even_after_a_reload() {
+    let browser = Browser::start();
+    let tab = browser.ready_tab();
+    tab.enter("echo first | tee a b");
+    for line in ["echo second > a", "sed -i s/first/third/ a"] {
+        tab.enter(line);
+        assert!(undo(&tab).ends_with("Your files are in ~/earlier: a."), "{}", tab.notice());
+    }
+
+    tab.close();
+    assert_prints(&browser.ready_tab(), "cat a earlier/*", "first\nthird\n");
+}
+
+#[test]
+fn an_embedded_lab_keeps_more_files_than_the_record_of_lines_and_counts_as_untouched() {
+    let arrival = Arrival { route: Route::Console, need: None, fallback: Setup::default(), is_embedded: true };
+    let tab = Browser::start().arrive(arrival);
+    tab.start_lab("one");
+    tab.enter("mkdir /tmp/many; touch /tmp/many/{1..100}; mv /tmp/many .");
+    for number in 0..60 {
+        tab.enter(&format!("touch {number}"));
+    }
+
+    tab.start_lab("one");
+    tab.settle();
+    tab.idle();
+    tab.start_lab("one");
+    tab.settle();
+    tab.idle();
+    assert!(tab.notice().ends_with("and 156 more.") && !tab.core().is_touched(), "{}", tab.notice());
+    assert_prints(&tab, "find earlier -type f | wc -l", "160\n");
+}
+
+#[test]
+fn a_file_without_room_is_named_and_the_others_arrive() {
+    let tab = Browser::start().ready_tab();
+    tab.enter("mkdir -p earlier/a");
+    tab.enter("echo mine | tee a b; truncate -s 5M large; ln -s . loop");
+    assert!(undo(&tab).ends_with("~/earlier: b. There was no room in ~/earlier for large, a."), "{}", tab.notice());
+    assert_prints(&tab, "cat earlier/b", "mine\n");
+}
