@@ -148,6 +148,9 @@ pub fn Prompt<Asked>(
     #[prop(optional)]
     on_interrupt: Option<Callback<()>>,
     #[prop(default = "Your command")] label: &'static str,
+    /// What follows the line.
+    #[prop(optional)]
+    children: Option<Children>,
 ) -> impl IntoView
 where
     Asked: From<Request> + 'static,
@@ -171,6 +174,7 @@ where
                 enterkeyhint="go"
                 on:keydown=press
             />
+            {children.map(|children| children())}
         </div>
     }
 }

@@ -85,16 +85,22 @@ fn RoundsOrMap(drills: Arc<Drills>, names: String, setting: Setting, on_stop: Ca
 
     let has_neighbors = setting == Setting::Page && names == "etcdctl" && !expect_context::<Router>().embedded;
     let [sheet, _] = CHEAT_SHEETS;
-    let neighbors = [ETCD, sheet].map(|page| view! { <a href=page.path>{page.title}</a> });
+    let neighbors = view! {
+        <nav class="door-pages" aria-label="etcdctl">
+            <a href=ETCD.path>"Playground"</a>
+            <a href="drills#etcdctl" aria-current="page">"Drills"</a>
+            <a href=sheet.path>"Cheat sheet"</a>
+        </nav>
+    };
 
     let link = RoundLink::start(drills, names, setting, on_stop);
     let is_running = link.select(|round| round.current().is_some());
     Either::Right(view! {
         <HiddenTitle setting />
+        {has_neighbors.then_some(neighbors)}
         <Show when=move || is_running.get() fallback=move || view! { <Summary link /> }>
             <CurrentTurn link />
         </Show>
-        {has_neighbors.then(|| view! { <p class="site-footer">{neighbors}</p> })}
     })
 }
 

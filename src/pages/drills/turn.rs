@@ -45,7 +45,6 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
 
     let on_press = Callback::new(move |action: Action| {
         on_event.run(match action {
-            Action::Run => field.submit(),
             Action::Explain => Event::Command(Command::Explain(field.line().text)),
             Action::Command(command) => Event::Command(command),
         });
@@ -71,7 +70,14 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
                 <p id="drill-task" hidden>{move || bar.read().task.replace('`', "")}</p>
                 <div class="drill-console">
                     <Log link />
-                    <Prompt field placeholder=link.select_turn(placeholder) on_event />
+                    <Prompt field placeholder=link.select_turn(placeholder) on_event>
+                        <div class="drill-actions">
+                            <button type="button" aria-label="Explain this line" on:click=move |_| on_press.run(Action::Explain)>
+                                "Explain"
+                            </button>
+                            <button type="button" on:click=move |_| on_event.run(field.submit())>"Run"</button>
+                        </div>
+                    </Prompt>
                     <p class="drill-candidates" translate="no">{choices}</p>
                     <Keys field tool on_insert on_event />
                 </div>

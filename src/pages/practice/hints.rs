@@ -1,5 +1,6 @@
 //! The hints of a lab or an incident: the latest in the task bar, and the earlier ones in the text.
 
+use crate::link::store::{self, Kind, kinds::by_name};
 use crate::pages::notes::Body;
 use leptos::prelude::*;
 use lesson::HintLadder;
@@ -12,7 +13,7 @@ pub fn LatestHint(
     #[prop(into)]
     ladders: Signal<Vec<HintLadder>>,
     hints: Memo<Hints>,
-    typed: TypedHint,
+    typed: TypedWords,
 ) -> impl IntoView {
     let latest = Memo::new(move |_| {
         let (ladder, hint) = hints.read().latest()?;
@@ -54,27 +55,42 @@ pub fn EarlierHints(#[prop(into)] ladders: Signal<Vec<HintLadder>>, hints: Memo<
     }
 }
 
-/// Lets the line `hint` do what the button does.
+/// The [opened hints](Hints::opened) that are stored for the exercise with this name.
+pub fn stored_hints(name: &str) -> String {
+    by_name::get(&store::read(Kind::Hints), name).to_owned()
+}
+
+/// Stores them, now and whenever they change. Effects run in order, so call this after the one that reads them.
+pub fn keep_hints(name: String, opened: Memo<String>) {
+    Effect::new(move || {
+        let opened = opened.get();
+        store::change(Kind::Hints, |record| by_name::with(record, &name, &opened));
+    });
+}
+
+/// Lets the lines `hint` and `check` do what their buttons do.
 #[derive(Clone, Copy)]
-pub struct TypedHint {
+pub struct TypedWords {
     /// For the task bar.
     pub on_line: Callback<String, bool>,
     refusal: RwSignal<Option<&'static str>>,
 }
 
-impl TypedHint {
-    pub fn new(offer: Memo<HintOffer>, open_hint: impl Fn() + Send + Sync + 'static) -> Self {
+impl TypedWords {
+    pub fn new(
+        offer: Memo<HintOffer>,
+        open_hint: impl Fn() + Send + Sync + 'static,
+        check: impl Fn() + Send + Sync + 'static,
+    ) -> Self {
         let refusal = RwSignal::new(None);
         Effect::watch(move || offer.get(), move |_, _, _| refusal.set(None), false);
 
         let on_line = Callback::new(move |line: String| {
-            if line != "hint" {
-                return false;
-            }
-
-            match offer.get_untracked().refusal() {
-                Some(reason) => refusal.set(Some(reason)),
-                None => open_hint(),
+            match (line.as_str(), offer.get_untracked().refusal()) {
+                ("hint", Some(reason)) => refusal.set(Some(reason)),
+                ("hint", None) => open_hint(),
+                ("check", _) => check(),
+                _ => return false,
             }
             true
         });

@@ -9,6 +9,8 @@ mod hints;
 pub mod incidents;
 mod lab;
 mod list;
+mod names;
+mod panes;
 mod ticks;
 mod titles;
 

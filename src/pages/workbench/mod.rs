@@ -18,7 +18,7 @@ use crate::base::{
     router::{MAIN, Router},
 };
 use crate::link::{
-    reading::{NoteDiscretion, OpenSteps},
+    reading::{NoteDiscretion, OpenSteps, SuggestedLine},
     world_link::WorkbenchFacet,
 };
 use crate::pages::{
@@ -41,9 +41,10 @@ use cluster::ClusterPane;
 use editor::Editor;
 use front::{FrontHead, FrontTail};
 use leptos::prelude::*;
+use leptos_use_media_query::use_media_query;
 use page::{separator::Axis, shown::Shown};
 use panel::PanelHere;
-use separator::{Separator, share};
+use separator::{Separator, chosen_share, share};
 
 #[component]
 pub fn Workbench() -> impl IntoView {
@@ -54,6 +55,7 @@ pub fn Workbench() -> impl IntoView {
     Hub::provide();
     provide_context(PanelSlot::default());
     provide_context(NoteDiscretion::default());
+    provide_context(SuggestedLine::default());
     provide_context(OpenSteps::default());
     provide_context(Explanations::default());
     provide_context(LentPanes::default());
@@ -65,6 +67,7 @@ pub fn Workbench() -> impl IntoView {
     let task: TaskPlace = expect_context();
     let task_title = Memo::new(move |_| task.title().replace('`', ""));
 
+    let is_low = use_media_query("(max-height: 740px)");
     let teaches = move || layout.is_for(Purpose::Teach);
     let is_split = Memo::new(move |_| layout.is_split());
     // The panes stay in place while a note is loading.
@@ -88,6 +91,8 @@ pub fn Workbench() -> impl IntoView {
             class:split=is_split
             class:teach=teaches
             class:practice=move || layout.is_for(Purpose::Practice)
+            class:in-lab=move || layout.is_lab()
+            class:low-picture=move || is_low.get() || layout.is_lab()
             class:essay=move || layout.is_essay()
             class:architecture=move || layout.is_architecture()
             class:has-task=layout.has_task
@@ -95,13 +100,12 @@ pub fn Workbench() -> impl IntoView {
             class:answering=move || layout.is_answering()
             class:no-tabs=move || layout.hides(|tools| tools.tabs) && !world.shown.with(Shown::is_whole)
             class:no-timeline=move || layout.hides(|tools| tools.timeline)
-            class:no-terminals=move || layout.hides(|tools| tools.terminals)
             class:more-below=move || layout.has_more_below()
-            class:width-chosen=move || layout.room().sizes().notes_width.is_some()
-            class:height-chosen=move || layout.room().sizes().cluster_height.is_some()
+            class:width-chosen=move || chosen_share(Axis::Across, layout).is_some()
+            class:height-chosen=move || chosen_share(Axis::Down, layout).is_some()
             data-room=move || room::name(layout.room().emphasis())
             style:--across=move || format!("{}%", share(Axis::Across, layout))
-            style:--down=move || format!("{}%", share(Axis::Down, layout))
+            style:--down=move || format!("{}{}", share(Axis::Down, layout), if layout.is_etcd() { "dvh" } else { "%" })
         >
             <Piece><PaneTabs /></Piece>
             <Show when=move || !layout.shows(Pane::Notes) && !layout.is_front()>

@@ -11,27 +11,40 @@ use page::separator::{Axis, LEAST, MOST, moved};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 
-/// The share of the first pane in percent.
-pub fn share(axis: Axis, layout: Layout) -> i32 {
-    let sizes = layout.room().sizes();
+/// The size that a separator sets on this page.
+fn size_of(sizes: &mut Sizes, axis: Axis, layout: Layout) -> &mut Option<i32> {
     match axis {
-        Axis::Across => sizes.notes_width.unwrap_or(38),
-        Axis::Down => sizes.cluster_height.unwrap_or(if dom::matches_media(HIGH) { 67 } else { 70 }),
+        Axis::Across => &mut sizes.notes_width,
+        Axis::Down if layout.is_etcd() => &mut sizes.etcd_height,
+        Axis::Down => &mut sizes.cluster_height,
     }
+}
+
+/// The share of the first pane in percent, if you have chosen one.
+pub fn chosen_share(axis: Axis, layout: Layout) -> Option<i32> {
+    *size_of(&mut layout.room().sizes(), axis, layout)
+}
+
+/// The same, or else the usual one.
+pub fn share(axis: Axis, layout: Layout) -> i32 {
+    chosen_share(axis, layout).unwrap_or(match axis {
+        Axis::Across => 38,
+        Axis::Down if layout.is_etcd() => 55,
+        Axis::Down if layout.is_lab() => 48,
+        Axis::Down if dom::matches_media(HIGH) => 67,
+        Axis::Down => 70,
+    })
 }
 
 /// Fixes the share, or returns to the usual one.
 fn set_share(axis: Axis, layout: Layout, share: Option<i32>) {
     let mut sizes = untrack(|| layout.room().sizes());
-    match axis {
-        Axis::Across => sizes.notes_width = share,
-        Axis::Down => sizes.cluster_height = share,
-    }
+    untrack(|| *size_of(&mut sizes, axis, layout) = share);
     layout.report(Event::Resized(sizes));
 }
 
 /// The share at a point of the window, or else at the separator that an event is about.
-fn measure(axis: Axis, event: &web_sys::Event, point: Option<(f64, f64)>) -> Option<i32> {
+fn measure(axis: Axis, layout: Layout, event: &web_sys::Event, point: Option<(f64, f64)>) -> Option<i32> {
     let slot = event.target()?.dyn_into::<Element>().ok()?.parent_element()?;
     let line = slot.get_bounding_client_rect();
     let (x, y) = point.unwrap_or((line.left(), line.top()));
@@ -39,6 +52,11 @@ fn measure(axis: Axis, event: &web_sys::Event, point: Option<(f64, f64)>) -> Opt
     let container = slot.parent_element()?.get_bounding_client_rect();
     let fraction = match axis {
         Axis::Across => (x - container.left()) / container.width(),
+        // That page scrolls, so only the window has a height to share.
+        Axis::Down if untrack(|| layout.is_etcd()) => {
+            let picture = slot.previous_element_sibling()?.get_bounding_client_rect();
+            (y - picture.top()) / window().inner_height().ok()?.as_f64()?
+        }
         Axis::Down => (y - container.top()) / container.height(),
     };
     Some(((fraction * 100.0).round() as i32).clamp(LEAST, MOST))
@@ -55,7 +73,7 @@ pub fn Separator(axis: Axis, label: &'static str, controls: Pane) -> impl IntoVi
         store_sizes();
     };
     let key = move |event: KeyboardEvent| {
-        let next = measure(axis, &event, None).and_then(|share| moved(axis, &event.key(), share));
+        let next = measure(axis, layout, &event, None).and_then(|share| moved(axis, &event.key(), share));
         if next.is_some() || event.key() == "Enter" {
             event.prevent_default();
             choose(next);
@@ -72,7 +90,11 @@ pub fn Separator(axis: Axis, label: &'static str, controls: Pane) -> impl IntoVi
     };
     let drag = move |event: PointerEvent| {
         if dragging.get_untracked() {
-            set_share(axis, layout, measure(axis, &event, Some((event.client_x().into(), event.client_y().into()))));
+            set_share(
+                axis,
+                layout,
+                measure(axis, layout, &event, Some((event.client_x().into(), event.client_y().into()))),
+            );
         }
     };
     let up = move |_: PointerEvent| {

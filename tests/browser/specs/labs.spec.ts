@@ -162,7 +162,7 @@ test('labs are chosen by exam, level and time, and the choice stays', async ({ s
   await expect(page.getByText(/\d+ solved$/)).toBeVisible();
   const all = await shown.count();
   await choices.getByLabel('Exam').selectOption({ label: 'Storage' });
-  await expect(page.getByText(/^Labs that match: \d+ /)).toBeVisible();
+  await expect(page.getByText(/^Showing \d+ of \d+ labs$/)).toBeVisible();
   const ofStorage = await shown.count();
   expect(ofStorage).toBeGreaterThan(0);
   expect(ofStorage).toBeLessThan(all);
@@ -191,7 +191,8 @@ test('the items of a goal are ticked as they are reached, and what is solved is 
   expect(await violations(page)).toEqual([]);
 
   // Enter leads to the next lab, which is not solved.
-  await expect(button(page, 'Next')).toBeInViewport();
+  await expect(after.getByRole('link')).toBeInViewport();
+  await expect(page.locator('.task-next, .signpost, .neighbours .after').filter({ visible: true })).toHaveCount(1);
   await expect(site.input).toBeFocused();
   await site.input.press('Enter');
   await expect(page).not.toHaveURL(/first-steps/);

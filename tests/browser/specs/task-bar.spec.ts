@@ -119,8 +119,8 @@ const KINDS: Kind[] = [
   { kind: 'exam', path: 'exam', start: 'Start the exam' },
 ];
 const SCREENS = [
-  { name: 'laptop', viewport: { width: 1366, height: 650 }, pictureHeight: 354 },
-  { name: 'phone', viewport: { width: 390, height: 664 }, pictureHeight: 208 },
+  { name: 'laptop', viewport: { width: 1366, height: 650 }, pictureHeight: 354, labPictureHeight: 285 },
+  { name: 'phone', viewport: { width: 390, height: 664 }, pictureHeight: 208, labPictureHeight: 208 },
 ];
 
 /** With `SCENES=FOLDER`, this also keeps a picture of each theme, to compare the kinds side by side. */
@@ -142,7 +142,7 @@ async function expectInView(page: Page, state: TaskState, picture: string) {
   expect(await violations(page, '.workbench')).toEqual([]);
 }
 
-for (const { name, viewport, pictureHeight } of SCREENS) {
+for (const { name, viewport, pictureHeight, labPictureHeight } of SCREENS) {
   for (const { kind, path, start, states = [] } of KINDS) {
     const tag = name === SCREENS[0].name && kind === KINDS[0].kind ? ['@gate'] : [];
     test(`the bar of each kind is in view: ${kind} on a ${name}`, { tag }, async ({ site, page }) => {
@@ -156,7 +156,7 @@ for (const { name, viewport, pictureHeight } of SCREENS) {
       for (const [state, reach] of states) {
         await reach(page);
         await expectInView(page, state, `${kind}-${name}`);
-        for (const picture of await page.locator('#pane-cluster:visible').all()) expect((await picture.boundingBox())?.height).toBeCloseTo(pictureHeight, 0);
+        for (const picture of await page.locator('#pane-cluster:visible').all()) expect((await picture.boundingBox())?.height).toBeCloseTo(kind === 'lab' ? labPictureHeight : pictureHeight, 0);
       }
     });
   }

@@ -22,22 +22,25 @@ pub enum Emphasis {
 pub struct Sizes {
     pub notes_width: Option<i32>,
     pub cluster_height: Option<i32>,
+    /// That of the picture on `/etcd`, as a share of the window.
+    pub etcd_height: Option<i32>,
 }
 
 impl FromStr for Sizes {
     type Err = Infallible;
 
-    /// Reads the stored form, such as `40,` or `40,55`. An invalid share counts as not chosen.
+    /// Reads the stored form, such as `40,` or `40,55,30`. An invalid share counts as not chosen.
     fn from_str(text: &str) -> Result<Self, Infallible> {
         let mut shares = text.split(',').map(|share| share.parse().ok().filter(|share| SHARES.contains(share)));
-        Ok(Self { notes_width: shares.next().flatten(), cluster_height: shares.next().flatten() })
+        let mut next = || shares.next().flatten();
+        Ok(Self { notes_width: next(), cluster_height: next(), etcd_height: next() })
     }
 }
 
 impl fmt::Display for Sizes {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = |share: Option<i32>| share.map_or_else(String::new, |share| share.to_string());
-        write!(formatter, "{},{}", text(self.notes_width), text(self.cluster_height))
+        write!(formatter, "{},{},{}", text(self.notes_width), text(self.cluster_height), text(self.etcd_height))
     }
 }
 

@@ -50,7 +50,7 @@ pub struct Bar<Action> {
     pub position: String,
     /// The answer to your last try, or what you are waiting for. Screen readers announce it.
     pub reply: String,
-    /// Undo, Hint, Skip and the like, in this order.
+    /// Hint, Undo, Skip and the like.
     pub help: Vec<Button<Action>>,
     /// The way on. Once the task is done, Enter at an empty prompt presses it.
     pub next: Option<Button<Action>>,

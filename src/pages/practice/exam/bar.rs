@@ -26,11 +26,12 @@ pub(crate) fn lazy_bar() -> LazyView {
 #[component]
 fn Bar() -> impl IntoView {
     let link = DeskLink::from_context();
+    let layout: Layout = expect_context();
     let is_sitting = link.select(Desk::is_sitting);
     let is_scoring = link.select(|desk| matches!(desk.scorer(), Scorer::Claiming | Scorer::ThisTab));
     view! {
         <Show when=move || is_sitting.get()><Running /></Show>
-        <Show when=move || !is_sitting.get() && !is_scoring.get()><AfterExam /></Show>
+        <Show when=move || !is_sitting.get() && !is_scoring.get() && !layout.is_wide()><AfterExam /></Show>
     }
 }
 

@@ -2,11 +2,12 @@
 
 use super::link::DeskLink;
 use crate::base::layout::{Layout, Pane};
-use crate::base::{clipboard, dom, flow::FlowLink};
+use crate::base::{dom, flow::FlowLink};
+use crate::pages::practice::names::{INVITATION, copy_name};
 use crate::views::console::type_on_after_click;
-use crate::views::hooks::{after, closest};
+use crate::views::hooks::after;
 use crate::views::task_bar::{Placement, TaskBar};
-use leptos::{either::Either, html::H1, prelude::*, task::spawn_local};
+use leptos::{either::Either, html::H1, prelude::*};
 use lesson::exam::Task;
 use page::exam::{Desk, Event};
 use page::task_bar::Bar;
@@ -103,17 +104,8 @@ pub fn Title(text: String) -> impl IntoView {
 /// The text of a task, in which a click copies a name.
 #[component]
 pub fn Wording(task: Task, seed: u64) -> impl IntoView {
-    let status = RwSignal::new("Click a name to copy it.".to_owned());
-    let copy = move |event: MouseEvent| {
-        let Some(name) = closest(&event, ".copyable").and_then(|button| button.text_content()) else { return };
-        let copying = clipboard::copy(&name);
-        spawn_local(async move {
-            let is_copied = copying.await;
-            let text = if is_copied { format!("Copied: {name}") } else { "The browser does not allow copying.".into() };
-            status.try_set(text);
-        });
-        type_on_after_click();
-    };
+    let status = RwSignal::new(INVITATION.to_owned());
+    let copy = move |event: MouseEvent| copy_name(&event, status);
 
     view! {
         <div class="prose exam-task" inner_html=task.wording_with_buttons(seed) on:click=copy></div>

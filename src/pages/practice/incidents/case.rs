@@ -17,7 +17,9 @@ use crate::base::{
 use crate::pages::notes::Body;
 use crate::pages::practice::{
     controls::Controls,
-    hints::{EarlierHints, LatestHint, TypedHint},
+    hints::{EarlierHints, LatestHint, TypedWords},
+    names::CopyableNames,
+    panes::{focus_console, keep_layout},
     ticks::Ticks,
 };
 use crate::views::task_bar::TaskBar;
@@ -36,7 +38,10 @@ pub fn CasePage(incident: Incident, stock: Arc<Stock>, title: NodeRef<H1>) -> im
     let link = CaseLink::new(incident.clone(), &stock);
     let is_open = link.select(|case| case.status() != Status::Closed);
     let is_repairing = link.select(|case| case.stage() == Stage::Repairing);
-    hide_diagram(is_open);
+    let status = link.select(Case::status);
+    // The diagram would show the fault, so each incident begins without it.
+    keep_layout(incident.ticket.address(), Purpose::Practice, status);
+    focus_console(status);
 
     let ticket = &incident.ticket;
     let (level, faults) = LEVELS[ticket.level()];
@@ -55,39 +60,23 @@ pub fn CasePage(incident: Incident, stock: Arc<Stock>, title: NodeRef<H1>) -> im
             <OutageClock link />
             <div class="prose" inner_html=incident.reports()></div>
         </section>
+        <details class="solution runbook" open>
+            <summary>"Runbook"</summary>
+            <Body html=incident.fill(&incident.system.runbook) class="prose" />
+        </details>
         <CaseBar link goal=incident.fill(&incident.system.goal) />
         <Controls
-            status=link.select(Case::status)
+            status
             leave_label=Some("Leave the incident")
             on_start_over=move || link.send(Event::Start)
             on_leave=move || link.send(Event::Leave)
         />
         <Debrief link stock />
-        <details class="solution" open>
-            <summary>"Runbook"</summary>
-            <Body html=incident.fill(&incident.system.runbook) class="prose" />
-        </details>
         <Show when=move || is_open.get() && is_repairing.get()><Help link /></Show>
         <p class="quiet incident-link">
             "To share this incident, copy the link " <a href=href(router, ticket)>{ticket.to_string()}</a> "."
         </p>
     }
-}
-
-/// Hides the diagram while you work, because it would show the fault.
-fn hide_diagram(is_open: Memo<bool>) {
-    let Layout { purpose, .. } = expect_context();
-    let change = move |from, to| {
-        if purpose.get_untracked() == from {
-            purpose.set(to);
-        }
-    };
-    Effect::new(move |_| {
-        if is_open.get() {
-            change(Purpose::Read, Purpose::Practice);
-        }
-    });
-    on_cleanup(move || change(Purpose::Practice, Purpose::Read));
 }
 
 /// The length of the outage, which stops at the check that finds the repair.
@@ -120,7 +109,8 @@ fn Goal(link: CaseLink, html: String) -> impl IntoView {
 #[component]
 fn CaseBar(link: CaseLink, goal: String) -> impl IntoView {
     let stage = link.select(Case::stage);
-    let typed = TypedHint::new(link.select(Case::hint_offer), move || link.send(Event::Hint));
+    let typed =
+        TypedWords::new(link.select(Case::hint_offer), move || link.send(Event::Hint), move || link.send(Event::Check));
     let remarks = move || {
         view! {
             <Show when=move || stage.get() == Stage::Repairing>
@@ -137,6 +127,7 @@ fn CaseBar(link: CaseLink, goal: String) -> impl IntoView {
         <TaskBar bar=link.select(Case::bar) on_press={move |event: Event| link.send(event)} on_line=typed.on_line remarks>
             <Show when=move || matches!(stage.get(), Stage::Repairing | Stage::GivenUp)>
                 <Goal link html=goal.clone() />
+                <CopyableNames within=".incidents > .prose, .incident-reports, .runbook, .goal" />
             </Show>
             <Show when=move || stage.get() == Stage::Naming><Choices link /></Show>
         </TaskBar>

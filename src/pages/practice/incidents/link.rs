@@ -11,6 +11,7 @@ use crate::link::{
     store::{self, Entry, Origin},
     world_link::PracticeFacet,
 };
+use crate::pages::practice::hints::{keep_hints, stored_hints};
 use crate::pages::practice::{cluster, controls::go_on_from};
 use crate::views::console::type_on_after_click;
 use leptos::{html::H2, prelude::*};
@@ -35,7 +36,8 @@ pub struct CaseLink {
 impl CaseLink {
     pub fn new(incident: Incident, stock: &Stock) -> Self {
         let world = PracticeFacet::from_context();
-        world.require(Need::Exercise(incident.ticket.address()));
+        let name = incident.ticket.address();
+        world.require(Need::Exercise(name.clone()));
 
         let link = Self {
             case: RwSignal::new(Case::new(incident, stock, &cluster::snapshot(world))),
@@ -48,7 +50,12 @@ impl CaseLink {
 
         let changed = move || link.send(Event::ClusterChanged);
         cluster::follow(world, changed, move |verdict| link.send(Event::Judged(verdict)));
-        Effect::new(move || link.send(Event::Shown));
+        let stored = stored_hints(&name);
+        Effect::new(move || {
+            link.send(Event::HintsRead(stored.clone()));
+            link.send(Event::Shown);
+        });
+        keep_hints(name, link.select(|case| case.hints().opened()));
         // A command ends the state of a check that has failed.
         Effect::watch(move || world.prompt.track(), move |(), _, _| changed(), false);
         Effect::new(move || {

@@ -8,6 +8,7 @@ use crate::link::{
     store::{self, Entry, Origin, kinds::learning::Record},
     world_link::{Narrator, PracticeFacet},
 };
+use crate::pages::practice::hints::{keep_hints, stored_hints};
 use crate::pages::practice::{cluster, controls::go_on_from, exam::of_labs::SittingLink};
 use crate::views::console::type_on_after_click;
 use leptos::{html::Section, prelude::*};
@@ -70,6 +71,13 @@ impl LabLink {
 
         link.follow_cluster();
         link.show_subject();
+        if sitting.is_none() {
+            // The next attempt at a solved lab begins without hints.
+            keep_hints(
+                link.slug(),
+                link.select(|lab| if lab.is_solved() { String::new() } else { lab.hints().opened() }),
+            );
+        }
         Effect::watch(move || check_requests.track(), move |(), _, _| link.send(Event::Check), false);
         on_cleanup(move || link.timer.get_value().iter().for_each(TimeoutHandle::clear));
         link
@@ -80,6 +88,11 @@ impl LabLink {
         let judged = move |verdict| self.send(Event::Judged { verdict, log: self.world.inputs() });
         cluster::follow(self.world, changed, judged);
         cluster::follow_work(self.world, changed);
+        self.world.on_frame(move |frame| {
+            for line in frame.lines.open().unwrap_or_default() {
+                self.send(Event::Ran(line.runs));
+            }
+        });
 
         Effect::new(move |has_loaded: Option<()>| {
             let item_count = self.version.read().goal.items.len();
@@ -88,6 +101,9 @@ impl LabLink {
             } else {
                 let ladders = self.data.read_value().hints.iter().map(Ladder::from).collect();
                 self.send(Event::Loaded { item_count, ladders });
+                if self.sitting.is_none() {
+                    self.send(Event::HintsRead(stored_hints(&self.slug())));
+                }
                 if self.router.fragment.get_untracked() == AGAIN {
                     self.router.drop_fragment();
                     self.send(Event::Again);

@@ -4,11 +4,14 @@ mod debrief;
 mod link;
 mod text;
 
-use super::hints::{LatestHint, TypedHint};
+use super::hints::{LatestHint, TypedWords};
+use super::names::CopyableNames;
+use super::panes::{focus_console, keep_layout};
 use super::{controls::Controls, exam::of_labs::Bar};
 use crate::base::{
     flow::FlowLink,
     island::{Moved, Place},
+    layout::Purpose,
     lazy::{LazyView, wasm_split},
     route::{FOREIGN, Route},
     router::Router,
@@ -28,6 +31,10 @@ use text::LiveText;
 pub(crate) fn lazy_controls(data: LabData, text: Place) -> LazyView {
     Ok(ViewFn::from(move || {
         let link = LabLink::new(data.clone());
+        let status = link.select(Lab::status);
+        keep_layout(Route::Labs.path(), Purpose::Read, status);
+        focus_console(status);
+
         let goal = text.find(".goal");
         let bar = match link.sitting {
             Some(link) => Either::Left(view! { <Bar link goal /> }),
@@ -49,7 +56,8 @@ fn LabBar(link: LabLink, goal: Option<Place>) -> impl IntoView {
     let debrief = link.debrief();
 
     let explanation = move || link.version.read_untracked().values.fill(&link.data.read_value().explanation);
-    let typed = TypedHint::new(link.select(Lab::hint_offer), move || link.send(Event::Hint));
+    let typed =
+        TypedWords::new(link.select(Lab::hint_offer), move || link.send(Event::Hint), move || link.send(Event::Check));
     let remarks = move || {
         view! {
             <LatestHint
@@ -59,21 +67,21 @@ fn LabBar(link: LabLink, goal: Option<Place>) -> impl IntoView {
             />
             <Show when=move || is_solved.get()><Body html=explanation() class="lab-part" /></Show>
             {move || debrief.get().map(|debrief| view! { <CommandsDebrief debrief /> })}
+            <Show when=move || is_solved.get()><AfterLab link /></Show>
         }
     };
 
     view! {
         <TaskBar bar on_press={move |event: Event| link.send(event)} on_line=typed.on_line remarks>
             <Moved part=goal />
+            <CopyableNames within=".lab-facts + .prose, .goal" />
         </TaskBar>
     }
 }
 
-/// The rare actions, and where the lab leads.
+/// The rare actions.
 #[component]
 fn BelowGoal(link: LabLink) -> impl IntoView {
-    let is_solved = link.select(Lab::is_solved);
-
     view! {
         <Controls
             status=link.select(Lab::status)
@@ -82,7 +90,6 @@ fn BelowGoal(link: LabLink) -> impl IntoView {
             on_start_over=move || link.send(Event::StartOver)
             on_leave=move || link.send(Event::Leave)
         />
-        <Show when=move || is_solved.get()><AfterLab link /></Show>
     }
 }
 

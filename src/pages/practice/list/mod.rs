@@ -19,7 +19,14 @@ use leptos::prelude::*;
 use lesson::lab_list::{ListedLab, Subject, UNFOLDED};
 use page::lab_list::{Filters, Overview, Standing, exam_choices, next_lab};
 use page::{today::is_returning, track::History};
+use std::cell::RefCell;
 use transfer::Transfer;
+use web_sys::Element;
+
+thread_local! {
+    /// The titles of the subjects that you have unfolded. They outlast the page, so that Back finds your place.
+    static OPENED: RefCell<Vec<String>> = RefCell::default();
+}
 
 /// Replaces the suggestion and the list in `place`, and shows what comes below it.
 #[wasm_split(views, fallible)]
@@ -71,8 +78,11 @@ fn List(place: Place, subjects: Vec<Subject>) -> impl IntoView {
     };
     let counts = move || {
         let Overview { total, solved, matching } = overview.get();
-        let matches = if filters.read().is_set() { format!("Labs that match: {matching} · ") } else { String::new() };
-        format!("{matches}{solved} of {total} solved")
+        if filters.read().is_set() {
+            format!("Showing {matching} of {total} labs")
+        } else {
+            format!("{solved} of {total} solved")
+        }
     };
 
     let list = view! {
@@ -104,6 +114,17 @@ fn Section(subject: Subject, #[prop(into)] filters: Signal<Filters>) -> impl Int
     let solved = move || overview.read().solved;
     let is_filtered = Memo::new(move |_| filters.read().is_set());
 
+    let name = StoredValue::new(title.clone());
+    let is_open = move || is_filtered.get() || OPENED.with_borrow(|opened| opened.contains(&name.read_value()));
+    let remember = move |event: web_sys::Event| {
+        if is_filtered.try_get_untracked() == Some(false) {
+            OPENED.with_borrow_mut(|opened| {
+                opened.retain(|title| *title != *name.read_value());
+                opened.extend(event_target::<Element>(&event).has_attribute("open").then(|| name.get_value()));
+            });
+        }
+    };
+
     view! {
         <section hidden=move || overview.read().matching == 0>
             <h2>{title}</h2>
@@ -113,7 +134,7 @@ fn Section(subject: Subject, #[prop(into)] filters: Signal<Filters>) -> impl Int
             </p>
             <ul>{first}</ul>
             {(!others.is_empty()).then(|| view! {
-                <details prop:open=is_filtered>
+                <details prop:open=is_open on:toggle=remember>
                     <summary hidden=is_filtered>{format!("{} more", others.len())}</summary>
                     <ul>{others}</ul>
                 </details>

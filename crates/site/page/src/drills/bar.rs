@@ -7,9 +7,7 @@ use crate::words::NOT_STORED;
 /// What a button of the bar asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// Try the line at the prompt.
-    Run,
-    /// Explain the line at the prompt.
+    /// Explain the line at the prompt, or else the latest answer.
     Explain,
     Command(Command),
 }
@@ -36,12 +34,11 @@ impl Round {
                 button("Show an answer", Command::Reveal)
             };
             bar.help.push(help);
-            bar.next = Some(Button::new("Run", Action::Run));
         }
 
         if turn.purpose == Purpose::Example {
             bar.help.push(button("Skip all examples", Command::SkipExamples));
-        } else {
+        } else if !turn.answers.is_empty() {
             bar.help.push(Button::new("Explain", Action::Explain));
         }
         bar

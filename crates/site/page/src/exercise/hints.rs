@@ -42,20 +42,19 @@ impl HintOffer {
         match self {
             Self::First | Self::Another | Self::Checking => None,
             Self::Commands => Some("The next hint gives the answer away. To see it, select Show the commands."),
-            Self::Exhausted => Some("You have seen all hints."),
+            Self::Exhausted => Some("You have seen all written hints. For a diagnosis of your cluster, type why."),
             Self::Done => Some("No hint is needed now."),
             Self::DeadEnd => Some("Undo your mistake to get more hints."),
         }
     }
 }
 
-/// The buttons of the task bar that ask for a hint, while there is one, and for Why.
-pub(crate) fn help_buttons<Action>(offer: HintOffer, hint: Action, why: Action) -> Vec<Button<Action>> {
-    let why = Button::new("Ask Why?", why);
+/// The one button that asks for help. Why can give the fault away, so it comes after all hints.
+pub(crate) fn help_button<Action>(offer: HintOffer, hint: Action, why: Action) -> Button<Action> {
     match offer {
-        HintOffer::First | HintOffer::Another | HintOffer::Checking => vec![Button::new("Hint", hint), why],
-        HintOffer::Commands => vec![Button::new("Show the commands", hint), why],
-        HintOffer::Exhausted | HintOffer::Done | HintOffer::DeadEnd => vec![why],
+        HintOffer::First | HintOffer::Another | HintOffer::Checking => Button::new("Hint", hint),
+        HintOffer::Commands => Button::new("Show the commands", hint),
+        HintOffer::Exhausted | HintOffer::Done | HintOffer::DeadEnd => Button::new("Ask Why?", why),
     }
 }
 
@@ -88,6 +87,23 @@ impl Hints {
     pub fn hide_all(&mut self) {
         self.revealed.fill(0);
         self.latest = None;
+    }
+
+    /// The stored form: the ladder of the latest hint, and then the number of opened hints of each. Empty without any.
+    pub fn opened(&self) -> String {
+        let Some(latest) = self.latest else { return String::new() };
+        let counts: Vec<String> = self.revealed.iter().map(usize::to_string).collect();
+        format!("{latest} {}", counts.join(" "))
+    }
+
+    /// Opens the hints of [`Self::opened`] again. The ladders may have changed since.
+    pub fn reopen(&mut self, stored: &str) {
+        let mut numbers = stored.split(' ').map_while(|word| word.parse::<usize>().ok());
+        let latest = numbers.next();
+        for (revealed, ladder) in self.revealed.iter_mut().zip(&self.ladders) {
+            *revealed = numbers.next().unwrap_or(0).min(ladder.length);
+        }
+        self.latest = latest.filter(|at| self.revealed.get(*at).is_some_and(|count| *count > 0));
     }
 
     fn is_done(&self, ladder: &Ladder) -> bool {

@@ -5,7 +5,7 @@
 
 mod hints;
 
-pub(crate) use hints::help_buttons;
+pub(crate) use hints::help_button;
 pub use hints::{HintOffer, Hints, Ladder};
 
 use crate::cluster::{Deed, Phase};

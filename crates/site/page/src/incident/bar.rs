@@ -1,7 +1,7 @@
 //! What the task bar says in an incident.
 
 use super::{Case, Event, Stage};
-use crate::exercise::{Status, help_buttons};
+use crate::exercise::{Status, help_button};
 use crate::task_bar::{Bar, Button, TaskState};
 use lesson::goals;
 
@@ -24,9 +24,9 @@ impl Case {
 
         match self.stage() {
             Stage::Repairing => {
-                bar.help = help_buttons(self.hint_offer(), Event::Hint, Event::Why);
+                bar.help.push(help_button(self.hint_offer(), Event::Hint, Event::Why));
                 if self.attempt.latest_change.is_some() {
-                    bar.help.insert(0, Button::new("Undo", Event::Undo));
+                    bar.help.push(Button::new("Undo", Event::Undo));
                 }
                 bar.next = Some(check);
             }

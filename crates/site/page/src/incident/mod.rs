@@ -25,6 +25,8 @@ pub enum Event {
     Judged(Verdict),
     /// The postmortem has arrived, according to which the outage began at this world time.
     OutageBegan(u64),
+    /// The store has these [opened hints](Hints::opened).
+    HintsRead(String),
     /// The page is there, so the incident opens.
     Shown,
     /// Open the incident's cluster, or start over if it is open.
@@ -214,9 +216,12 @@ impl Case {
             }
             Event::Start if self.status != Status::Preparing => {
                 self.has_given_up = false;
-                self.hints.hide_all();
+                if self.status != Status::Closed {
+                    self.hints.hide_all();
+                }
                 effects.push(Effect::Open(self.new_world.clone()));
             }
+            Event::HintsRead(stored) => self.hints.reopen(&stored),
             _ if self.status == Status::Closed => {}
             Event::Leave => effects.push(Effect::Leave),
             Event::GiveUp => {

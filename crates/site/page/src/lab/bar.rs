@@ -1,7 +1,7 @@
 //! What the task bar says in a lab.
 
 use super::{Event, Feedback, Lab};
-use crate::exercise::{Status, help_buttons};
+use crate::exercise::{Status, help_button};
 use crate::task_bar::{Bar, Button, TaskState};
 
 impl Lab {
@@ -12,9 +12,9 @@ impl Lab {
             return self.status.explain(bar, "lab", Event::Open);
         }
 
-        bar.help = help_buttons(self.hint_offer(), Event::Hint, Event::Why);
+        bar.help.push(help_button(self.hint_offer(), Event::Hint, Event::Why));
         if self.to_undo().is_some() {
-            bar.help.insert(0, Button::new("Undo", Event::Undo));
+            bar.help.push(Button::new("Undo", Event::Undo));
         }
         bar.next = Some(Button::new("Check", Event::Check));
 

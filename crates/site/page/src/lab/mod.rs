@@ -7,7 +7,8 @@ use crate::cluster::Deed;
 use crate::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
 use crate::store::kinds::learning::{Level, Miss, Record};
 use lesson::goals;
-use protocol::{Debrief, Input, Logged, Verdict};
+use protocol::record::RunRecord;
+use protocol::{Debrief, Logged, Verdict};
 
 /// The shortest and the longest pause between a change and the next automatic check, in milliseconds.
 const PAUSE_MIN: u64 = 1_000;
@@ -23,6 +24,8 @@ pub enum Event {
         item_count: usize,
         ladders: Vec<Ladder>,
     },
+    /// The store has these [opened hints](Hints::opened).
+    HintsRead(String),
     /// Open the lab's cluster, unless it is open.
     Open,
     /// The goal now has this number of items, because a session can keep the goal of an earlier version.
@@ -31,6 +34,8 @@ pub enum Event {
     },
     /// The snapshot has changed, a command has begun or ended, or something in the cluster has changed.
     ClusterChanged,
+    /// A line has run these commands so far.
+    Ran(Vec<RunRecord>),
     /// The time of [`Effect::SetTimer`] is over.
     Timer,
     /// The verdict of [`Effect::Check`], with the inputs of the session so far.
@@ -136,6 +141,8 @@ struct Attempt {
     awaits_feedback: bool,
     awaits_hint: bool,
     awaits_why: bool,
+    /// Whether `why` has run since the last verdict, on any machine.
+    has_run_why: bool,
     /// The length of the log at the last check that found no dead end.
     harmless_inputs: Option<usize>,
     way_back: Option<Deed>,
@@ -270,6 +277,7 @@ impl Lab {
                 }
             }
             Event::Open if self.status == Status::Closed => effects.push(Effect::Open),
+            Event::HintsRead(stored) => self.hints.reopen(&stored),
             Event::GoalChanged { item_count } => self.item_count = item_count,
             Event::ClusterChanged => self.note_change(cluster),
             Event::Timer => {
@@ -283,6 +291,9 @@ impl Lab {
             Event::SolutionOpened => self.record_help(&mut effects),
             Event::Leave => effects.extend((self.status != Status::Closed).then_some(Effect::Leave)),
             _ if !is_ready => {}
+            Event::Ran(runs) => {
+                self.attempt.has_run_why |= runs.iter().any(|run| run.words.first().is_some_and(|name| name == "why"));
+            }
             Event::Judged { verdict, log } => self.take_verdict(verdict, &log, cluster, now, &mut effects),
             Event::Check => {
                 self.attempt.wants_feedback = true;
@@ -402,8 +413,11 @@ impl Lab {
         }
 
         let was_unsolved = std::mem::replace(&mut self.attempt.was_unsolved, !verdict.reached);
-        if verdict.reached && was_unsolved && !cluster.is_foreign {
-            effects.extend(log.iter().any(asks_why).then_some(Effect::RecordMerit(Merit::TookHelp)));
+        let is_own_work = (was_unsolved || !verdict.reached) && !cluster.is_foreign;
+        if std::mem::take(&mut self.attempt.has_run_why) && is_own_work {
+            effects.push(Effect::RecordMerit(Merit::TookHelp));
+        }
+        if verdict.reached && is_own_work {
             effects.push(Effect::RecordMerit(Merit::Solved));
         }
 
@@ -422,10 +436,6 @@ impl Lab {
         }
         self.help(effects);
     }
-}
-
-fn asks_why(logged: &Logged) -> bool {
-    matches!(&logged.input, Input::Submit { text, .. } if text.split_whitespace().next() == Some("why"))
 }
 
 /// The first action since the goal was last within reach. If there is none, an earlier action has had a late effect, or

@@ -28,7 +28,7 @@ fn an_editor_has_the_whole_height_until_you_turn_to_something_else() {
 
 #[test]
 fn stored_sizes_return_unless_they_are_invalid() {
-    for (stored, kept) in [("15,85", "15,85"), (",40", ",40"), ("14,86", ","), ("", ","), ("x,50,9", ",50")] {
+    for (stored, kept) in [("15,85", "15,85,"), (",40,30", ",40,30"), ("14,86", ",,"), ("", ",,"), ("x,50,9", ",50,")] {
         assert_eq!(Room::default().after(Resized(stored.parse::<Sizes>().unwrap())).sizes().to_string(), kept);
     }
 }

@@ -2,6 +2,7 @@
 //! needs a rule in [`Kind::merge`]. Export and import then include it.
 
 pub mod answers;
+pub mod by_name;
 pub mod drills;
 pub mod edits;
 pub mod exams;
@@ -85,6 +86,10 @@ kinds! {
     settings {
         /// See `room::Sizes`.
         Panes: "kubarium.panes";
+        /// The layout of the labs and of each incident, [`by_name`].
+        Layouts: "kubarium.layouts";
+        /// The opened hints of each lab and incident, [`by_name`].
+        Hints: "kubarium.hints";
         /// The selected filters of `/labs`, one on each line.
         Filters: "kubarium.labs";
         /// `light` or `dark`.

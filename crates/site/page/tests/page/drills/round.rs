@@ -60,14 +60,14 @@ fn the_bar_has_the_task_the_verdict_and_the_way_on() {
     let mut learner = Learner::new(&store, "keys/put,keys/get", Mode::Asking).start();
     let bar = learner.round.bar();
     assert_eq!((bar.state, &*bar.position), (TaskState::Open, "Drill 1 of 2"));
-    assert_eq!(buttons(&bar), ["Show an answer", "Explain", "Run"]);
+    assert_eq!(buttons(&bar), ["Show an answer"]);
     assert_eq!(learner.turn().model_line(), None);
 
     learner.enter(WRONG);
     learner.command(Command::Reveal);
     let bar = learner.round.bar();
     assert_eq!((bar.state, &*bar.reply), (TaskState::Wrong, "Not yet. The command failed."));
-    assert_eq!(buttons(&bar), ["Skip", "Explain", "Run"]);
+    assert_eq!(buttons(&bar), ["Skip", "Explain"]);
     assert_eq!(learner.turn().model_line().unwrap().1, learner.model());
 
     learner.enter(&learner.model());

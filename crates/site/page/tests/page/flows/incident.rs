@@ -127,7 +127,7 @@ fn the_bar_leads_from_the_symptom_to_the_cause() {
     let mut page = Page::running(0);
     let shown = |page: &Page| (page.case.bar().state, page.case.bar().reply);
     assert_eq!(shown(&page), (TaskState::Open, "No pod.".into()));
-    assert_eq!(buttons(&page.case.bar()), ["Hint", "Ask Why?", "Check"]);
+    assert_eq!(buttons(&page.case.bar()), ["Hint", "Check"]);
 
     page.ask(Event::Check, missing("1"));
     assert_eq!(shown(&page), (TaskState::Wrong, "Not yet. No pod.".into()));
@@ -293,6 +293,6 @@ fn a_change_can_be_undone_while_you_repair() {
 
     page.cluster.latest_change = Some(deed(4, "kubectl delete service web"));
     page.send(Event::ClusterChanged);
-    assert_eq!(buttons(&page.case.bar())[0], "Undo");
+    assert_eq!(buttons(&page.case.bar()), ["Hint", "Undo", "Check"]);
     assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(4, "kubectl delete service web"))]);
 }

@@ -4,6 +4,7 @@ use page::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
 use page::lab::{Effect, Event, Feedback, Lab, Merit};
 use page::store::kinds::learning::{Level, Miss, Record};
 use page::task_bar::{Bar, TaskState};
+use protocol::record::RunRecord;
 use protocol::{Debrief, Fault, Finding, Input, Logged, TerminalId, Verdict};
 
 const STARTED: Effect = Effect::RecordProgress { is_solved: false };
@@ -110,7 +111,7 @@ fn the_bar_names_the_next_goal_and_is_only_wrong_from_a_failed_check_to_the_next
     page.work(&["ls"], missing("2 3"));
     let bar = page.bar();
     assert_eq!((bar.state, &*bar.task, &*bar.position), (TaskState::Open, "Goal", "1 of 3 reached"));
-    assert_eq!(buttons(&bar), ["Hint", "Ask Why?", "Check"]);
+    assert_eq!(buttons(&bar), ["Hint", "Check"]);
 
     page.send(Event::Check);
     assert_eq!(page.bar().state, TaskState::Waiting);
@@ -232,9 +233,11 @@ fn only_work_that_the_page_has_seen_earns_a_level_and_a_typed_why_is_help() {
         |effects: Vec<Effect>| Vec::from_iter(effects.into_iter().filter(|it| [TOOK_HELP, SOLVED].contains(it)));
     assert_eq!(merits(Page::new(ready("lab")).work(&["ls"], reached())), [], "it was solved on an earlier visit");
 
-    for (command, expected) in [("ls", &[SOLVED][..]), ("why pod/web", &[TOOK_HELP, SOLVED])] {
+    for (command, expected) in [("echo why", &[SOLVED][..]), ("clear; why pod/web", &[TOOK_HELP, SOLVED])] {
         let mut page = Page::new(Snapshot { is_touched: false, ..ready("lab") });
         page.cluster = ready("lab");
+        let run = |text: &str| RunRecord { words: text.split(' ').map(str::to_owned).collect(), ..Default::default() };
+        page.send(Event::Ran(command.split("; ").map(run).collect()));
         assert_eq!(merits(page.work(&[command], reached())), expected);
         assert_eq!(page.send(Event::SolutionOpened), []);
     }
@@ -339,6 +342,23 @@ fn hints_and_why_skip_what_was_done_a_moment_ago() {
 }
 
 #[test]
+fn stored_hints_open_again_as_far_as_the_lab_still_has_them() {
+    for (stored, kept, latest) in [
+        ("1 3 1", "1 3 1", Some((1, 0))),
+        ("0 9 0 4", "0 3 0", Some((0, 2))),
+        ("1 2", "", None),
+        ("7 1 1", "", None),
+        ("x -1", "", None),
+        ("", "", None),
+    ] {
+        let mut page = Page::new(preparing("lab"));
+        assert_eq!(page.send(Event::HintsRead(stored.into())), []);
+        page.switch_to(ready("lab"));
+        assert_eq!((&*page.lab.hints().opened(), page.lab.hints().latest()), (kept, latest), "{stored}");
+    }
+}
+
+#[test]
 fn hints_without_items_apply_until_all_items_are_reached() {
     let mut hints = Hints::new(vec![ladder(&[], 2, false)]);
     hints.set_marks(vec![true, false]);
@@ -357,9 +377,9 @@ fn a_dead_end_leads_back_to_the_first_command_since_the_goal_was_in_reach() {
     page.work(&["pwd"], dead_end());
     assert_eq!(page.way_back(), Some(deed(2, "\nrm a\nrm b")));
     let bar = page.bar();
-    assert_eq!((bar.state, buttons(&bar)), (TaskState::Wrong, vec!["Undo", "Ask Why?", "Check"]));
+    assert_eq!((bar.state, buttons(&bar)), (TaskState::Wrong, vec!["Ask Why?", "Undo", "Check"]));
     assert!(bar.reply.ends_with("It is gone. Undo goes back to before `rm a`."), "{}", bar.reply);
-    assert_eq!(page.send(bar.help[0].action.clone()), [Effect::Undo(deed(2, "\nrm a\nrm b"))]);
+    assert_eq!(page.send(bar.help[1].action.clone()), [Effect::Undo(deed(2, "\nrm a\nrm b"))]);
 
     page.send(Event::Hint);
     assert_eq!(page.lab.hint_offer(), HintOffer::DeadEnd);
@@ -373,7 +393,7 @@ fn a_dead_end_leads_back_to_the_first_command_since_the_goal_was_in_reach() {
 fn any_change_can_be_undone_until_the_lab_is_solved_but_not_in_an_exam() {
     let changed = Snapshot { latest_change: Some(deed(3, "rm a")), ..ready("lab") };
     let mut page = Page::new(changed.clone());
-    assert_eq!(buttons(&page.bar())[0], "Undo");
+    assert_eq!(buttons(&page.bar()), ["Hint", "Undo", "Check"]);
     assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(3, "rm a"))]);
 
     page.work(&[], reached());
