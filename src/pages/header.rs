@@ -179,7 +179,7 @@ fn LayoutMenu() -> impl IntoView {
             <button
                 type="button"
                 hidden=move || !layout.is_lesson()
-                data-about="tabs, timeline and terminals"
+                data-about="Tabs and timeline"
                 aria-pressed=move || layout.shows_all_tools.get().to_string()
                 on:click=move |_| layout.shows_all_tools.update(|shows| *shows = !*shows)
             >

@@ -10,8 +10,7 @@ use crate::link::{note::Run, world_link::NoteFacet};
 use crate::pages::{drills::Drills, learning::Learning, questions::QuestionsInText, scenes::Scenes};
 use crate::views::{insides::lazy_inside_figures, lending::Lender, objects::lazy_figures, sequence::Sequence};
 use leptos::prelude::*;
-use lesson::data::Island;
-use page::reading::Tools;
+use lesson::{Tools, data::Island};
 use protocol::LabSetup;
 
 /// Draws the islands of labs. It is a context, because labs are built on the notes.
@@ -25,7 +24,7 @@ pub fn Islands(text: Text) -> impl IntoView {
     runs.retain(|run| run.place.find("[data-value]").is_none());
 
     if text.data().is_overview() {
-        expect_context::<Layout>().limit_tools(Tools { tabs: true, timeline: false, terminals: true });
+        expect_context::<Layout>().limit_tools(Tools { tabs: true, ..text.data().tools });
     }
 
     let label = if text.data().is_overview() { "Run" } else { "Run in console" };

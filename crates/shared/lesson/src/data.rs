@@ -12,6 +12,7 @@ use crate::lab_list::Subject;
 use crate::scene::Scene;
 use crate::spotlight::Spotlight;
 use crate::step::Task;
+use crate::tools::Tools;
 
 /// The attribute whose value is the position of an element's island in [`PageData::islands`].
 pub const ISLAND: &str = "data-island";
@@ -28,6 +29,7 @@ pub struct PageData {
     pub title: String,
     /// What the picture beside it shows. Without a view, the open one stays.
     pub spotlight: Spotlight,
+    pub tools: Tools,
     /// The starting state of a note with steps.
     pub setup: Option<LabSetup>,
     /// See [`crate::Note::etcd_release`].

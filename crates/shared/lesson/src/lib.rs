@@ -53,6 +53,7 @@ pub mod spotlight;
 pub mod step;
 pub mod syllabus;
 mod text;
+mod tools;
 mod tour;
 pub mod track;
 pub mod trial;
@@ -70,6 +71,7 @@ pub use index::{Index, IndexEntry, IndexSection};
 pub use lab::{Lab, Move, parse_lab};
 pub use note::{FormerId, Note, parse_note, slug_from_path};
 pub use text::{block_text, inline_text, plain_text, slugify, unix_text};
+pub use tools::Tools;
 pub use tour::{Step, Tour, parse_tour};
 
 /// The maximum size of a file in bytes. A note has a few kilobytes, so anything near this limit is a mistake.

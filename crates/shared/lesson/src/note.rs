@@ -10,9 +10,9 @@ use crate::error::ParseError;
 use crate::overview::{self, Section};
 use crate::spotlight::{self, Framing, Spotlight, focus, framing};
 use crate::step::{self, Step};
-use crate::{MAX_FILE_BYTES, front, markdown};
+use crate::{MAX_FILE_BYTES, Tools, front, markdown};
 
-const KEYS: [&str; 7] = ["title", "summary", "order", "section", "focus", "layout", "since"];
+const KEYS: [&str; 8] = ["title", "summary", "order", "section", "focus", "layout", "since", "tools"];
 
 /// One page of the course, parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,6 +32,7 @@ pub struct Note {
     pub framing: Framing,
     /// What the picture shows beside it, before the first step.
     pub spotlight: Spotlight,
+    pub tools: Tools,
     /// The versions with which the page was tested, as text.
     pub since: String,
     pub body: Vec<Block>,
@@ -72,6 +73,7 @@ impl Note {
         PageData {
             title: self.title.clone(),
             spotlight: self.spotlight.clone(),
+            tools: self.tools,
             setup: self.setup.clone(),
             etcd_release: self.etcd_release,
             ..PageData::default()
@@ -181,6 +183,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         focus,
         framing,
         spotlight,
+        tools: Tools::read(&front)?,
         since: front.get("since").unwrap_or("").to_string(),
         setup,
         etcd_release,

@@ -46,6 +46,7 @@ pub(crate) fn parse_any_note(path: &str, text: &str) -> Result<Note, ParseError>
         focus: Vec::new(),
         framing: Framing::default(),
         spotlight: Spotlight { view: Some(View::Diagram), ..Spotlight::default() },
+        tools: crate::Tools::default(),
         since: String::new(),
         body: body.blocks,
         setup: None,

@@ -22,7 +22,7 @@ use page::cluster::{Book, NoteCluster};
 use page::quiz::shuffled;
 use page::reading::chapters::is_ticked;
 use page::reading::{
-    Discretion, HelpStage, Judgment, Offer, Prediction, Request, Situation, StepState, Steps, StepsStatus, Text, Tools,
+    Discretion, HelpStage, Judgment, Offer, Prediction, Request, Situation, StepState, Steps, StepsStatus, Text,
 };
 
 /// The element of a step that the build has left empty for its status and its buttons.
@@ -33,7 +33,7 @@ const CONTROLS: &str = ".step-controls";
 pub fn NoteSteps(text: island::Text, note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoView {
     let layout: Layout = expect_context();
     let root = text.root();
-    layout.limit_tools(Tools::named_in(&root.element().text_content().unwrap_or_default()));
+    layout.limit_tools(text.data().tools);
 
     let tasks: Vec<Task> = steps.iter().map(|(_, step)| step.task.clone()).collect();
     let found = text.islands(|island| if let Island::Chapter(chapter) = island { chapter.open() } else { None });

@@ -13,7 +13,6 @@ mod offer;
 pub mod overview;
 mod prediction;
 mod steps;
-mod tools;
 mod transcript;
 mod trouble;
 
@@ -23,5 +22,4 @@ pub use flow::{Effect, Event, Flow, Order};
 pub use offer::{HelpStage, Offer, Situation};
 pub use prediction::{Judgment, Prediction};
 pub use steps::{Cue, Progress, Request, StepState, Steps, StepsStatus, Text, Tries, bookmark, lab_task};
-pub use tools::Tools;
 pub use trouble::{Cause, Outage, Repair, Trouble, outages};
