@@ -12,6 +12,10 @@ use protocol::help::Answer;
 #[derive(Clone, Copy, Default)]
 pub struct NoteDiscretion(pub StoredValue<Discretion>);
 
+/// The latest line of a button that provokes a fault on purpose, so that no tip corrects it; a context.
+#[derive(Clone, Copy, Default)]
+pub struct SuggestedLine(pub StoredValue<String>);
+
 /// What the line about a fault needs of the open note's steps; a context.
 #[derive(Clone, Copy, Default)]
 pub struct OpenSteps {

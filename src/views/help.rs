@@ -1,10 +1,10 @@
 //! How a tip and a line word by word look, in the console, in a note and in a drill.
 
 use crate::base::dialog::{SiteDialog, use_dialogs};
-use crate::base::router::Router;
+use crate::base::{dom, router::Router};
 use crate::link::store;
 use crate::views::prose::Prose;
-use leptos::prelude::*;
+use leptos::{html, prelude::*};
 use page::help;
 use page::route::Route;
 use protocol::help::{Place, Role, Tip, Word};
@@ -25,6 +25,12 @@ pub fn TipCard(
     /// The key that does the same.
     #[prop(optional)]
     key: Option<&'static str>,
+    /// Whether it shows only its first sentence and its command until you unfold it.
+    #[prop(optional)]
+    is_brief: bool,
+    /// Whether the children are a reason to unfold it.
+    #[prop(optional)]
+    has_more: bool,
     /// More controls, at the end of the card.
     #[prop(optional)]
     children: Option<Children>,
@@ -67,15 +73,43 @@ pub fn TipCard(
         view! { <button type="button" class="tip-more" on:click=open>"Search the notes"</button> }
     });
 
+    let (sentence, rest) = help::first_sentence(&tip.text);
+    let (sentence, rest) = (sentence.to_owned(), rest.to_owned());
+    let chain = tip.explanation.map(|why| view! { <Chain why /> });
+    let has_links = note.is_some() || search.is_some();
+    let has_more = has_more || has_links || !rest.is_empty() || excerpt.is_some() || chain.is_some();
+
+    let card = NodeRef::<html::Div>::new();
+    let is_folded = RwSignal::new(is_brief);
+    let toggle = move |_| {
+        is_folded.set(!is_folded.get_untracked());
+        if let Some(card) = card.get_untracked() {
+            request_animation_frame(move || dom::keep_in_sight(&card));
+        }
+    };
+    let fold = (is_brief && has_more).then(|| {
+        view! {
+            <button type="button" class="tip-more" aria-expanded=move || (!is_folded.get()).to_string() on:click=toggle>
+                {move || if is_folded.get() { "Show more" } else { "Show less" }}
+            </button>
+        }
+    });
+
     view! {
-        <div class="tip-card" role="note" aria-label="Tip">
-            <p class="tip-text"><strong class="tip-label">"Tip "</strong><span><Prose text=tip.text /></span></p>
-            {excerpt}
-            {tip.explanation.map(|why| view! { <Chain why /> })}
+        <div class="tip-card" role="note" aria-label="Tip" node_ref=card>
+            <p class="tip-text">
+                <strong class="tip-label">"Tip "</strong>
+                <span><Prose text=sentence /><span hidden=is_folded><Prose text=rest /></span></span>
+            </p>
             {correction}
-            {note}
-            {search}
-            {children.map(|children| children())}
+            {fold}
+            <div class="tip-details" hidden=is_folded>
+                {excerpt}
+                {chain}
+                {note}
+                {search}
+                {children.map(|children| children())}
+            </div>
         </div>
     }
 }

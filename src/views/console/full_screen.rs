@@ -11,10 +11,11 @@ use crate::link::world_link::ConsoleFacet;
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use leptos_use_timeout_fn::{UseTimeoutFnReturn, use_timeout_fn};
+use page::console::wheel::Wheel;
 use std::num::NonZeroU16;
 use vt100::{Color, Parser, Screen};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, HtmlElement, WheelEvent};
 
 /// The size of a terminal before it has been measured.
 const ROWS: NonZeroU16 = NonZeroU16::new(24).unwrap();
@@ -97,9 +98,22 @@ fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
         }
     });
 
+    // As in a terminal, the wheel presses the arrow keys.
+    let wheel = StoredValue::new(Wheel::default());
+    let turn = move |event: WheelEvent| {
+        if event.ctrl_key() || drawn.document.get_untracked().is_none() {
+            return;
+        }
+        event.prevent_default();
+        let keys = wheel.write_value().turn(event.delta_y());
+        if !keys.is_empty() {
+            world.press(&keys);
+        }
+    };
+
     view! {
         <Preview page />
-        <div class="screen" translate="no" node_ref=root>
+        <div class="screen" translate="no" node_ref=root on:wheel=turn>
             <div class="screen-rows" node_ref=rows></div>
             <span class="caret" node_ref=caret></span>
             <span class="measure" aria-hidden="true" node_ref=measure>{"0".repeat(MEASURED)}</span>

@@ -1,5 +1,6 @@
 //! The output as text nodes, which are added in one batch per frame: a loop of a thousand puts must not delay a frame.
 
+use super::pins::Pins;
 use crate::base::{
     dom,
     layout::NARROW,
@@ -11,7 +12,6 @@ use page::console::operations::{LINE_LIMIT, Op, clipped, ops};
 use page::console::prose::{is_explanation, is_prose};
 use page::console::text::{cells, is_echo_of, is_interrupt, is_progress, is_row};
 use page::help::{Span, spans};
-use page::time::duration;
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -24,8 +24,6 @@ const SCROLL_BACK: usize = 2_000;
 const BATCH: usize = 150;
 /// The class of the element in which the rows of a table scroll together.
 const TABLE: &str = "ruled";
-/// The attribute of a typed line that stays in view above its tip.
-const PINNED: &str = "data-pinned";
 /// The number of commands that are remembered until they end.
 const COMMANDS: usize = 400;
 /// The maximum length of a command in accessible names.
@@ -34,14 +32,6 @@ const QUOTED: usize = 60;
 /// The log, and the text that is waiting to be added.
 #[derive(Clone)]
 pub struct Log(Rc<RefCell<Sheet>>);
-
-/// What a button in the log asks for.
-#[derive(Clone)]
-pub enum Action {
-    Follow(CommandView),
-    /// Reports a notice as a mistake.
-    Report(String),
-}
 
 /// A row with typed text. Its text includes the prompt.
 pub struct TypedRow {
@@ -62,8 +52,8 @@ struct Sheet {
     /// The echoed line of each command, which contains its button.
     places: BTreeMap<u64, Element>,
     commands: BTreeMap<u64, CommandView>,
-    /// The buttons in the lines, oldest first.
-    buttons: VecDeque<(Element, Action)>,
+    /// The Follow buttons, oldest first.
+    buttons: VecDeque<(Element, CommandView)>,
     /// Echoed lines not assigned to a command yet, with their text.
     echoes: VecDeque<(Element, String)>,
     /// Commands with changes to process after all waiting text has been added.
@@ -77,8 +67,7 @@ struct Sheet {
     is_held: bool,
     /// The first line of that answer.
     beginning: Option<Element>,
-    /// The line with [`PINNED`].
-    pinned: Option<Element>,
+    pins: Pins,
     /// A command whose line has yet to be added, and the text to put above it.
     remark: Option<(u64, &'static str)>,
 }
@@ -101,7 +90,7 @@ impl Log {
             begins: None,
             is_held: false,
             beginning: None,
-            pinned: None,
+            pins: Pins::default(),
             remark: None,
         })))
     }
@@ -182,9 +171,7 @@ impl Log {
     /// Scrolls back to a line, until you type or there is more output.
     pub fn hold(&self, line: &Element) {
         let mut sheet = self.0.borrow_mut();
-        if let Some(command) = sheet.pinned.take() {
-            _ = command.remove_attribute(PINNED);
-        }
+        sheet.pins.release();
         sheet.beginning = Some(line.clone());
         sheet.is_held = true;
         sheet.keep_beginning();
@@ -216,9 +203,9 @@ impl Log {
         sheet.remark = None;
     }
 
-    /// What a press on an element of the log asks for.
-    pub fn action_of(&self, element: &Element) -> Option<Action> {
-        self.0.borrow().buttons.iter().find(|(button, _)| button == element).map(|(_, action)| action.clone())
+    /// The command whose Follow button this element is.
+    pub fn command_to_follow(&self, element: &Element) -> Option<CommandView> {
+        self.0.borrow().buttons.iter().find(|(button, _)| button == element).map(|(_, command)| command.clone())
     }
 
     fn wake(&self) {
@@ -272,35 +259,11 @@ impl Sheet {
         }
     }
 
-    /// If the log ends with tips, keeps their command in view, and below it their beginning.
-    fn keep_command_above_tip(&mut self) -> Option<()> {
-        let rows = || std::iter::successors(self.root.last_element_child(), Element::previous_element_sibling);
-        let is_tip = |row: &Element| row.matches(".tip-card, .tip-repeat") == Ok(true) && row.client_height() > 0;
-        let tip = rows().take_while(is_tip).last()?;
-        let command = self.typed.back()?.element.clone();
-        let flow = self.root.closest(".flow").ok()??;
-
-        // It would cover the line that a step points at.
-        if self.is_held && self.beginning.as_ref().is_some_and(|line| line.has_attribute("data-evidence")) {
-            return None;
+    /// Where the log is held at a line, a pinned one would cover it.
+    fn keep_error_above_tip(&mut self) {
+        if let Some(command) = self.typed.back().filter(|_| self.beginning.is_none()) {
+            self.is_held |= self.pins.arrange(&self.root, &command.element).is_some();
         }
-
-        // Above a folded tip in a low console, the command would cover all of its output.
-        if tip.client_height() * 2 < flow.client_height() && command.client_height() * 3 > flow.client_height() {
-            return None;
-        }
-
-        // A tall command would cover its tip.
-        if command.client_height() * 2 > flow.client_height() {
-            self.scroll_back_to(Some(&command));
-        } else {
-            dom::set(&command, PINNED, "");
-            let room = tip.get_bounding_client_rect().top() - flow.get_bounding_client_rect().top();
-            flow.set_scroll_top(flow.scroll_top() + (room as i32 - command.client_height()).min(0));
-            self.pinned = Some(command);
-        }
-        self.is_held = true;
-        Some(())
     }
 
     fn clear(&mut self) {
@@ -343,9 +306,9 @@ impl Sheet {
             }
             for add in std::mem::take(&mut self.additions) {
                 add(&self.root, self.typed.make_contiguous());
-                self.keep_command_above_tip();
+                self.keep_error_above_tip();
                 self.keep_beginning();
-                // An unfinished line stays at the end, such as the prompt inside `ssh`.
+                // An unfinished line stays at the end, such as the prompt of `psql`.
                 if let Some((line, _)) = &self.open {
                     let _ = self.root.append_child(line);
                 }
@@ -422,10 +385,6 @@ impl Sheet {
             }
         }
 
-        // Its text is in the styles, so that it is not copied with the log.
-        let report = el("button", "report").with("type", "button").with("aria-label", "Report this message");
-        self.buttons.extend(report.add_to(&notice).map(|button| (button, Action::Report(text.to_owned()))));
-
         if let Some((line, _)) = &self.open {
             let _ = self.root.append_child(line);
         }
@@ -466,14 +425,12 @@ impl Sheet {
         {
             dom::set(line, "translate", "yes");
         }
-        // Inside `ssh`, the prompt is output, so a line with typed text need not have the class `echo`.
+        // The prompt of `psql` is output, so a line with typed text need not have the class `echo`.
         if stream == Stream::Echo && !is_interrupt(shown) {
             dom::set(line, "data-typed", "");
             self.typed.pop_back_if(|row| row.element == *line);
             self.typed.push_back(TypedRow { element: line.clone(), text: written.clone() });
-            if let Some(earlier) = self.pinned.take() {
-                let _ = earlier.remove_attribute(PINNED);
-            }
+            self.pins.release();
         }
         if stream == Stream::Echo
             && let Some((of, echoed)) = self.echoes.back_mut()
@@ -520,7 +477,7 @@ impl Sheet {
     /// Adds the exit code and the "Follow" button to a finished command.
     fn mark_ended(&mut self, id: u64) {
         let Some(command) = self.commands.get(&id) else { return };
-        let CommandState::Ended { code, at, .. } = command.state else { return };
+        let CommandState::Ended { code, .. } = command.state else { return };
         let Some(line) = self.places.remove(&id) else { return };
         if code == 0 {
             calm_down(&line);
@@ -529,10 +486,9 @@ impl Sheet {
             return;
         }
         let Some(slot) = el("span", "ended").add_to(&line) else { return };
-        let took = duration(at.saturating_sub(command.started_at));
-        el("span", if code == 0 { "took" } else { "took failed" })
-            .text(&if code == 0 { took } else { format!("exit {code} · {took}") })
-            .add_to(&slot);
+        if code != 0 {
+            el("span", "exit-code").text(&format!("exit {code}")).add_to(&slot);
+        }
         if command.has_messages {
             let (quoted, missing) = clipped(command.text.trim(), QUOTED);
             let dots = if missing > 0 { "…" } else { "" };
@@ -541,7 +497,7 @@ impl Sheet {
                 .with("aria-label", &format!("Follow: {quoted}{dots}"))
                 .with("title", "Follow this command through the components")
                 .text("Follow");
-            self.buttons.extend(follow.add_to(&slot).map(|button| (button, Action::Follow(command.clone()))));
+            self.buttons.extend(follow.add_to(&slot).map(|button| (button, command.clone())));
         }
     }
 }

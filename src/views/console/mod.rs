@@ -8,21 +8,22 @@ mod input;
 mod key_row;
 mod keys;
 mod log;
+mod pins;
 mod preview;
 pub mod selection;
 mod split;
+mod status;
 mod tabs;
 mod waiting;
 pub mod waterfall;
 
 use crate::base::{
-    dialog::{SiteDialog, use_dialogs},
     dom,
     layout::{Layout, Pane, Piece},
     lazy::{InBackground, Lazy},
     screen_output::ScreenOutput,
 };
-use crate::link::world_link::{ConsoleFacet, Phase};
+use crate::link::world_link::ConsoleFacet;
 pub(crate) use help::{Explanations, lazy_explanation};
 pub use input::ID as PROMPT;
 use page::console::screen::Document;
@@ -33,10 +34,11 @@ use key_row::KeyRow;
 use keys::Keys;
 use leptos::{ev, html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
-use log::{Action, Log};
+use log::Log;
 use page::console::{alias, split::Split};
 use page::room;
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
+use status::Status;
 use tabs::{TerminalTabs, log_id};
 use web_sys::{Element, KeyboardEvent, MouseEvent};
 
@@ -49,6 +51,7 @@ pub struct Output {
     /// Frames that arrived before the log of their terminal existed.
     early: StoredValue<Vec<(TerminalId, Frame)>, LocalStorage>,
     split: RwSignal<Split>,
+    is_covered: RwSignal<bool>,
     world: ConsoleFacet,
 }
 
@@ -59,6 +62,7 @@ impl Output {
             drawn: StoredValue::new(Vec::new()),
             early: StoredValue::new_local(Vec::new()),
             split: RwSignal::new(Split::new(TerminalId(0))),
+            is_covered: RwSignal::new(false),
             world,
         }
     }
@@ -79,6 +83,11 @@ impl Output {
     pub fn begun(self) -> String {
         let log = self.of(self.world.terminals.active.get());
         log.map_or_else(String::new, |log| log.begun().get())
+    }
+
+    /// Whether a full-screen program covers the visible terminal. Reactive.
+    fn has_screen(self) -> bool {
+        self.is_covered.get()
     }
 
     fn of(self, terminal: TerminalId) -> Option<Log> {
@@ -202,23 +211,20 @@ pub fn Console(
     mention_alias(world, output);
     evidence::follow_task(output);
 
-    let dialogs = use_dialogs();
     let click = move |event: MouseEvent| {
         let log = output.of(world.terminals.active.get_untracked());
-        match log.and_then(|log| log.action_of(&event_target(&event))) {
-            Some(Action::Follow(command)) if untrack(|| layout.filled()) == Some(Pane::Console) => {
+        match log.and_then(|log| log.command_to_follow(&event_target(&event))) {
+            Some(command) if untrack(|| layout.filled()) == Some(Pane::Console) => {
                 world.follow(command.id, command.text);
             }
-            Some(Action::Follow(command)) => world.replay_or_trace(command.id, command.text),
-            Some(Action::Report(notice)) => {
-                type_on();
-                dialogs.open(SiteDialog::Report { quote: Some(notice) });
-            }
+            Some(command) => world.replay_or_trace(command.id, command.text),
             // The space below the output has nothing to read, so a tap there asks for the keyboard.
             None if event_target::<web_sys::Element>(&event).matches(".flow, .below-input") == Ok(true) => {
                 keys.open_early();
                 dom::focus(PROMPT);
             }
+            // A key has pressed a button, which keeps the focus.
+            None if event.detail() == 0 => {}
             None => type_on(),
         }
     };
@@ -226,8 +232,6 @@ pub fn Console(
     let running = Memo::new(move |_| {
         world.prompt.with(|prompt| prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running))
     });
-    let is_busy = move || running.get() || world.queued.get() > 0;
-    let playing = Memo::new(move |_| world.clock.get().playing);
 
     let open = world.terminals.open;
     let flows = NodeRef::<html::Div>::new();
@@ -236,61 +240,36 @@ pub fn Console(
     view! {
         <section
             class="console"
+            class:has-screen=move || output.has_screen()
             aria-label="Console"
             on:keydown=move |event: KeyboardEvent| keys.down_beside_prompt(&event)
             on:dblclick=|event: MouseEvent| _ = selection::extend_to_name(&event)
         >
-            <div class="pane-bar" class:is-busy=is_busy class:has-tabs=move || { open.with(Vec::len) > 1 }>
-                <h2 class="pane-title visually-hidden">"Console"</h2>
-                <Piece><TerminalTabs /></Piece>
-                <InBackground view=split::lazy_split_button />
-                <span class="running" class:on=is_busy aria-live="off">
-                    {move || match (running.get(), world.queued.get()) {
-                        (false, 0) => String::new(),
-                        (false, _) if world.waits.with(String::is_empty) => "waiting".to_owned(),
-                        (false, _) => "waiting for the cluster".to_owned(),
-                        (true, 0) if !playing.get() => "running; time is paused".to_owned(),
-                        (true, 0) => "running".to_owned(),
-                        (true, waiting) => format!("running, {waiting} waiting"),
-                    }}
-                </span>
-                <span class="cluster-name" title=move || world.name.get()>
-                    <span class="visually-hidden">"Cluster: "</span>
-                    {move || world.name.get()}
-                </span>
-                <InBackground view=help::lazy_help />
-                <button
-                    type="button"
-                    class="button small interrupt"
-                    disabled=move || world.phase.get() != Phase::Ready
-                    title="Ctrl-C"
-                    on:click=move |_| world.interrupt()
-                >
-                    "Interrupt"
-                </button>
-                <button type="button" class="button small clear-log" title="Ctrl-L" on:click=move |_| output.clear()>
-                    "Clear"
-                </button>
-            </div>
+            <h2 class="visually-hidden">"Console"</h2>
+            <Piece><TerminalTabs /></Piece>
             {children()}
-            <div class="flows" node_ref=flows on:click=click>
-                <InBackground view=split::lazy_split />
-                <div class="flow">
-                    <div class="flow-text" class:asked=move || running.get() && !output.begun().is_empty()>
-                        <Piece>
-                            <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
-                                <TerminalLog terminal />
-                            </For>
-                        </Piece>
-                        <Piece><InputLine /></Piece>
+            <div class="console-body">
+                <div class="flows" node_ref=flows on:click=click>
+                    <InBackground view=split::lazy_split />
+                    <div class="flow">
+                        <div class="flow-text" class:asked=move || running.get() && !output.begun().is_empty()>
+                            <Piece>
+                                <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
+                                    <TerminalLog terminal />
+                                </For>
+                            </Piece>
+                            <Piece><InputLine /></Piece>
+                        </div>
                     </div>
                 </div>
+                <Piece>
+                    <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
+                        <Screen terminal />
+                    </For>
+                </Piece>
+                <Status running />
+                <InBackground view=help::lazy_help />
             </div>
-            <Piece>
-                <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
-                    <Screen terminal />
-                </For>
-            </Piece>
             <Piece><KeyRow /></Piece>
         </section>
     }
@@ -363,7 +342,9 @@ fn TerminalLog(terminal: TerminalId) -> impl IntoView {
             id=log_id(terminal)
             role="log"
             aria-label="Console output"
+            aria-description="Up and Down reach its buttons and tables."
             tabindex="0"
+            inert=move || output.has_screen()
             hidden=move || world.terminals.active.get() != terminal
         >
             <div class="lines" node_ref=root></div>
@@ -383,6 +364,11 @@ fn Screen(terminal: TerminalId) -> impl IntoView {
     Effect::new(move |_| {
         if world.terminals.active.get() == terminal {
             layout.report(room::Event::Document(has_document.get()));
+        }
+    });
+    Effect::new(move |_| {
+        if world.terminals.active.get() == terminal {
+            output.is_covered.set(drawn.is_on.get());
         }
     });
 

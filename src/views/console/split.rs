@@ -15,11 +15,6 @@ pub(crate) fn lazy_split() -> LazyView {
     Ok(ViewFn::from(SplitView))
 }
 
-#[wasm_split(views, fallible)]
-pub(crate) fn lazy_split_button() -> LazyView {
-    Ok(ViewFn::from(SplitButton))
-}
-
 /// The open terminals besides the active one, each with whether it shows a prompt. Reactive.
 fn others(terminals: Terminals) -> Vec<(TerminalId, bool)> {
     let prompts = terminals.prompts.read();
@@ -31,7 +26,7 @@ fn others(terminals: Terminals) -> Vec<(TerminalId, bool)> {
 
 /// Shows a second terminal, preferably one in which a program runs, or hides it again.
 #[component]
-fn SplitButton() -> impl IntoView {
+pub fn SplitButton() -> impl IntoView {
     let terminals = ConsoleFacet::from_context().terminals;
     let split = expect_context::<Output>().split;
     let toggle = move |_| {
@@ -40,18 +35,9 @@ fn SplitButton() -> impl IntoView {
     };
 
     view! {
-        <Show when=move || { terminals.open.with(Vec::len) > 1 }>
-            <button
-                type="button"
-                class="button small split-toggle"
-                aria-label="Show two terminals"
-                title="Show two terminals"
-                aria-pressed=move || split.get().beside().is_some().to_string()
-                on:click=toggle
-            >
-                <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1.5 3h13v10h-13zM8 3v10"></path></svg>
-            </button>
-        </Show>
+        <button type="button" hidden=move || terminals.open.with(Vec::len) == 1 on:click=toggle>
+            {move || if split.get().beside().is_some() { "Show one terminal" } else { "Show two terminals" }}
+        </button>
     }
 }
 

@@ -1,10 +1,10 @@
-//! The tabs of the terminals.
+//! The tabs of the terminals, once there are several.
 
 use super::type_on;
 use crate::base::dom;
-use crate::link::world_link::{ConsoleFacet, Phase};
+use crate::link::world_link::ConsoleFacet;
 use leptos::prelude::*;
-use protocol::{TERMINALS_MAX, TerminalId};
+use protocol::TerminalId;
 use web_sys::{KeyboardEvent, MouseEvent};
 
 fn tab_id(terminal: TerminalId) -> String {
@@ -20,7 +20,6 @@ pub fn log_id(terminal: TerminalId) -> String {
 pub fn TerminalTabs() -> impl IntoView {
     let world = ConsoleFacet::from_context();
     let terminals = world.terminals;
-    let ready = move || world.phase.get() == Phase::Ready;
     let output: super::Output = expect_context();
     let close = move |terminal| {
         let question = "An editor in this terminal has unsaved text. Close the terminal anyway?";
@@ -41,6 +40,9 @@ pub fn TerminalTabs() -> impl IntoView {
             "Delete" if count > 1 => {
                 event.prevent_default();
                 close(open[now]);
+                if terminals.open.with_untracked(Vec::len) == 1 {
+                    return dom::focus(super::PROMPT);
+                }
                 return dom::focus(&tab_id(terminals.active.get_untracked()));
             }
             _ => return,
@@ -90,31 +92,16 @@ pub fn TerminalTabs() -> impl IntoView {
         false,
     );
 
-    let several = move || terminals.open.with(|open| open.len() > 1);
     view! {
-        <div class="terminal-tabs">
+        <div class="terminal-tabs" hidden=move || terminals.open.with(Vec::len) == 1>
             <div role="tablist" aria-label="Terminals" on:keydown=key>
                 <For each=move || terminals.open.get() key=|terminal| terminal.0 children=tab />
             </div>
             <button
                 type="button"
-                class="button small"
-                aria-label="New terminal"
-                title="New terminal"
-                disabled={move || !ready() || terminals.open.with(|open| open.len() >= TERMINALS_MAX as usize)}
-                on:click=move |_| {
-                    world.open_terminal();
-                    dom::focus("console-input");
-                }
-            >
-                "+"
-            </button>
-            <button
-                type="button"
-                class="button small"
+                class="button small plain"
                 aria-label=move || format!("Close terminal {}", terminals.active.get().0 + 1)
                 title="Close this terminal (or press Delete on its tab)"
-                hidden=move || !several()
                 on:click=move |_| {
                     close(terminals.active.get_untracked());
                     dom::focus("console-input");

@@ -1,7 +1,7 @@
 //! The buttons of an inside: commands that make its component act.
 
 use super::state::Inside;
-use crate::link::world_link::InsidesFacet;
+use crate::link::{reading::SuggestedLine, world_link::InsidesFacet};
 use crate::views::rows::Rows;
 use leptos::prelude::*;
 use picture::insides::suggestions::{self, Situation, Suggestion};
@@ -17,6 +17,12 @@ pub fn Suggestions(inside: Inside, situation: Memo<Situation>, children: Childre
         inside.shown.read().as_ref().map_or_else(Vec::new, commands)
     });
 
+    let SuggestedLine(suggested) = expect_context();
+    let run = move |line: String| {
+        suggested.set_value(line.clone());
+        world.run(line);
+    };
+
     view! {
         <div class="in-actions">
             <Show when=move || !suggestions.read().is_empty()>
@@ -27,7 +33,7 @@ pub fn Suggestions(inside: Inside, situation: Memo<Situation>, children: Childre
                     type="button"
                     class="button small in-try"
                     title=move || suggestion.get().1
-                    on:click=move |_| world.run(suggestion.get_untracked().1)
+                    on:click=move |_| run(suggestion.get_untracked().1)
                 >
                     {suggestion.get_untracked().0}
                 </button>

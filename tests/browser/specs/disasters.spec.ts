@@ -13,7 +13,7 @@ test.describe('disasters', () => {
     await site.ready();
     await site.run(member('lone', 12379, 12380, ''));
     await expect(site.log).toContainText('ready to serve client requests', { timeout: 30_000 });
-    await page.getByRole('button', { name: 'New terminal' }).click();
+    await site.useTool('New terminal');
     await expect(page.getByRole('tab', { name: 'Terminal 2' })).toHaveAttribute('aria-selected', 'true');
     await expect(site.log).toHaveCount(1);
     expect(await site.outputOf('etcdctl --endpoints=127.0.0.1:12379 put a b')).toEqual(['OK']);

@@ -13,7 +13,7 @@ test('the first screen has a picture before any code, and few controls', { tag: 
 
   // These controls arrive last. The diagram and the tools in its corner do not count.
   await expect(button(page, 'Skip ahead')).toBeVisible();
-  await expect(button(page, 'Explain')).toBeVisible();
+  await expect(site.tools).toBeVisible();
   const controls = await page.locator('a, button, input, textarea, select, summary, [role=slider]').evaluateAll((all) =>
     all.filter((one) => {
       const { top, bottom } = one.getBoundingClientRect();
@@ -148,6 +148,8 @@ test('the first screen offers the three uses, and its etcdctl command works', { 
   await site.run('etcdctl get a --command-timeout=1s');
   await expect(site.log.getByText('only accepts TLS')).toBeInViewport({ timeout: 60_000 });
   await expect(site.log.locator('[data-typed]').last()).toBeInViewport({ ratio: 0.9 });
+  await expect(site.log.getByText('Error: context deadline exceeded')).toBeInViewport({ ratio: 0.9 });
+  await site.unfoldTip();
   await button(page, 'Define an alias').click();
   await expect(site.input).toHaveValue(/^alias etcdctl='etcdctl --cacert=/);
 

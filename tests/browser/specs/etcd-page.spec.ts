@@ -118,7 +118,7 @@ test('a watch offers a second terminal, in which a wide table scrolls', async ({
 
   await button(page, 'Type in terminal 1').click();
   await expect(page.getByRole('log', { name: 'Output of terminal 2' })).toContainText('ENDPOINT');
-  await button(page, 'Show two terminals').click();
+  await site.useTool('Show one terminal');
   await page.getByRole('tab', { name: 'Terminal 2' }).click();
   await expect(site.log).toContainText('ENDPOINT');
 });
@@ -179,9 +179,10 @@ test('a line of a cheat sheet has its output, and leads to its drill', async ({ 
 
 test('a report quotes its tip, and has the session only if you agree', async ({ site, page }) => {
   await site.ready('etcd');
-  await expect(button(page, 'Explain')).toBeAttached({ timeout: 30_000 });
+  await expect(site.tools).toBeAttached({ timeout: 30_000 });
   await site.run('etcdctl get a --prefx');
-  await button(page, 'Report this message').click({ timeout: 30_000 });
+  await expect(site.log.getByRole('note', { name: 'Tip' })).toBeVisible({ timeout: 30_000 });
+  await site.useTool('Report a mistake');
 
   const dialog = page.getByRole('dialog', { name: 'Report a mistake' });
   const report = dialog.getByRole('textbox', { name: 'The report' });

@@ -29,7 +29,7 @@ test('a dialog that replaces another one stays open, and then gives the focus ba
 test('a view whose code is here never shows that it is loading', async ({ site, page }) => {
   await site.ready('etcd');
   // This button is in the same part as the search.
-  await expect(button(page, 'Explain')).toBeAttached();
+  await expect(site.tools).toBeAttached();
 
   const nextFrame = await button(page, 'Search Ctrl K').evaluate(async (search: HTMLElement) => {
     search.click();

@@ -66,7 +66,7 @@ test('Option, dead keys and input methods type each character once', async ({ si
 test('closing asks only while an editor has unsaved text', async ({ site, page }) => {
   const asks = () => page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })));
   await site.ready('console');
-  await button(page, 'New terminal').click();
+  await site.useTool('New terminal');
   await site.run('vi a');
   await expect(site.screen).toContainText('[New]');
   await expect.poll(asks).toBe(false);

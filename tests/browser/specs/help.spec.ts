@@ -1,5 +1,5 @@
 // Tips below the output, and lines word by word.
-import { button, expect, hold, test, violations } from '../support/site';
+import { expect, hold, test, violations } from '../support/site';
 
 const TYPO = 'etcdctl put a b --prev-vk';
 const CORRECTION = 'etcdctl put a b --prev-kv';
@@ -26,13 +26,14 @@ test('a tip marks the word, fills the prompt, folds, and can be turned off', { t
   await site.input.press('Alt+Enter');
   await expect(site.input).toHaveValue(CORRECTION);
 
-  await button(page, 'Turn tips off').click();
+  await site.useTool('Turn tips off');
   await page.reload();
   await site.answers();
   await site.run(TYPO);
-  await page.getByRole('region', { name: 'Console', exact: true }).getByRole('button', { name: 'Explain' }).click();
-  await expect(site.log.getByRole('term').first()).toHaveText('etcdctl', { timeout: 30_000 });
-  await button(page, 'Turn tips on').click();
+  await site.useTool('Explain the command');
+  await expect(page.locator('.line-gloss').getByRole('term').first()).toHaveText('etcdctl', { timeout: 30_000 });
+  await page.keyboard.press('Escape');
+  await site.useTool('Turn tips on');
   await site.run('etcdctl get a --prefx');
   await expect(tips).toHaveText([/--prefix/], { timeout: 30_000 });
 });
@@ -78,6 +79,7 @@ test('a listing gives the cause of a failing pod, and so does a request in the s
   await site.run('kubectl run box --image=busybox -- sleep 999; kubectl run shop --image=ngnix; sleep 6; kubectl get pods');
   await expect(tips).toContainText('ngnix', { timeout: 60_000 });
 
+  await site.unfoldTip();
   await tips.getByText('Why does the pod shop not start?').click();
   await expect(tips.getByRole('listitem').first()).toContainText('kubectl describe pod shop');
   await expect(tips.getByRole('link', { name: 'Read the note' })).toHaveAttribute('href', /notes\//);
@@ -87,7 +89,7 @@ test('a listing gives the cause of a failing pod, and so does a request in the s
   await expect(page.locator('#diagram-subject')).toContainText('shop');
 
   await site.run('kubectl exec -it box -- sh');
-  await expect(site.log).toContainText('root@box');
+  await expect(page.locator('.console-line .prompt')).toContainText('root@box');
   await site.run('wget -T 1 kubernetes:81');
   await expect(tips.last()).toContainText('has no port 81', { timeout: 30_000 });
 });
@@ -105,8 +107,8 @@ test('a block of a note and the line at the prompt are explained word by word', 
 
   await site.input.fill('kubectl get po -A | wc -l');
   await site.input.press('F1');
-  await expect(site.log.getByRole('term')).toHaveText(['kubectl', 'get', 'po', '-A', '|', 'wc', '-l']);
-  await expect(site.log.getByRole('definition').nth(3)).toContainText('all namespaces');
+  await expect(page.locator('.line-gloss').getByRole('term')).toHaveText(['kubectl', 'get', 'po', '-A', '|', 'wc', '-l']);
+  await expect(page.locator('.line-gloss').getByRole('definition').nth(3)).toContainText('all namespaces');
   await expect(site.input).toHaveValue('kubectl get po -A | wc -l');
   expect(await violations(page, '.console, .run')).toEqual([]);
 

@@ -43,7 +43,9 @@ test('what a command of the notes does is seen below them', async ({ site, page 
   await expect(page.getByRole('button', { name: /^pod default\/web-[\w-]+, Running$/ }).first()).toBeInViewport();
   await expect(block).toBeInViewport();
   expect(await excess(page)).toBeLessThanOrEqual(0);
+  await site.tools.tap();
   await expect(site.cluster).toBeInViewport();
+  await site.tools.tap();
   await button(page, 'Close cluster and console').tap();
   await expect(site.log).toBeHidden();
   await expect(block).toBeVisible();

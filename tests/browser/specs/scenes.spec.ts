@@ -173,7 +173,9 @@ test('the panel of a pod and a tip put a drawing in the place of the diagram', a
   await expect(page.locator('.diagram')).toBeVisible();
 
   await site.run('kubectl set resources deployment web --requests=cpu=6; sleep 6; kubectl get pods');
-  await button(page, 'Show in the picture').click(SLOW);
+  await expect(site.log).toContainText('Show in the picture', SLOW);
+  await site.unfoldTip();
+  await button(page, 'Show in the picture').click();
   await expect(drawing.getByRole('img')).toHaveAccessibleName(/worker1.*Pending.*requests 6000m/, SLOW);
 });
 

@@ -63,7 +63,7 @@ test('on a bare machine a downloaded etcd brings the first member', { tag: '@gat
   await site.run('./etcd');
   expect(await site.leader(['default'])).toBe('default');
   await expect(nobody(page)).toHaveCount(0);
-  await button(page, 'New terminal').click();
+  await site.useTool('New terminal');
   expect(await site.outputOf('etcdctl put greeting hello')).toEqual(['OK']);
 
   await page.reload();

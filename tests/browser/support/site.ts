@@ -19,7 +19,9 @@ export function newMark(): string {
 export class Site {
   readonly input: Locator;
   readonly log: Locator;
-  /** The name of the cluster in the console's bar. */
+  /** The button of the console's menu. */
+  readonly tools: Locator;
+  /** The name of the cluster in that menu. */
   readonly cluster: Locator;
   /** The screen of a full-screen program. */
   readonly screen: Locator;
@@ -31,6 +33,7 @@ export class Site {
   constructor(readonly page: Page) {
     this.input = page.getByRole('textbox', { name: 'Console input' });
     this.log = page.getByRole('log', { name: 'Console output' });
+    this.tools = button(page, 'Console tools');
     this.cluster = page.locator('.cluster-name');
     this.screen = page.getByRole('region', { name: 'Console screen' });
     this.inside = page.getByRole('region', { name: 'Inside the component' });
@@ -71,6 +74,17 @@ export class Site {
     const between = lines.slice(lines.indexOf(`b${mark}`) + 1, lines.indexOf(`e${mark}`));
     const notices = (await this.log.locator('[role=note], .tip-repeat').allInnerTexts()).flatMap((text) => text.split('\n'));
     return between.filter((line) => line !== '' && !notices.includes(line));
+  }
+
+  /** Chooses an item of the console's menu. */
+  async useTool(name: string) {
+    await this.tools.click({ timeout: 60_000 });
+    await this.page.locator('#console-menu').getByRole('button', { name, exact: true }).click();
+  }
+
+  /** Waits for a folded tip, and unfolds the latest one. */
+  async unfoldTip() {
+    await this.log.getByRole('button', { name: 'Show more' }).last().click({ timeout: 60_000 });
   }
 
   /** The list of pages above the text, unfolded. */
@@ -221,8 +235,11 @@ export async function violations(page: Page, part?: string, coloured = part): Pr
     const axe = new AxeBuilder({ page, axeSource }).setLegacyMode().options({ resultTypes: ['violations'] });
     choose(within ? axe.include(within) : axe);
     const { violations } = await axe.analyze();
+    // axe only knows Tab, but the arrow keys reach the tables of old output.
+    const scrolling = violations.find(({ id }) => id === 'scrollable-region-focusable');
+    if (scrolling) scrolling.nodes = scrolling.nodes.filter(({ html }) => !/^<div class="ruled"[^>]*tabindex="-1"/.test(html));
     const places = (nodes: { target: unknown[] }[]) => nodes.map((node) => node.target.join(' ')).join(', ');
-    found.push(...violations.map((one) => `${colorScheme}: ${one.id}: ${places(one.nodes)}`));
+    found.push(...violations.filter(({ nodes }) => nodes.length > 0).map((one) => `${colorScheme}: ${one.id}: ${places(one.nodes)}`));
   };
   // The page makes wide blocks focusable a moment after its layout. If it does not, axe reports them.
   const isSettled = () => [...document.querySelectorAll('.prose :is(pre, .table):not([tabindex])')].every((it) => it.scrollWidth <= it.clientWidth);

@@ -124,6 +124,20 @@ pub fn line_to_explain(at_prompt: String, entered: Vec<String>) -> Option<String
     entered.into_iter().chain([at_prompt]).rfind(|line| !line.trim().is_empty())
 }
 
+/// Splits a tip after its first sentence. A period in code or in a quotation does not end one.
+pub fn first_sentence(text: &str) -> (&str, &str) {
+    let mut quote = None;
+    for (at, letter) in text.char_indices() {
+        match (letter, quote) {
+            ('`' | '"', None) => quote = Some(letter),
+            ('.', None) if text[at..].starts_with(". ") => return text.split_at(at + 1),
+            _ if quote == Some(letter) => quote = None,
+            _ => {}
+        }
+    }
+    (text, "")
+}
+
 /// A piece of a sentence.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Span<'a> {
@@ -215,6 +229,13 @@ mod tests {
         assert_eq!(line_to_explain("pwd".into(), entered()).as_deref(), Some("pwd"));
         assert_eq!(line_to_explain(" ".into(), entered()).as_deref(), Some("ls"));
         assert_eq!(line_to_explain(String::new(), Vec::new()), None);
+    }
+
+    #[test]
+    fn the_first_sentence_ends_outside_code_and_quotations() {
+        assert_eq!(first_sentence("3.6 has no `cp . \"x`. Use `y`."), ("3.6 has no `cp . \"x`.", " Use `y`."));
+        assert_eq!(first_sentence("It says \"No. Never\". Wait.").1, " Wait.");
+        assert_eq!(first_sentence("Só it is."), ("Só it is.", ""));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Shows a line word by word: at the end of the log, or in a block of a page.
+//! Shows a line word by word: beside the prompt, or in a block of a page.
 
 use super::ask;
 use crate::base::{

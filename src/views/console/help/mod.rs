@@ -1,7 +1,10 @@
-//! Tips below the output, and lines word by word. This code is in the part `views`.
+//! The console's menu, tips below the output, and lines word by word. This code is in the part `views`.
 
 mod cards;
 mod explanations;
+mod menu;
+mod old_output;
+mod popover;
 mod tips;
 
 pub(crate) use explanations::{Explanations, lazy_explanation};
@@ -14,12 +17,13 @@ use crate::base::{
 use crate::link::world_link::ConsoleFacet;
 use cards::Cards;
 use explanations::Explanation;
-use leptos::{either::Either, ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
+use leptos::{either::Either, ev, html, prelude::*};
+use leptos_use_event_listener::{UseEventListenerOptions, use_event_listener_with_options};
+use menu::ToolMenu;
 use protocol::ToWorld;
 use protocol::help::{Answer, Request};
 use protocol::objects::Packed;
-use tips::{TipSwitch, Tips};
+use tips::Tips;
 use web_sys::Element;
 
 #[wasm_split(views, fallible)]
@@ -27,15 +31,15 @@ pub(crate) fn lazy_help() -> LazyView {
     Ok(ViewFn::from(Help))
 }
 
-/// The button that explains a line. It also connects the console and the blocks of a page to the world's answers.
+/// The menu, and the explanation of a line. It also connects the console and the blocks of a page to the world's answers.
 #[component]
 fn Help() -> impl IntoView {
     let world = ConsoleFacet::from_context();
     let output: Output = expect_context();
     let prompt = expect_context::<Keys>().area;
     let explanations: Explanations = expect_context();
-    let cards = Cards::new();
-    let tips = Tips::new(world, output, cards);
+    let tips = Tips::new(world, output, Cards::new());
+    old_output::listen();
 
     Effect::new(move |_| {
         let answers = world.help.get();
@@ -51,73 +55,59 @@ fn Help() -> impl IntoView {
         }
     });
 
-    let open_card = StoredValue::new_local(None::<Element>);
-    let close = move || {
-        open_card.write_value().take().inspect(Element::remove);
+    let card = NodeRef::<html::Div>::new();
+    let line = RwSignal::new(None::<String>);
+    let place_card = move || {
+        let card = card.get_untracked()?;
+        popover::place(&card, &prompt.get_untracked()?.parent_element()?);
+        Some(card)
+    };
+    dom::listen(window(), ev::resize, move |_| _ = place_card());
+
+    // Explains the line at the prompt, or else the last command.
+    let explain = move || {
+        let Some(prompt) = prompt.get_untracked() else { return };
+        line.set(page::help::line_to_explain(prompt.value(), world.past_lines(world.terminals.active.get_untracked())));
+        output.to_end();
+        _ = place_card().map(|card| card.show_popover());
+    };
+    let hide = move || _ = card.get_untracked().map(|card| card.hide_popover());
+    let close = move |_| {
+        hide();
         type_on();
     };
 
-    // Explains the line at the prompt, or else the last command.
-    let explain_prompt = move || {
-        close();
-        let terminal = world.terminals.active.get_untracked();
-        let Some((log, prompt)) = output.of(terminal).zip(prompt.get_untracked()) else { return };
-        let line = page::help::line_to_explain(prompt.value(), world.past_lines(terminal));
-
-        log.after_output(Box::new(move |root, _| {
-            let card = cards.insert(root, None, || view! { <PromptCard line tips on_close=close /> });
-            std::mem::replace(&mut *open_card.write_value(), card).inspect(Element::remove);
-        }));
-        log.to_end();
-    };
-
-    let _ = use_event_listener(prompt, ev::keydown, move |event| {
+    let key_down = move |event: web_sys::KeyboardEvent| {
         match event.key().as_str() {
             _ if untrack(|| world.takes_keys()) => return,
-            "F1" if !is_exam_running() => explain_prompt(),
+            "F1" if !is_exam_running() => explain(),
             "Enter" if event.alt_key() && !is_exam_running() => tips.take_command(),
+            "Enter" => return hide(),
+            "Escape" if card.get_untracked().is_some_and(|card| popover::is_open(&card)) => hide(),
             _ => return,
         }
         event.prevent_default();
-    });
+        event.stop_propagation();
+    };
+    // These keys do not reach readline, for which Escape would change the meaning of the next one.
+    _ = use_event_listener_with_options(
+        prompt,
+        ev::keydown,
+        key_down,
+        UseEventListenerOptions::default().capture(true),
+    );
 
-    view! {
-        <button
-            type="button"
-            class="button small explain-line"
-            title="Explains the line at the prompt, or your last command, word by word (F1)"
-            aria-label="Explain"
-            aria-keyshortcuts="F1"
-            on:click=move |_| explain_prompt()
-        >
-            "Explain"
-        </button>
-    }
-}
-
-/// The explanation at the end of the log.
-#[component]
-fn PromptCard(
-    /// `None` if nothing was typed yet.
-    line: Option<String>,
-    tips: Tips,
-    #[prop(into)] on_close: Callback<()>,
-) -> impl IntoView {
-    let content = match line {
+    let content = move || match line.get() {
         Some(line) => Either::Left(view! { <Explanation line /> }),
-        None => Either::Right(view! {
-            <div>"Type a command, and select Explain to see what each word does. Nothing runs."</div>
-        }),
+        None => Either::Right("Type a command first, and this shows what each word does. Nothing runs."),
     };
 
     view! {
-        <div class="gloss-card" role="group" aria-label="Word by word">
-            {content}
-            <p class="gloss-controls">
-                <TipSwitch tips />
-                <button type="button" class="gloss-close" on:click=move |_| on_close.run(())>"Close"</button>
-            </p>
+        <div class="console-popover line-gloss" role="group" aria-label="Word by word" popover="auto" node_ref=card>
+            <div aria-live="polite">{content}</div>
+            <button type="button" class="icon-button" aria-label="Close the explanation" on:click=close>"✕"</button>
         </div>
+        <ToolMenu tips on_explain=explain />
     }
 }
 

@@ -3,13 +3,15 @@
 use super::{ask, cards::Cards, is_exam_running, on_page};
 use crate::base::shown::Closeup;
 use crate::base::{
-    dialog::{SiteDialog, use_dialogs},
     dom,
     layout::{Layout, Pane},
     paint::{Create, el},
 };
 use crate::link::world_link::{ConsoleFacet, Narrator, PlayerFacet};
-use crate::link::{reading::NoteDiscretion, store};
+use crate::link::{
+    reading::{NoteDiscretion, SuggestedLine},
+    store,
+};
 use crate::views::console::{
     Output,
     log::{TypedRow, add_words},
@@ -32,12 +34,13 @@ const MORE_DETAIL: &str = "A tip with more detail";
 pub struct Tips {
     world: ConsoleFacet,
     output: Output,
-    are_on: Signal<bool>,
+    pub are_on: Signal<bool>,
     /// Whether the latest command is that of a story, whose caption is about the error that a tip would push away.
     is_story_typing: Signal<bool>,
     set_wanted: SignalSetter<WantsTips>,
     shown: StoredValue<ShownTips>,
     discretion: StoredValue<Discretion>,
+    suggested: StoredValue<String>,
     has_accepted: RwSignal<bool>,
     cards: Cards,
     /// The cards in the logs, each with its tip.
@@ -74,9 +77,21 @@ impl Tips {
         let is_story_typing = Signal::derive(move || playback.told_since.get().is_some() && !playback.is_kept.get());
 
         let NoteDiscretion(discretion) = expect_context();
+        let SuggestedLine(suggested) = expect_context();
         let has_accepted = expect_context::<TaskPlace>().has_accepted;
-        let tips =
-            Self { world, output, are_on, is_story_typing, set_wanted, shown, discretion, has_accepted, cards, placed };
+        let tips = Self {
+            world,
+            output,
+            are_on,
+            is_story_typing,
+            set_wanted,
+            shown,
+            discretion,
+            suggested,
+            has_accepted,
+            cards,
+            placed,
+        };
 
         // A tip can come before the verdict.
         Effect::new(move || {
@@ -112,7 +127,7 @@ impl Tips {
     }
 
     /// Turns tips off, or on again.
-    fn switch(self) {
+    pub fn switch(self) {
         self.set_wanted.set(WantsTips(!self.are_on.get_untracked()));
     }
 
@@ -139,7 +154,8 @@ impl Tips {
         let Some(placement) = place(&texts, found) else { return };
         let next_row = rows.get(placement.next_row).map(|row| &row.element);
 
-        if let Some((row, bytes)) = placement.mark.filter(|_| !self.has_accepted.get_untracked()) {
+        let is_intended = self.has_accepted.get_untracked() || self.suggested.read_value().trim() == found.line.trim();
+        if let Some((row, bytes)) = placement.mark.filter(|_| !is_intended) {
             underline(&rows[row].element, &texts[row], bytes);
         }
 
@@ -163,9 +179,7 @@ impl Tips {
                 let summary = match self.discretion.read_value().fold(&found.line, tip) {
                     Some(Fold::Intended) => Some(MORE_DETAIL),
                     Some(Fold::BeforePrediction) => Some("A tip, which may give a prediction away"),
-                    None if self.is_story_typing.get_untracked() || self.has_accepted.get_untracked() => {
-                        Some(MORE_DETAIL)
-                    }
+                    None if self.is_story_typing.get_untracked() || is_intended => Some(MORE_DETAIL),
                     None => is_repeated.then_some("The same tip again"),
                 };
                 let card =
@@ -186,12 +200,9 @@ impl Tips {
     }
 }
 
-/// A tip in the log, which is folded if it has a summary.
+/// A tip in the log, which is hidden behind its summary if it has one.
 #[component]
 fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoView {
-    let dialogs = use_dialogs();
-    let quote = tip.text.clone();
-    let report = move |_| dialogs.open(SiteDialog::Report { quote: Some(quote.clone()) });
     let show = subject_of(&tip).map(|part| view! { <ShowSubject world=tips.world part note=tip.explanation.as_ref().and_then(|why| why.note.clone()) /> });
 
     let alias = tip.alias.clone().map(|line| {
@@ -200,12 +211,13 @@ fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoVi
         view! { <button type="button" class="tip-more" title=title on:click=fill>"Define an alias"</button> }
     });
 
+    // An answer to a question has no error to leave in view.
+    let is_brief = summary.is_none() && tip.search.is_none();
+    let has_more = alias.is_some() || show.is_some();
     let card = view! {
-        <TipCard tip key="Alt-Enter" on_fill=move |command| tips.world.draft.set(Some(command))>
+        <TipCard tip is_brief has_more key="Alt-Enter" on_fill=move |command| tips.world.draft.set(Some(command))>
             {alias}
             {show}
-            <TipSwitch tips />
-            <button type="button" class="report" aria-label="Report this message" on:click=report></button>
         </TipCard>
     };
     match summary {
@@ -230,16 +242,6 @@ fn ShowSubject(world: ConsoleFacet, part: Part, note: Option<String>) -> impl In
     };
 
     view! { <button type="button" class="tip-more" on:click=show>"Show in the picture"</button> }
-}
-
-/// The button that turns tips off or on.
-#[component]
-pub fn TipSwitch(tips: Tips) -> impl IntoView {
-    view! {
-        <button type="button" class="tip-switch" on:click=move |_| tips.switch()>
-            {move || if tips.are_on.get() { "Turn tips off" } else { "Turn tips on" }}
-        </button>
-    }
 }
 
 /// A cause is in the present tense, but a later command may have repaired it.

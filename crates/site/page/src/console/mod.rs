@@ -1,6 +1,7 @@
 //! What keys, clicks and output mean in a console.
 
 pub mod alias;
+pub(crate) mod continued;
 pub mod history;
 pub mod keyboard;
 pub mod keymap;
@@ -11,4 +12,6 @@ pub mod readline;
 pub mod screen;
 pub mod split;
 pub mod text;
+pub mod unsent;
+pub mod wheel;
 pub mod xterm;
