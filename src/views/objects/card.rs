@@ -185,7 +185,8 @@ fn traffic(card: &Card, meter: &Meter, look: Look) -> impl IntoView + use<> {
     };
     let title = format!("Requests {span}");
     let has_span = look != Look::Row && (meter.answered > 0 || meter.failed > 0);
-    let trouble = Some(meter.failure.clone()).filter(|failure| !failure.is_empty());
+    // A cause says more than the latest failure that it has led to.
+    let trouble = Some(meter.failure.clone()).filter(|failure| !failure.is_empty() && look::trouble(card).is_empty());
 
     view! {
         {(!meter.seconds.is_empty()).then(|| chart(&meter.seconds))}

@@ -15,7 +15,7 @@ use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};
 
 /// The id of the button that opens the drawer.
 const CLOCK: &str = "timeline-clock";
-/// For how many milliseconds the timeline says that a skip has found nothing.
+/// For how many milliseconds the timeline says what a step or a skip has found.
 const NOTE_MS: u64 = 4_000;
 
 /// The timeline's place. Its content loads once there is a world.
@@ -89,16 +89,7 @@ fn Bar() -> impl IntoView {
             >
                 {icon(move || if runs() { "M5 3.5h3.5v13H5zM11.5 3.5H15v13h-3.5z" } else { "M5 3.5v13l11-6.5z" })}
             </button>
-            <button
-                type="button"
-                class="icon-button"
-                aria-label="Next message"
-                title="Go on to the next message"
-                hidden=move || !is_paused.get()
-                on:click=move |_| world.clock(ClockControl::Step)
-            >
-                {icon(|| "M4 3.5v13l8-6.5zM13.5 3.5H16v13h-2.5z")}
-            </button>
+            <NextMessage is_paused />
             <track::Track report />
             <Skip report />
             <button
@@ -122,6 +113,46 @@ fn Bar() -> impl IntoView {
                 <Lazy view=move || drawer::lazy_drawer(is_open) />
             </div>
         </Show>
+    }
+}
+
+/// The button that steps the clock. It names the message, because not every picture draws it, and none with reduced motion.
+#[component]
+fn NextMessage(is_paused: Memo<bool>) -> impl IntoView {
+    let world = TimelineFacet::from_context();
+    let (asked_at, found) = (StoredValue::new(None), RwSignal::new(String::new()));
+    world.on_frame(move |frame| {
+        if asked_at.get_value().is_some_and(|at| frame.now != at || !frame.wire.is_empty()) {
+            asked_at.set_value(None);
+            found.set(frame.wire.first().map_or_else(|| "No message was sent.".into(), words::message));
+        }
+    });
+    Effect::new(move || {
+        if !found.read().is_empty() {
+            after(NOTE_MS, move || found.set(String::new()));
+        }
+    });
+
+    let step = move |_| {
+        found.set(String::new());
+        asked_at.set_value(Some(world.clock.get_untracked().now));
+        world.clock(ClockControl::Step);
+    };
+    let is_told = move || is_paused.get() && !found.read().is_empty();
+    view! {
+        <button
+            type="button"
+            class="icon-button"
+            aria-label="Next message"
+            title="Go on to the next message"
+            hidden=move || !is_paused.get()
+            on:click=step
+        >
+            {icon(|| "M4 3.5v13l8-6.5zM13.5 3.5H16v13h-2.5z")}
+        </button>
+        <p class=move || if is_told() { "timeline-note of-step" } else { "visually-hidden" } aria-live="polite">
+            {move || found.get()}
+        </p>
     }
 }
 

@@ -81,6 +81,7 @@ test('time can be paused, stepped and played', async ({ site, page }) => {
   await site.leader();
   await page.getByRole('button', { name: 'Pause time' }).click();
   await page.getByRole('button', { name: 'Next message', exact: true }).click();
+  await expect(page.locator('.timeline-note')).toHaveText(/^etcd.* → etcd.*: /);
   await site.run('etcdctl put while paused');
   const play = page.getByRole('button', { name: 'Play', exact: true });
   await expect(play).toBeVisible();

@@ -24,7 +24,7 @@ pub(crate) struct ClockStep {
 }
 
 enum Aim {
-    /// A message between components was sent and has arrived.
+    /// A message between components has arrived, and one was sent: a frame only reports those.
     Arrival,
     /// A message between members is in flight. Heartbeats count only with `heartbeats`.
     Caught { heartbeats: bool },
@@ -33,7 +33,7 @@ enum Aim {
 }
 
 impl ClockStep {
-    /// Runs until the next message between components was sent and has arrived.
+    /// Runs until a message between components has arrived, and there is a new one to show.
     pub fn to_arrival(world: &World) -> Self {
         Self::to(world, Aim::Arrival, STEP_LIMIT)
     }
@@ -70,7 +70,9 @@ impl ClockStep {
             }
             self.next = None;
             let reached = match &self.aim {
-                Aim::Arrival => wire::arrived_since(&world.cluster, self.before),
+                Aim::Arrival => {
+                    wire::arrived_since(&world.cluster, self.before) && wire::sent_since(&world.cluster, self.before)
+                }
                 Aim::Caught { heartbeats } => inside::is_caught(&world.cluster, self.before, *heartbeats),
                 Aim::Copy(before) => inside::spread(&world.cluster) != *before,
             };

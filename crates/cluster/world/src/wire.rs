@@ -26,6 +26,12 @@ pub(crate) fn arrived_since(cluster: &Cluster, after: u64) -> bool {
     })
 }
 
+/// Whether [`since`] has a message that was sent after the record `after`.
+pub(crate) fn sent_since(cluster: &Cluster, mut after: u64) -> bool {
+    let (_, count) = since(cluster, &mut after, 0);
+    count > 0
+}
+
 /// The latest `limit` messages sent after the record `cursor`, and the number of further ones. Advances the cursor.
 pub(crate) fn since(cluster: &Cluster, cursor: &mut u64, limit: usize) -> (Vec<WireMessage>, u64) {
     let trace = cluster.sim.trace();

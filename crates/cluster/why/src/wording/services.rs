@@ -44,6 +44,13 @@ impl Link for (Object, Cause) {
         }
     }
 
+    fn label(&self) -> Option<String> {
+        match &self.1 {
+            Cause::TargetPort { target, .. } => Some(format!("a pod refuses targetPort {}", plain(target))),
+            _ => None,
+        }
+    }
+
     fn step(&self) -> Step {
         let (service, cause) = self;
         let (it, namespace, labels) = (title(service), service.namespace(), show_labels(selector_of(service)));

@@ -16,8 +16,8 @@ enum Change {
     /// Entries were appended: the first and last index.
     Log(u64, u64),
     Commit(u64),
-    /// Entries were applied: the last index, and the revision of the store.
-    Applied(u64, i64),
+    /// Entries were applied: the last index, and the revision of the store before and after them.
+    Applied(u64, i64, i64),
     Power(Power),
 }
 
@@ -30,7 +30,7 @@ pub(super) fn at(cluster: &Cluster, times: &[u64]) -> Vec<Vec<MemberView>> {
                 EtcdNote::Became { role, term } => Change::Role(role_of(*role), *term),
                 EtcdNote::Appended { first, last, .. } => Change::Log(*first, *last),
                 EtcdNote::Committed { index } => Change::Commit(*index),
-                EtcdNote::Applied { index, revision } => Change::Applied(*index, *revision),
+                EtcdNote::Applied { index, revision, before } => Change::Applied(*index, *before, *revision),
                 _ => continue,
             },
             Kind::Started => Change::Power(Power::Running),
@@ -56,7 +56,7 @@ fn earlier(member: Option<&Member>, now: &MemberView, changes: &[(u64, sim::Node
             Change::Role(now, term) => role = Some((now, term)),
             Change::Log(_, last) => log = Some(last),
             Change::Commit(index) => commit = Some(index),
-            Change::Applied(index, revision) => applied = Some((index, revision)),
+            Change::Applied(index, _, revision) => applied = Some((index, revision)),
             Change::Power(now) => power = Some(now),
         }
     }
@@ -66,7 +66,7 @@ fn earlier(member: Option<&Member>, now: &MemberView, changes: &[(u64, sim::Node
             Change::Role(_, term) => role = role.or(Some((Role::Follower, term.saturating_sub(1)))),
             Change::Log(first, _) => log = log.or(Some(first.saturating_sub(1))),
             Change::Commit(index) => commit = commit.or(Some(index.saturating_sub(1))),
-            Change::Applied(index, revision) => applied = applied.or(Some((index.saturating_sub(1), revision - 1))),
+            Change::Applied(index, before, _) => applied = applied.or(Some((index.saturating_sub(1), before))),
             Change::Power(Power::Running) => power = power.or(Some(Power::Stopped)),
             Change::Power(_) => power = power.or(Some(Power::Running)),
         }

@@ -23,6 +23,7 @@ impl Process {
         if entries.is_empty() {
             return;
         }
+        let before = self.machine.store.revision();
         for entry in entries {
             if entry.index <= self.applied.index {
                 continue;
@@ -37,7 +38,7 @@ impl Process {
                 return;
             }
         }
-        out.note(Note::Applied { index: self.applied.index, revision: self.machine.store.revision() });
+        out.note(Note::Applied { index: self.applied.index, revision: self.machine.store.revision(), before });
         self.serve_confirmed_reads(out);
     }
 

@@ -52,6 +52,8 @@ pub enum Note {
         index: u64,
         /// The resulting revision.
         revision: i64,
+        /// The revision before them, which is the same if they changed no key.
+        before: i64,
     },
     /// A linearizable read was confirmed at this index.
     ReadConfirmed {
@@ -102,7 +104,7 @@ impl Payload for Note {
             }
             Note::Appended { first, last, .. } => [4, *first, *last, 0, 0],
             Note::Committed { index } => [5, *index, 0, 0, 0],
-            Note::Applied { index, revision } => [6, *index, revision.cast_unsigned(), 0, 0],
+            Note::Applied { index, revision, .. } => [6, *index, revision.cast_unsigned(), 0, 0],
             Note::ReadConfirmed { index } => [7, *index, 0, 0, 0],
             Note::LeaseExpired { lease } => [8, lease.cast_unsigned(), 0, 0, 0],
             Note::SnapshotInstalled { index } => [9, *index, 0, 0, 0],
@@ -145,7 +147,7 @@ impl fmt::Display for Note {
             Note::Appended { first, last, .. } if first == last => write!(f, "appended entry {first}"),
             Note::Appended { first, last, .. } => write!(f, "appended entries {first} to {last}"),
             Note::Committed { index } => write!(f, "committed up to {index}"),
-            Note::Applied { index, revision } => write!(f, "applied up to {index}: revision {revision}"),
+            Note::Applied { index, revision, .. } => write!(f, "applied up to {index}: revision {revision}"),
             Note::ReadConfirmed { index } => write!(f, "read index {index} confirmed"),
             Note::LeaseExpired { lease } => write!(f, "lease {lease:x} expired"),
             Note::SnapshotInstalled { index } => write!(f, "installed a snapshot at {index}"),

@@ -164,6 +164,13 @@ fn verbs(fault: Fault) -> (&'static str, &'static str) {
     }
 }
 
+/// Who sends what to whom.
+pub fn message(message: &protocol::WireMessage) -> String {
+    let words = if message.gist.words.is_empty() { &message.label } else { &message.gist.words };
+    let [from, to] = [&message.from, &message.to].map(crate::component::title);
+    format!("{from} → {to}: {}", crate::labels::cut(words, 80))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
