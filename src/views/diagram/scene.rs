@@ -8,6 +8,7 @@ use super::{
     pointing::{self, Marks},
 };
 use crate::base::{dom, layout::Layout};
+use crate::link::store;
 use crate::link::world_link::{DiagramFacet, Known, Scene};
 use leptos::prelude::*;
 use lesson::spotlight::Detail;
@@ -22,6 +23,9 @@ use std::sync::Arc;
 
 /// For how many milliseconds a crowded diagram rests between two scenes.
 const REST: i32 = 400;
+
+/// Where a tab keeps the seats of pods and cards during a reload.
+const SEATS: &str = "kubarium.seats";
 
 /// The diagram, with the scenes that wait for their messages; a handle.
 #[derive(Clone)]
@@ -83,6 +87,17 @@ impl Stage {
         self.backlog.borrow_mut().clear();
         self.packets.clear();
         self.drawing.take();
+    }
+
+    /// Stores the seats, which depend on all that the diagram has shown, for the page after a reload.
+    pub fn keep_seats(&self) {
+        if let Some(planner) = &*self.planner.borrow() {
+            store::set_scratch(SEATS, &(self.cluster_key() + &planner.seats()));
+        }
+    }
+
+    fn cluster_key(&self) -> String {
+        format!("{}\n", self.world.entry().id)
     }
 
     /// Redraws the current scene, once for all changes before the browser's next frame.
@@ -179,10 +194,13 @@ impl Stage {
         self.packets.clear();
         self.backlog.borrow_mut().repeat_etcd_request();
         self.marked.replace(None);
-        let planner = match self.planner.take() {
+        let mut planner = match self.planner.take() {
             Some(planner) => planner.moved_to(ground),
             None => Planner::new(ground),
         };
+        if let Some(seats) = store::scratch(SEATS).strip_prefix(&self.cluster_key()) {
+            planner.recall(seats);
+        }
         self.planner.replace(Some(planner));
         let picture = self.with_plan(|plan, _| plan.picture.clone());
         self.drawing.replace(picture.and_then(|picture| Drawing::build(root, packets, picture)));
@@ -232,6 +250,10 @@ impl Stage {
     /// Plays the messages of a frame.
     pub fn play(&self, frame: &Frame) {
         let Some(drawing) = &*self.drawing.borrow() else { return };
+        // The messages of a single step of the clock do not wait for earlier ones.
+        if !frame.playing && !frame.wire.is_empty() {
+            self.packets.clear();
+        }
         // A slow clock shows everything.
         let is_busy = frame.playing && frame.speed > protocol::SLOW;
         if !is_busy || is_worth_playing(frame, &self.shown.borrow(), self.operator.called_member().is_some()) {

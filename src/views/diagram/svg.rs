@@ -51,6 +51,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
 
     let stage = StoredValue::new_local(stage);
     on_cleanup(move || _ = stage.try_with_value(Stage::end));
+    dom::listen(window(), leptos::ev::pagehide, move |_| stage.with_value(Stage::keep_seats));
     Effect::new(move || {
         let stage = stage.read_value();
         stage.is_seen.set(shown.get() && size.with(Option::is_some));

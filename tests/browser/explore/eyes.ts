@@ -30,7 +30,7 @@ function makeEyes() {
   const PANES = '.cluster, .console, .notes, .lent, .scene-box *';
   /** What a picture names. In a question, a click is the answer instead. */
   const NAMED = ':is([data-selects], .stage [data-component], .ring [data-component], .object-card):not([aria-pressed=true], [aria-expanded=true])';
-  const COMPONENTS = '.diagram .part [data-component]:not(.pods *)';
+  const COMPONENTS = '.diagram .part [data-component]:not(.item *)';
   const LOADING = '.poster, .late, .bone';
   /** A list with more names than this is data, such as the terms in a text. */
   const NAMES_MAX = 9;
@@ -189,9 +189,12 @@ function makeEyes() {
     const parts = all(`.cluster:not(.of-lesson) ${COMPONENTS}`).filter((part) => part instanceof SVGGraphicsElement);
     const machines = parts.filter((part) => part.closest('.node')).map((part) => part.dataset.component);
     const unfolded = all('.diagram [aria-expanded=true]').length;
+    const rooms = [...document.querySelectorAll('.diagram .pods > g')];
     for (const part of parts) {
       const { x, y } = part.getBBox();
-      found.set(`the part ${part.dataset.component}`, { cause: [cause, machines, unfolded].join(), edges: [x, y] });
+      // A pod changes its room when it gets a node.
+      const room = rooms.findIndex((it) => it.contains(part));
+      found.set(`the part ${part.dataset.component}`, { cause: [cause, machines, unfolded, room].join(), edges: [x, y] });
     }
     return found;
   }

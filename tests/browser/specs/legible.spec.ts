@@ -71,16 +71,17 @@ test('the first cluster is legible through a rollout, a stuck rollout and a lost
   await check(page, 'lost');
 });
 
-test('twelve workloads fit a laptop, unfold on request, and a failing one says why', { tag: '@gate' }, async ({ site, page }) => {
+test('twelve workloads fit a laptop, each with its card, and a failing one says why', { tag: '@gate' }, async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.ready('');
   await site.outputOf('for n in $(seq 10); do kubectl create deployment shop$n --image=nginx; done; kubectl create deployment bad --image=nginx:nope');
+  await expect(page.locator('.diagram [data-part="Deployment bad"]')).toContainText(/1 pod: .*image/);
+  await expect(page.getByRole('button', { name: /^deployment default\// })).toHaveCount(12);
   await expect(page.locator('.diagram text', { hasText: 'image not found' }).first()).toBeVisible();
   await expect(page.locator('.diagram-box')).not.toHaveClass(/long/);
   expect(await page.evaluate(flaws)).toEqual([]);
 
   await page.getByRole('button', { name: /^Show (details|\d+ more)$/ }).click();
-  await expect(page.getByRole('button', { name: /^deployment default\// })).toHaveCount(12);
   await expect(page.getByRole('button', { name: /^replicaset default\// })).toHaveCount(12);
 });
 

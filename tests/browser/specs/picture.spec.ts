@@ -63,3 +63,25 @@ test('the diagram keeps its pods while the cluster is restored between two stori
   await begin('Ship a bad image');
   expect(await seen.jsonValue()).not.toContain(0);
 });
+
+test('pods keep their places across a reload', async ({ site, page }) => {
+  await site.ready('tour');
+  // By its name, it would get the first seat.
+  await site.outputOf('kubectl run a --image=nginx && kubectl wait --for=condition=Ready pod/a');
+  await expect(page.getByRole('button', { name: 'pod default/a, Running' })).toBeVisible();
+  const pods = page.locator('.diagram [data-component^="pod "]');
+  const places = () => pods.evaluateAll((all) => all.map((pod) => ['data-component', 'x', 'y'].map((name) => pod.getAttribute(name)).join()).sort());
+  const before = await places();
+
+  await page.reload();
+  await expect.poll(places, { timeout: 60_000 }).toEqual(before);
+});
+
+test('Follow can play by itself on a phone', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await site.ready('');
+  await site.outputOf('kubectl scale deployment web --replicas=4');
+  await page.getByRole('button', { name: /^Follow.* kubectl scale/ }).first().click();
+  await page.getByRole('button', { name: 'Play by itself' }).click();
+  await expect(page.getByRole('button', { name: 'Stop playing' })).toBeInViewport({ ratio: 1 });
+});

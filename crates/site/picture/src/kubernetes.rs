@@ -3,7 +3,7 @@
 
 use super::{
     labels::{STRONG, first_fitting},
-    layout::{ABOVE, Density, EDGE, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
+    layout::{ABOVE, Density, EDGE, LAPTOP, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
     pods::ONE_ROW,
     switches, workers,
 };
@@ -17,6 +17,9 @@ const OPEN: f32 = 2.0 * ONE_ROW - 8.0;
 /// While that room is folded, your pods are beside the node's name: the least width for them, and that of a whole title.
 const SHELF: f32 = 80.0;
 const TITLE: f32 = 350.0;
+/// The most width of a further etcd member, and what such members leave of a title.
+const MEMBER: f32 = 88.0;
+pub const TITLE_MIN: f32 = 130.0;
 /// The width of the column with the learner, and of the room for pods without a node.
 const COLUMN: f32 = 140.0;
 /// The width of the column with the components that a control plane node has like every node.
@@ -94,6 +97,18 @@ pub fn put_process(picture: &mut Picture, part: &Part, rect: Rect) {
     picture.put(part, label, "", if program == Program::ApiServer { Look::Hub } else { Look::Chip }, rect);
 }
 
+/// Places further etcd members of a machine at the end of a line, so that they move nothing. Returns their width.
+pub fn put_members(picture: &mut Picture, names: &[&str], line: Rect) -> f32 {
+    let step = (line.w / names.len().max(1) as f32).clamp(picture.target + 3.0, MEMBER);
+    let mut used = 0.0;
+    for name in names.iter().take(((line.w + 0.5) / step) as usize) {
+        used += step;
+        let at = Rect { x: line.right() - used, w: step - 3.0, ..line };
+        picture.put(&Part::Member((*name).into()), name, "", Look::Store, at);
+    }
+    used
+}
+
 impl Town<'_> {
     /// One of two lengths, depending on the room that the components get.
     fn eased(&self, tight: f32, easy: f32) -> f32 {
@@ -154,7 +169,13 @@ impl Town<'_> {
         let is_beside = self.is_wide || room >= 300.0;
         let wide = room - if is_beside { fold + 12.0 } else { 6.0 };
         let is_open = self.wants.open.iter().any(|open| open == node);
-        let shelf = if is_open || wide < 3.1 * SHELF { 0.0 } else { (wide - TITLE).max(SHELF) };
+
+        // kubeadm gives a member the name of its node.
+        let is_other = |name: &&str| self.nodes.index(node) == Some(0) && self.nodes.index(name).is_none();
+        let others: Vec<&str> = self.members.iter().map(String::as_str).filter(is_other).collect();
+        let has_shelf = !is_open && wide >= 3.1 * SHELF && (others.is_empty() || wide >= TITLE + SHELF);
+        let shelf = if has_shelf { (wide - TITLE).max(SHELF) } else { 0.0 };
+        let own = self.picture.placed.len();
         let title = Rect::new(frame.x + 3.0, frame.y + 1.0, wide - shelf, self.picture.target);
         self.picture.put(&Part::Node(node.into()), label, job, Look::Node(title), frame);
 
@@ -171,15 +192,15 @@ impl Town<'_> {
         }
         self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold), trunk: None });
 
-        // kubeadm gives a member the name of its node.
-        let is_first = self.nodes.index(node) == Some(0);
-        let others: Vec<_> = self.members.iter().filter(|name| is_first && self.nodes.index(name).is_none()).collect();
-        for row in others.chunks(((inner.w / 104.0) as usize).max(1)) {
-            for (column, name) in (0_u8..).zip(row) {
-                let at = Rect::new(inner.x + 104.0 * f32::from(column), y, 98.0, 40.0);
-                self.picture.put(&Part::Member((*name).clone()), name, "", Look::Store, at);
-            }
-            y += 46.0;
+        if is_beside {
+            let used = put_members(
+                &mut self.picture,
+                &others,
+                Rect { x: title.x + TITLE_MIN, w: title.w - TITLE_MIN, ..title },
+            );
+            self.picture.placed[own].look = Look::Node(Rect { w: title.w - used, ..title });
+        } else {
+            put_members(&mut self.picture, &others, Rect { x: title.x, w: fold.x - title.x, ..fold });
         }
         y
     }
@@ -222,7 +243,11 @@ impl Town<'_> {
             let row = Rect { y, w: inner.w - beside, h: self.picture.target, ..inner };
             y = workers::own(&mut self.picture, &node, row) + gap;
         }
-        let least = if self.picture.is_flat() { 0.0 } else { 26.0 };
+        let least = match self.picture.height {
+            _ if self.picture.is_flat() => 0.0,
+            LAPTOP.. if self.is_wide && self.nodes.workers <= 3 && !has_agents => TWO_LINES,
+            _ => 26.0,
+        };
         let hub = Rect { y: y + high + self.reach, h: self.eased(least, high - 4.0), ..inner };
         let unit = (inner.w - 2.0 * GAP) / 100.0;
         let mut x = inner.x;
@@ -424,6 +449,18 @@ mod tests {
 
             assert!(picture.edges.iter().any(|edge| edge.a == Part::Learner && edge.b == etcd));
             check(&picture, &format!("{size:?}"));
+        }
+    }
+
+    #[test]
+    fn a_member_that_you_start_moves_nothing() {
+        for (nodes, size) in [Nodes::FEW, Nodes::new(3, 2)].into_iter().flat_map(|it| ROOMS.map(|size| (it, size))) {
+            let wants = Wants { size, ..Wants::default() };
+            let (before, after) = (picture(&[], nodes, &wants), picture(&["a".into(), "b".into()], nodes, &wants));
+
+            check(&after, &format!("{size:?}"));
+            assert_eq!((after.placed.len(), &after.edges), (before.placed.len() + 2, &before.edges), "{size:?}");
+            assert!(before.placed.iter().all(|old| after.find(&old.part).is_some_and(|new| new.rect == old.rect)));
         }
     }
 

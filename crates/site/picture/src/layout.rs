@@ -17,6 +17,8 @@ pub const TWO_LINES: f32 = 34.0;
 pub const TOOLS: Point = (94.0, 28.0);
 /// Below this width, the layouts are tall.
 pub const WIDE: f32 = 700.0;
+/// The least height of the front page's picture on a laptop.
+pub const LAPTOP: f32 = 408.0;
 /// The pixels of a unit in the smallest pane, at which no text is below 12 px.
 pub const ZOOM_MIN: f32 = 0.925;
 /// The same in a presentation, where no text is below 16 px.
@@ -174,7 +176,8 @@ impl Picture {
 
     /// Whether there is height to spare, which goes into padding.
     pub fn is_roomy(&self, wants: &Wants) -> bool {
-        self.is_wide() && self.height >= 490.0 && !wants.is_zoomed_out && wants.density == Density::Easy
+        let is_high = self.height >= 490.0 && self.height - wants.band >= 442.0;
+        self.is_wide() && is_high && !wants.is_zoomed_out && wants.density == Density::Easy
     }
 
     /// Whether the pane is so low that the first cluster only fits with the least gaps, as above a laptop's console.

@@ -2,7 +2,7 @@
 //! machines keep their places. Empty ones are at the top, followed by those with parts of a control plane, and by the workers.
 
 use super::{
-    kubernetes::{ASKS, CONTROLS, GAP, SCHEDULES, STORES, put_process},
+    kubernetes::{ASKS, CONTROLS, GAP, SCHEDULES, STORES, TITLE_MIN, put_members, put_process},
     layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TOOLS, Wants},
     outline, workers,
 };
@@ -130,14 +130,19 @@ fn machine(picture: &mut Picture, name: &str, parts: &[&Part], frame: Rect) -> f
         Look::Node(title),
         frame,
     );
+    let others: Vec<&str> = parts.iter().filter_map(|part| part.member()).skip(1).collect();
+    let used = put_members(picture, &others, Rect { x: title.x + TITLE_MIN, w: title.w - TITLE_MIN, ..title });
+    picture.placed[own].look = Look::Node(Rect { w: title.w - used, ..title });
+
     let mut y = title.bottom() + 2.0;
     if has(Role::Worker) {
         let pods = Rect { y: workers::own(picture, name, Rect { y, h: title.h, ..inner }) + 4.0, h: 48.0, ..inner };
         picture.rooms.push(Room { node: name.into(), pods, fold: Some(fold), trunk: None });
         y = pods.bottom() + GAP;
     }
-    let (api, backing): (_, Vec<_>) =
+    let (api, mut backing): (_, Vec<_>) =
         (Program::ApiServer.on(name), parts.iter().filter(|part| role(part) == Role::Backing).collect());
+    backing.retain(|part| part.member().is_none_or(|name| !others.contains(&name)));
     let rows = backing.len().div_ceil(3);
     for (number, row) in (1..).zip(backing.chunks(3)) {
         let step = ((inner.w + GAP) / row.len() as f32).min(240.0);
@@ -145,13 +150,9 @@ fn machine(picture: &mut Picture, name: &str, parts: &[&Part], frame: Rect) -> f
             let rect = Rect::new(inner.x + step * f32::from(column), y, step - GAP, HIGH);
             let [top, bottom] = [0.0, REACH].map(|down| (rect.center().0, rect.bottom() + down));
             match part.member() {
-                Some(member) => picture.put(
-                    part,
-                    if parts.iter().filter_map(|part| part.member()).count() > 1 { member } else { "etcd" },
-                    "",
-                    Look::Store,
-                    rect,
-                ),
+                Some(member) => {
+                    picture.put(part, if others.is_empty() { "etcd" } else { member }, "", Look::Store, rect)
+                }
                 None => put_process(picture, part, rect),
             }
             match part.program() {

@@ -2,7 +2,7 @@
 
 use fnv1a::Fnv64;
 
-/// The number of guests that a room remembers.
+/// The number of guests that a room remembers, besides one for each seat.
 const REMEMBERED_MAX: usize = 128;
 
 /// Who gives way to whom in a full room, from least to most important.
@@ -20,15 +20,17 @@ pub enum Weight {
 pub struct Guest {
     key: u64,
     pub weight: Weight,
-    /// The seat that it takes if that is free.
+    /// The seat at which it begins to look for a free one.
     pub favorite: usize,
-    /// Whether it displaces a lesser guest rather than take a narrow seat, and covers one beside it.
+    /// Whether it displaces a lesser guest rather than take a narrow seat, and covers those beside it.
     pub needs_width: bool,
+    /// Whether it waits for its own seat rather than take a narrow one. Something has to count it meanwhile.
+    pub may_wait: bool,
 }
 
 impl Guest {
     pub fn new(name: &str, weight: Weight) -> Self {
-        Self { key: Fnv64::of(name.as_bytes()), weight, favorite: 0, needs_width: false }
+        Self { key: Fnv64::of(name.as_bytes()), weight, favorite: 0, needs_width: false, may_wait: true }
     }
 }
 
@@ -37,9 +39,21 @@ impl Guest {
 pub struct Seating(Vec<(u64, usize)>);
 
 impl Seating {
-    /// Returns the index of the guest on each of `count` seats. Those after the `wide` ones each halve one of these.
-    pub fn seat(&mut self, guests: &[Guest], wide: usize, count: usize) -> Vec<Option<usize>> {
-        let mut seats = vec![None; count];
+    /// The memory as a line of text.
+    pub fn written(&self) -> String {
+        self.0.iter().fold(String::new(), |line, (key, seat)| line + &format!("{key}:{seat} "))
+    }
+
+    /// Reads what [`Self::written`] returns, and skips anything else.
+    pub fn read(line: &str) -> Self {
+        let pairs = line.split(' ').filter_map(|pair| pair.split_once(':'));
+        Self(pairs.filter_map(|(key, seat)| Some((key.parse().ok()?, seat.parse().ok()?))).collect())
+    }
+
+    /// Returns the index of the guest on each seat. After the `wide` seats come the narrow ones, each of which is a part
+    /// of the wide one that `hosts` has for it.
+    pub fn seat(&mut self, guests: &[Guest], wide: usize, hosts: &[usize]) -> Vec<Option<usize>> {
+        let mut seats = vec![None; wide + hosts.len()];
         for (key, seat) in &self.0 {
             if let Some(free @ None) = seats.get_mut(*seat) {
                 *free = guests.iter().position(|guest| guest.key == *key);
@@ -48,7 +62,7 @@ impl Seating {
 
         // A highlight must not decide who sits where, so weights only count once the wide seats are taken.
         for (index, guest) in guests.iter().enumerate() {
-            let mut wanted = std::iter::once(guest.favorite).chain(0..wide);
+            let mut wanted = (guest.favorite..wide).chain(0..wide);
             if guest.weight > Weight::Spare
                 && !seats.contains(&Some(index))
                 && let Some(seat) = wanted.find(|seat| seats.get(*seat) == Some(&None))
@@ -60,7 +74,7 @@ impl Seating {
             for (index, guest) in guests.iter().enumerate() {
                 if guest.weight == weight
                     && !seats.contains(&Some(index))
-                    && let Some(seat) = self.find(guest, guests, &seats, wide.min(count))
+                    && let Some(seat) = self.find(guest, guests, &seats, hosts)
                 {
                     seats[seat] = Some(index);
                 }
@@ -72,10 +86,10 @@ impl Seating {
             self.0.retain(|(known, _)| *known != key);
             self.0.insert(0, (key, seat));
         }
-        self.0.truncate(REMEMBERED_MAX);
+        self.0.truncate(REMEMBERED_MAX + seats.len());
 
-        for seat in wide..count {
-            if seats[seat - wide].is_some_and(|index| guests[index].needs_width) {
+        for (seat, host) in (wide..).zip(hosts) {
+            if seats[*host].is_some_and(|index| guests[index].needs_width) {
                 seats[seat].take_if(|index| !guests[*index].needs_width);
             }
         }
@@ -83,9 +97,14 @@ impl Seating {
     }
 
     /// The seat for a guest who has none: a free one, or that of a lesser guest.
-    fn find(&self, guest: &Guest, guests: &[Guest], seats: &[Option<usize>], wide: usize) -> Option<usize> {
+    fn find(&self, guest: &Guest, guests: &[Guest], seats: &[Option<usize>], hosts: &[usize]) -> Option<usize> {
+        let wide = seats.len() - hosts.len();
         let weight = |seat: &usize| seats[*seat].map(|index| guests[index].weight);
-        if let Some((_, own)) = self.0.iter().find(|(key, seat)| *key == guest.key && *seat < seats.len()) {
+        let needs_width = |seat: usize| seats[seat].is_some_and(|index| guests[index].needs_width);
+
+        if let Some((_, own)) = self.0.iter().find(|(key, seat)| *key == guest.key && *seat < seats.len())
+            && (guest.may_wait || weight(own) < Some(guest.weight))
+        {
             return Some(*own).filter(|own| weight(own) < Some(guest.weight));
         }
 
@@ -97,7 +116,10 @@ impl Seating {
         }
 
         // A guest in trouble needs its width for the cause.
-        let cost = |seat: &usize| (weight(seat), weight(&(seat - wide)) > Some(Weight::Usual));
+        let cost = |seat: &usize| {
+            let host = hosts[seat - wide];
+            (weight(seat), needs_width(host), weight(&host) > Some(Weight::Usual))
+        };
         let narrow = (wide..seats.len()).filter(yields).min_by_key(cost);
         narrow.filter(|seat| weight(seat) <= Some(Weight::Spare)).or(lesser).or(narrow)
     }
@@ -112,7 +134,7 @@ mod tests {
         let names: Vec<char> = names.chars().collect();
         let weight = |name: &char| if name.is_uppercase() { Weight::Troubled } else { Weight::Usual };
         let guests: Vec<Guest> = names.iter().map(|name| Guest::new(&name.to_string(), weight(name))).collect();
-        seating.seat(&guests, 2, 4).iter().map(|seat| seat.map_or('.', |index| names[index])).collect()
+        seating.seat(&guests, 2, &[0, 1]).iter().map(|seat| seat.map_or('.', |index| names[index])).collect()
     }
 
     #[test]
@@ -120,6 +142,13 @@ mod tests {
         let mut seating = Seating::default();
         let seen = ["xy", "axy", "ay", "aby", "axy"].map(|names| seat(&mut seating, names));
         assert_eq!(seen, ["xy..", "xya.", ".ya.", "bya.", "xya."]);
+    }
+
+    #[test]
+    fn a_written_memory_has_the_same_seats_even_if_it_is_damaged() {
+        let mut seating = Seating::default();
+        seat(&mut seating, "abc");
+        assert_eq!(seat(&mut Seating::read(&(seating.written() + "7:900 x:1 :")), "c"), "..c.");
     }
 
     #[test]

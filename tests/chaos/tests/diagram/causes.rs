@@ -49,6 +49,15 @@ fn a_node_shows_what_blocks_its_drain() {
 }
 
 #[test]
+fn a_service_shows_its_wrong_target_port_in_a_few_words() {
+    let mut session = Session::open(1);
+    session.send(ToWorld::Help(Packed::of(&help::Request::Tips(true))));
+    session.run("kubectl expose deployment web --name=shop --port=80 --target-port=8080");
+    session.wait(20 * SECOND);
+    assert_eq!(causes(&session), ["Service shop: a pod refuses targetPort 8080"]);
+}
+
+#[test]
 fn a_pod_shows_its_finalizer() {
     let patch = |list: &str| format!(r#"kubectl patch $POD --type=merge -p '{{"metadata":{{"finalizers":{list}}}}}'"#);
     let hold = patch(r#"["example.com/hold"]"#) + "; kubectl delete $POD --wait=false";

@@ -151,3 +151,16 @@ fn each_line_about_a_plain_key_is_in_the_store_until_that_is_compacted() {
     follow(page, 6, "etcdctl compact 4");
     assert!(tell(page, &first).contains("revision 2, which etcd cannot show now"));
 }
+
+#[test]
+fn a_deletion_of_nothing_writes_nothing_after_the_trace_has_lost_the_write_before() {
+    let page = &open(Setup::default(), Subscription::Nothing);
+    pass_seconds(page);
+    follow(page, 1, "etcdctl put color blue");
+
+    while page.world.borrow().driver.world().waterfall(1).is_some() {
+        assert!(page.world.borrow().driver.world().now() < 7_200_000_000, "the trace is never trimmed");
+        pass_seconds(page);
+    }
+    check(page, 2, "etcdctl del shape", &["Nothing was written"]);
+}

@@ -121,3 +121,14 @@ fn an_owner_counts_its_pods_while_its_status_stands_still() {
     let words = session.check().expect("the rules stand still");
     assert!(words.contains("wants 3, counts 2") && words.contains("you deleted it"), "{words}");
 }
+
+#[test]
+fn every_step_of_the_clock_reports_a_message() {
+    let mut session = Session::open(sample::seed());
+    for step in 0..200 {
+        session.messages = 0;
+        session.send(protocol::ToWorld::Clock(protocol::ClockControl::Step));
+        session.pump(SECOND / 10);
+        assert!(session.messages > 0, "step {step}");
+    }
+}

@@ -26,7 +26,10 @@ pub struct Session {
     pub scene: Scene,
     pub objects: ObjectsView,
     flows: Vec<Flow>,
-    panes: Panes,
+    pub panes: Panes,
+    pub unfolded: Vec<picture::press::Fold>,
+    /// The messages that the frames have reported.
+    pub messages: usize,
     /// What was done, for the message of a failure.
     diary: Vec<String>,
     paused: Vec<String>,
@@ -48,6 +51,8 @@ impl Session {
             objects: ObjectsView::default(),
             flows: Vec::new(),
             panes: Panes::new(),
+            unfolded: Vec::new(),
+            messages: 0,
             diary: vec![format!("seed {seed}")],
             paused: Vec::new(),
             is_worker_off: false,
@@ -71,13 +76,16 @@ impl Session {
         self.driver.handle(message, &mut Vec::new());
     }
 
-    fn pump(&mut self, wall: u64) {
+    pub fn pump(&mut self, wall: u64) {
         let mut messages = Vec::new();
         self.driver.pump(wall, &mut || true, &mut messages);
 
         for message in messages {
             match message {
-                FromWorld::Frame(frame) => self.scene.members = frame.members,
+                FromWorld::Frame(frame) => {
+                    self.messages += frame.wire.len();
+                    self.scene.members = frame.members;
+                }
                 FromWorld::Kubernetes(news) => self.scene.known.take(news),
                 FromWorld::Inside(Inside::Objects(view)) => self.objects = view.open().expect("it was just encoded"),
                 FromWorld::Flows(flows) => self.flows = flows,
@@ -89,7 +97,7 @@ impl Session {
 
     /// Checks that nothing has moved since the last frame.
     pub fn watch(&mut self, spotlight: &Spotlight, calls_etcd: bool) {
-        let mut sight = Sight::new(&self.scene, &self.objects, self.flows.first(), spotlight, &[]);
+        let mut sight = Sight::new(&self.scene, &self.objects, self.flows.first(), spotlight, &self.unfolded);
         sight.calls_etcd = calls_etcd;
         let plans = self.panes.watch(&sight);
         self.panes.forget_absent(&plans);

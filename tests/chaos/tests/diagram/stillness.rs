@@ -3,18 +3,21 @@
 use crate::drawing::Drawing;
 use crate::session::{SIZES, Session};
 use calendar::micros::SECOND;
+use chaos::plan::Act;
 use lesson::spotlight::{Spotlight, named};
-use picture::diagram::{Plan, Planner, Sight};
+use picture::diagram::{Ground, Plan, Planner, Sight};
 use picture::layout::{Picture, Point};
+use picture::pods::Form;
+use picture::press::Fold;
 use picture::still::ground;
-use protocol::{Part, Program};
+use protocol::{Input, Nodes, Part, Program, Setup, TerminalId, ToWorld};
 use std::collections::BTreeMap;
 
 /// A diagram that stays open in each of the [`SIZES`].
 pub struct Panes([Pane; 3]);
 
 struct Pane {
-    size: Point,
+    ground: Ground,
     planner: Planner,
     first: Option<Picture>,
     /// The top left corners of cards, and of pods with their nodes.
@@ -23,7 +26,23 @@ struct Pane {
 
 impl Panes {
     pub fn new() -> Self {
-        Self(SIZES.map(|size| Pane { size, planner: Planner::new(ground(size)), first: None, places: BTreeMap::new() }))
+        Self::of(Nodes::FEW)
+    }
+
+    fn of(nodes: Nodes) -> Self {
+        Self(SIZES.map(|size| {
+            let ground = Ground { nodes, ..ground(size) };
+            Pane { planner: Planner::new(ground.clone()), ground, first: None, places: BTreeMap::new() }
+        }))
+    }
+
+    /// Leaves the planners only what a tab keeps.
+    fn reload(&mut self) {
+        for pane in &mut self.0 {
+            let seats = pane.planner.seats();
+            pane.planner = Planner::new(pane.ground.clone());
+            pane.planner.recall(&seats);
+        }
     }
 
     /// Panics if something has moved.
@@ -45,7 +64,7 @@ impl Panes {
 
 impl Pane {
     fn watch(&mut self, sight: &Sight) -> Plan {
-        let (plan, size) = (self.planner.plan(sight), self.size);
+        let (plan, size) = (self.planner.plan(sight), self.ground.size);
         let mut map = plan.picture.clone();
         picture::kubernetes::show_tool(&mut map, false);
         assert_eq!(*self.first.get_or_insert_with(|| map.clone()), map, "the map has changed at {size:?}");
@@ -62,8 +81,8 @@ fn places(plan: &Plan) -> BTreeMap<(Part, String), Point> {
     for card in plan.band.shown() {
         places.extend(card.summary.part().map(|part| ((part.clone(), String::new()), (card.rect.x, card.rect.y))));
     }
-    for filling in plan.rooms.iter().filter(|filling| !filling.room.node.is_empty()) {
-        for slot in filling.slots.iter().filter(|slot| !slot.is_count) {
+    for filling in &plan.rooms {
+        for slot in filling.slots.iter().filter(|slot| matches!(slot.form, Form::Tile | Form::Mark)) {
             let pod = filling.contents.occupants[slot.occupants[0]].part();
             places.extend(pod.map(|pod| ((pod, filling.room.node.clone()), (slot.rect.x, slot.rect.y))));
         }
@@ -95,13 +114,61 @@ fn nothing_moves_for_the_commands_of_the_architecture_page_or_for_a_highlight() 
     assert!(session.scene.known.pods.iter().any(|pod| pod.workload == "hello"));
 }
 
+fn unfold(session: &mut Session, nodes: &[&str]) {
+    session.unfolded = nodes.iter().map(|node| Fold::SystemPods((*node).into())).collect();
+    session.panes = Panes::new();
+}
+
+fn roll_out(session: &mut Session) {
+    for change in [
+        "scale deploy web --replicas=20",
+        "set image deploy web nginx=nope",
+        "set resources deploy web --requests=cpu=64",
+        "delete pods -n kube-system -l k8s-app --wait=false",
+        "scale deploy web --replicas=2",
+    ] {
+        session.run(&format!("kubectl {change}"));
+        session.wait(3 * SECOND);
+        session.panes.reload();
+        session.wait(3 * SECOND);
+    }
+}
+
 #[test]
 fn nothing_moves_in_a_rollout_of_more_pods_than_seats() {
+    roll_out(&mut Session::open(sample::seed()));
+}
+
+#[test]
+fn nothing_moves_on_unfolded_nodes() {
     let mut session = Session::open(sample::seed());
-    for change in ["scale deploy web --replicas=20", "set image deploy web nginx=nope", "scale deploy web --replicas=2"]
-    {
-        session.run(&format!("kubectl {change}"));
-        session.wait(6 * SECOND);
+    unfold(&mut session, &["controlplane", "worker1", "worker2"]);
+    roll_out(&mut session);
+}
+
+#[test]
+fn nothing_moves_in_a_crowd() {
+    for nodes in [Nodes::new(1, 6), Nodes::new(1, 20)] {
+        let mut session = Session::of(protocol::Session::fresh(sample::seed(), Setup::Serving(nodes)));
+        session.panes = Panes::of(nodes);
+        roll_out(&mut session);
+    }
+}
+
+#[test]
+fn nothing_moves_in_the_plans_of_the_search_for_faults() {
+    for seed in sample::seeds(2) {
+        let mut session = Session::open(seed);
+        unfold(&mut session, &["worker2"]);
+        for (pause, act) in chaos::plan::Plan::new(seed).acts {
+            session.wait(pause);
+            session.panes.reload();
+            session.send(ToWorld::Input(match act {
+                // A command can wait for a component that a later act repairs.
+                Act::Command(line) => Input::Submit { terminal: TerminalId(0), text: format!("(\n{line}\n) &\n") },
+                Act::Fault { component, fault } => Input::Fault { component, fault },
+            }));
+        }
     }
 }
 

@@ -144,9 +144,7 @@ fn draw_step(panes: &mut Panes, scene: &Scene, flow: Option<&Flow>, spotlight: &
         assert!(missing.is_empty(), "a phone lacks {missing:?}: {}", phone.visible_words());
     }
 
-    // A narrow ReplicaSet only shows by its marks how many pods are ready.
-    let sets = laptop.shapes().filter(|shape| shape.has_class("within"));
-    sets.fold(laptop.visible_words(), |words, set| format!("{words} {}", set.description()))
+    laptop.visible_words()
 }
 
 /// Panes that have been open during all that a page has played.

@@ -12,12 +12,12 @@ mod tests;
 pub use ground::{Beginning, Ground};
 pub use sight::Sight;
 
-use crate::layout::{Density, EDGE, Picture, Room, Wants, ZOOM_MIN};
+use crate::layout::{Density, EDGE, Picture, Wants, ZOOM_MIN};
 use crate::objects::band::Band;
 use crate::objects::choice::{self, Choice, Rank};
 use crate::objects::seats::{self, Notice};
 use crate::objects::summary::name_server_part;
-use crate::pods::{Census, Contents, Filling, Homes, PITCH, is_own};
+use crate::pods::{Census, Filling, Homes, PITCH, is_own};
 use crate::press::{Fold, Node};
 use crate::routes::Routes;
 use crate::seating::Seating;
@@ -89,7 +89,8 @@ impl Ground {
             let is_unfolded = sight.unfolded.contains(&Fold::SystemPods(node.clone()));
             is_unfolded || self.nodes.workers == 0 || (has_author && is_cast(node))
         });
-        let band = seats::height(&Picture::for_room(self.size));
+        let is_small = self.nodes.control_planes == 1 && self.nodes.workers <= 3 && !self.nodes.is_plain();
+        let band = seats::height(&Picture::for_room(self.size), is_small && !has_author);
         Wants { size: self.size, has_agents: has_author || !open.is_empty(), open, band, ..Wants::default() }
     }
 }
@@ -105,6 +106,20 @@ impl Planner {
             return Self::new(ground);
         }
         Self { pods: self.pods, cards: self.cards, ..Self::new(ground) }
+    }
+
+    /// Who has which seat, as a text that outlasts a reload.
+    pub fn seats(&self) -> String {
+        self.pods.iter().fold(self.cards.written(), |text, room| text + "\n" + &room.written())
+    }
+
+    /// Takes the [`Self::seats`] of an earlier page, unless it has seated anybody itself.
+    pub fn recall(&mut self, seats: &str) {
+        if self.pods.is_empty() {
+            let mut rooms = seats.lines().map(Seating::read);
+            self.cards = rooms.next().unwrap_or_default();
+            self.pods = rooms.collect();
+        }
     }
 
     pub fn plan(&mut self, sight: &Sight) -> Plan {
@@ -163,27 +178,10 @@ impl Planner {
                 let states = Program::ON_EVERY_NODE.map(|program| State::of(&program.on(&room.node), sight.scene));
                 contents.folded_agents = states.into();
             }
-            rooms.push(fill(picture, room, contents, seating));
+            rooms.push(Filling::seated(picture, room, contents, seating));
         }
         rooms
     }
-}
-
-/// Pods have no seats while they wait for a node, on a small node in a crowd, and where you have unfolded them all.
-fn fill(picture: &Picture, room: &Room, contents: Contents, seating: &mut Seating) -> Filling {
-    if room.fold.is_some() && room.pods.h > 0.0 && !contents.is_unfolded {
-        return Filling::seated(picture, room, contents, seating);
-    }
-
-    // Why a pod finds no node matters more than the caption of its room.
-    let filling = Filling::of(picture, room, contents);
-    if room.node.is_empty()
-        && filling.slots.is_empty()
-        && filling.contents.occupants.iter().any(|it| it.alarm.is_some())
-    {
-        return Filling::seated(picture, room, filling.contents, &mut Seating::default());
-    }
-    filling
 }
 
 /// What is wrong with the first node that has no room to say so.

@@ -98,8 +98,7 @@ fn the_first_cluster_shows_its_objects_without_scrolling() {
     for size in ROOMS.into_iter().chain([FRONT, (824.0, 268.0)]) {
         let cluster = Cluster::first();
         assert!(!cluster.plan(size).picture.is_long, "{size:?}");
-        let service = if size == ROOMS[0] { "3 endpoints" } else { "selects app=web: 3 endpoints" };
-        assert!(cluster.words(size).contains(service), "{size:?}");
+        assert!(cluster.words(size).contains("selects app=web: 3 endpoints"), "{size:?}");
     }
     assert!(Cluster::first().words(FRONT).contains("ReplicaSet wants 3, counts 3"));
 }
@@ -195,15 +194,24 @@ fn twelve_workloads_fit_a_laptop_and_unfold_on_request() {
     let mut cluster = Cluster::with_workloads(12);
     let plan = cluster.plan(FRONT);
     assert!(!plan.picture.is_long);
-    let cards = plan.band.shown().filter(|card| card.summary.kind == "Deployment").count();
+    assert_eq!(plan.band.shown().filter(|card| card.summary.kind == "Deployment").count(), 12);
     let words = cluster.words(FRONT);
-    assert!(cards >= 6 && words.contains(&format!("+{}", 12 - cards)) && words.contains("6 more"), "{words}");
+    assert!(words.contains("shop11") && words.contains("6 more"), "{words}");
 
     cluster.unfolded.extend([Fold::Objects, Fold::SystemPods("worker1".into())]);
     assert_eq!(cluster.plan(FRONT).picture.placed, plan.picture.placed);
     let is_on_worker = |node: &&Node| node.tag == "desc" && node.text.contains("ready, on worker1");
     assert_eq!(cluster.elements(FRONT).iter().filter(is_on_worker).count(), 13 + 2);
     assert!(cluster.plan(FRONT).band.cards.iter().all(|card| card.form == Form::Whole));
+}
+
+#[test]
+fn a_service_stays_beside_its_visitors_when_the_pane_changes() {
+    let (cluster, mut planner) = (Cluster::first(), Planner::new(ground(FRONT)));
+    for size in [FRONT, PHONE, LOW] {
+        planner = planner.moved_to(ground(size));
+        assert_eq!(planner.plan(&cluster.sight()).band, cluster.plan(size).band, "{size:?}");
+    }
 }
 
 #[test]
@@ -289,6 +297,7 @@ fn hundreds_of_pods_become_numbers_and_system_pods_a_line() {
     assert!(words.contains("298 more") && words.contains("web-y"), "{words}");
 
     cluster.unfolded.push(Fold::SystemPods("worker1".into()));
+    assert!(cluster.words(FRONT).contains("web-y"));
     let words = cluster.words(LOW);
     assert!(words.contains("302 pods: 301 ready, 1 failing") && words.contains("2 system pods"), "{words}");
 }

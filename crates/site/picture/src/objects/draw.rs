@@ -41,7 +41,7 @@ fn marks_width(marks: &[Mark]) -> f32 {
 }
 
 /// The width of a text with the space after it; 0 if it is empty.
-fn spaced(words: &str, size: f32, space: f32) -> f32 {
+pub(super) fn spaced(words: &str, size: f32, space: f32) -> f32 {
     if words.is_empty() { 0.0 } else { width(words, size) + space }
 }
 
@@ -119,7 +119,10 @@ pub fn card(Laid { summary, form, rect: at }: &Laid, target: f32, spotlight: &Sp
     let is_one_row = rows(*at, target) == 0;
     let mut inner =
         Rect { x: at.x + PADDING, w: at.w - 2.0 * PADDING, h: if is_one_row { at.h } else { target }, ..*at };
-    group.kids.extend(title(summary, *form, inner));
+    let name = icon_width(summary) + width(&summary.name, STRONG) + spaced(&summary.kind, SMALL, 5.0);
+    let head = name + spaced(&summary.aside, SMALL, SPACE);
+    let has_line_beside = is_one_row && *form != Form::Name && !summary.lines.is_empty();
+    group.kids.extend(title(summary, *form, if has_line_beside { Rect { w: head, ..inner } } else { inner }));
     if *form == Form::Name {
         return group;
     }
@@ -127,8 +130,7 @@ pub fn card(Laid { summary, form, rect: at }: &Laid, target: f32, spotlight: &Sp
     let is_squeezed = height(summary, at.w, target) > at.h + 0.5;
     let mut y = at.y + target - if is_squeezed { 3.0 } else { 2.0 };
     if is_one_row {
-        let name = icon_width(summary) + width(&summary.name, STRONG) + SPACE;
-        inner = Rect { x: inner.x + name, w: inner.w - name, ..inner };
+        inner = Rect { x: inner.x + head + SPACE, w: inner.w - head - SPACE, ..inner };
         y = at.center().1 - LINE / 2.0;
     }
     for line in &summary.lines {

@@ -6,7 +6,7 @@ use super::choice::{Candidate, Choice, Rank};
 use super::draw;
 use super::summary::name_server_part;
 use crate::labels::{STRONG, width};
-use crate::layout::{Picture, Point, Rect, TOOLS};
+use crate::layout::{LAPTOP, Picture, Point, Rect, TOOLS};
 use crate::press::Control;
 use crate::seating::{Guest, Seating, Weight};
 use crate::shapes::fold_width;
@@ -23,41 +23,85 @@ const CORNER: f32 = 129.0;
 const DEAD: f32 = 112.0;
 /// The space between two columns, which has room for an arrow.
 const AISLE: f32 = 12.0;
+/// The space between the owners and the visitors.
+const APART: f32 = 8.0;
+/// The size of a Deployment whose rollout is stuck, and the least width of a card.
+const ROLLOUT: Point = (410.0, 94.0);
+const NAME: f32 = 92.0;
 
-/// The height of the cards in a pane.
-pub fn height(pane: &Picture) -> f32 {
-    let (least, steps): (f32, &[f32]) =
-        if pane.is_wide() { (ROW, &[530.0]) } else { (TRAFFIC + PITCH, &[435.0, 560.0, 620.0]) };
-    least + PITCH * steps.iter().filter(|step| pane.height >= **step).count() as f32
+/// The height of the cards in a pane. A cluster that `is_small` leaves them a third row even on a laptop.
+pub fn height(pane: &Picture, is_small: bool) -> f32 {
+    if !pane.is_wide() {
+        let more = [435.0, 560.0, 620.0].iter().filter(|step| pane.height >= **step).count();
+        return TRAFFIC + PITCH * (1 + more) as f32;
+    }
+    if pane.height >= if is_small { LAPTOP } else { 536.0 } { ROLLOUT.1 } else { ROW }
 }
 
-/// The wide seats. Every other row comes first, so that the first cards have two.
-fn wide_seats(strip: Rect, picture: &Picture) -> Vec<Rect> {
-    let (left, high) = (strip.x + VISITORS + ARROW, PITCH - BETWEEN);
-    let (mut seats, mut columns) = (Vec::new(), Vec::new());
-    if picture.is_wide() {
-        let room = strip.right() - CORNER - GAP - left + AISLE;
-        let count = (room / (SERVICE_MIN + AISLE)).floor().max(2.0);
-        // An owner has more to say than a Service.
-        let first = (room / count).min(SERVICE_MIN + AISLE).max(0.92 * room / count);
-        let step = (room - first) / (count - 1.0);
-        columns.push(Rect::new(left, strip.y, first - AISLE, high));
-        for column in 0..count as u8 - 1 {
-            columns.push(Rect::new(left + first + step * f32::from(column), strip.y, step - AISLE, high));
+/// The places in a strip. In a wide one, the owners are at the left, where the tools leave them its whole height.
+#[derive(Default)]
+struct Places {
+    /// The wide seats: every other row of the owners, so that the first have two, then the Services, then the rest.
+    wide: Vec<Rect>,
+    /// The index of the seat beside the visitors.
+    entrance: usize,
+    visitors: Rect,
+    name_server: Option<Rect>,
+}
+
+impl Places {
+    fn of(strip: Rect, picture: &Picture) -> Self {
+        let top = strip.y + if picture.is_wide() { 0.0 } else { TRAFFIC + BETWEEN };
+        let rows = ((strip.bottom() - top) / PITCH).round();
+        let pitch = (strip.bottom() - top + BETWEEN) / rows;
+        let row = |index: u8, x: f32, w: f32| Rect::new(x, top + pitch * f32::from(index), w, pitch - BETWEEN);
+
+        let (mut places, mut services, mut owners) = (Self::default(), Vec::new(), strip.w - TOOLS.0);
+        if picture.is_wide() {
+            // The name server and the tools share a third row, or else a corner.
+            let is_low = rows < 3.0;
+            let right = strip.right() - if is_low { CORNER + GAP } else { 0.0 };
+            let room = right - strip.x - APART - VISITORS - ARROW;
+            let wide = (room / 2.0).min(SERVICE_MIN).max(0.375 * room);
+            owners = room - wide;
+            services.extend([0, 1].map(|index| row(index, right - wide, wide)));
+            places.name_server = Some(if is_low { row(0, right + GAP, CORNER) } else { row(2, right - wide, CORNER) });
+        } else {
+            services.push(Rect { y: strip.y, ..row(0, strip.x + VISITORS + ARROW, strip.w - VISITORS - ARROW) });
         }
-    } else {
-        seats.push(Rect::new(left, strip.y, strip.right() - left, high));
-        columns.push(Rect::new(strip.x, strip.y + TRAFFIC + BETWEEN, strip.w - TOOLS.0, high));
+        places.visitors = Rect { x: services[0].x - ARROW - VISITORS, w: VISITORS, ..services[0] };
+
+        let columns = (owners / ROLLOUT.0).floor().max(1.0);
+        let step = (owners + AISLE) / columns;
+        let mut between = Vec::new();
+        for index in 0..rows as u8 {
+            let seats = if index % 2 == 0 { &mut places.wide } else { &mut between };
+            seats.extend((0..columns as u8).map(|column| row(index, strip.x + step * f32::from(column), step - AISLE)));
+        }
+        places.entrance = places.wide.len();
+        places.wide.append(&mut services);
+        places.wide.append(&mut between);
+        places
     }
 
-    let rows = ((strip.bottom() - columns[0].y) / PITCH).round() as u8;
-    for row in (0..rows).step_by(2).chain((1..rows).step_by(2)) {
-        seats.extend(columns.iter().map(|column| Rect { y: column.y + PITCH * f32::from(row), ..*column }));
+    /// All seats, and the hosts of the narrow ones: halves, and then quarters. Each reaches to the end of its host.
+    fn divided(&self) -> (Vec<Rect>, Vec<usize>) {
+        let (mut seats, mut hosts) = (self.wide.clone(), Vec::new());
+        for quarters in [2_u8, 3, 1] {
+            for (host, seat) in self.wide.iter().enumerate().rev() {
+                let quarter = (seat.w + GAP) / 4.0;
+                if quarters == 2 || quarter >= NAME + GAP {
+                    let left = quarter * f32::from(quarters);
+                    seats.push(Rect { x: seat.x + left, w: seat.w - left, ..*seat });
+                    hosts.push(host);
+                }
+            }
+        }
+        (seats, hosts)
     }
-    seats
 }
 
-fn guest(card: &Candidate, part: &Part) -> Guest {
+fn guest(card: &Candidate, part: &Part, places: &Places) -> Guest {
     let weight = match card.rank {
         Rank::Troubled | Rank::Visited => Weight::Troubled,
         Rank::Named => Weight::Named,
@@ -65,42 +109,42 @@ fn guest(card: &Candidate, part: &Part) -> Guest {
         Rank::Minor => Weight::Spare,
     };
     let namespace = part.subject().map(|subject| subject.namespace).unwrap_or_default();
-    let mut guest = Guest::new(&format!("{namespace} {part}"), weight);
-    // The first seat is beside the visitors.
-    guest.favorite = usize::from(!matches!(part, Part::Service { .. }));
-    guest.needs_width = weight > Weight::Usual;
+    // In a strip of another shape, the number of a seat means another place.
+    let mut guest = Guest::new(&format!("{} {} {namespace} {part}", places.entrance, places.wide.len()), weight);
+    guest.favorite = if matches!(part, Part::Service { .. }) { places.entrance } else { 0 };
+    // For its cause, a card may cover one neighbor, but not three.
+    let has_quarters = places.wide[0].w + GAP >= 4.0 * (NAME + GAP);
+    guest.needs_width = weight > Weight::Usual && !(card.rank == Rank::Troubled && has_quarters);
     guest
 }
 
 /// The seat of each card that gets one.
 fn seats_of(choice: &Choice, picture: &Picture, strip: Rect, seating: &mut Seating) -> Vec<Option<Rect>> {
-    let wide = wide_seats(strip, picture);
+    let places = Places::of(strip, picture);
     let mut found = vec![None; choice.cards.len()];
     let (mut guests, mut indexes) = (Vec::new(), Vec::new());
     for (index, card) in choice.cards.iter().enumerate() {
         match &card.summary.control {
             Some(Control::Part(part)) if *part == name_server_part() && picture.is_wide() => {
-                found[index] = Some(Rect { x: strip.right() - CORNER, w: CORNER, ..wide[0] });
+                found[index] = places.name_server;
             }
             Some(Control::Part(part)) if *part == name_server_part() && card.rank >= Rank::Main => {}
             Some(Control::Part(part)) => {
-                guests.push(guest(card, part));
+                guests.push(guest(card, part, &places));
                 indexes.push(index);
             }
-            Some(_) => found[index] = Some(Rect { x: strip.x, w: VISITORS, ..wide[0] }),
+            Some(_) => found[index] = Some(places.visitors),
             None => {}
         }
     }
 
-    let seats = seating.seat(&guests, wide.len(), 2 * wide.len());
-    for (index, seat) in wide.iter().enumerate() {
-        let (left, right, half) = (seats[index], seats[wide.len() + index], (seat.w - GAP) / 2.0);
-        if let Some(left) = left {
-            found[indexes[left]] = Some(Rect { w: if right.is_some() { half } else { seat.w }, ..*seat });
-        }
-        if let Some(right) = right {
-            found[indexes[right]] = Some(Rect { x: seat.right() - half, w: half, ..*seat });
-        }
+    let (rects, hosts) = places.divided();
+    let seats = seating.seat(&guests, places.wide.len(), &hosts);
+    let taken = || seats.iter().zip(&rects).filter_map(|(guest, seat)| Some(((*guest)?, *seat)));
+    for (guest, seat) in taken() {
+        let beside = taken().filter(|(_, other)| other.y == seat.y && other.x > seat.x);
+        let w = beside.map(|(_, other)| other.x - GAP - seat.x).fold(seat.w, f32::min);
+        found[indexes[guest]] = Some(Rect { w, ..seat });
     }
     found
 }
@@ -115,7 +159,17 @@ impl Band {
         let last_row = Rect { y: strip.bottom() - PITCH + BETWEEN, w: strip.w - TOOLS.0, h: target, ..strip };
         let mut taken: Vec<Rect> = seats.iter().flatten().copied().collect();
         taken.push(Rect { x: last_row.right(), w: TOOLS.0, ..last_row });
-        let notice = notice.map(|notice| (notice.place(last_row), notice));
+
+        // A notice must not cover the name server that it may be about.
+        let mut for_notice = last_row;
+        if let Some((card, Some(seat))) = choice.cards.last().zip(seats.last())
+            && card.rank < Rank::Main
+            && seat.w == CORNER
+            && seat.overlaps(last_row)
+        {
+            for_notice.w = seat.x - GAP - last_row.x;
+        }
+        let notice = notice.map(|notice| (notice.place(for_notice), notice));
         let is_free = |seat: &Rect| notice.as_ref().is_none_or(|(at, _)| !at.overlaps(*seat));
         taken.extend(notice.as_ref().map(|(at, _)| *at));
 

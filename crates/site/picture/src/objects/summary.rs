@@ -327,8 +327,11 @@ fn count_of(owner: &Card, group: &PodGroup, is_among_others: bool, known: &Known
             line.marks.extend(repeat_n(Mark::Missing, missing.min(MARKS_MAX)));
             line.marks.retain(|mark| *mark != Mark::Done);
             line.words = look::tally(facts);
-            // The marks show how many are ready.
-            line.brief = format!("wants {}, counts {}", facts.wanted, facts.counted);
+            line.brief = if facts.counted == facts.wanted {
+                format!("{} of {} ready", facts.ready, facts.wanted)
+            } else {
+                format!("wants {}, counts {}", facts.wanted, facts.counted)
+            };
             if facts.counted != facts.wanted || facts.ready < facts.counted {
                 line.health = Health::Busy;
             }

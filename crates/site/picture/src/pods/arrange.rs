@@ -1,9 +1,10 @@
-//! Pods that flow through a room. They get as much detail as fits, and a pod in trouble keeps its cause the longest.
+//! Pods that flow through a room of an excerpt or a scene. They get as much detail as fits, and a pod
+//! in trouble keeps its cause the longest.
 
 use super::occupant::{Contents, Kind, Occupant};
 use super::words;
 use crate::labels::{SMALL, STRONG, fit, width, wrap};
-use crate::layout::{Picture, Rect, Room};
+use crate::layout::{Picture, Point, Rect, Room};
 use crate::workers::DOTS;
 use protocol::objects::Health;
 
@@ -48,6 +49,19 @@ const ATTEMPTS: [(Detail, f32); 8] = [
     (Detail::Workload, 88.0),
 ];
 
+/// What a [`Slot`] shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Form {
+    #[default]
+    Tile,
+    /// Only the state of its pod.
+    Mark,
+    /// The number of pods that have no seat.
+    Count,
+    /// The numbers of all pods in the room.
+    Summary,
+}
+
 /// A place in a room.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Slot {
@@ -60,8 +74,7 @@ pub struct Slot {
     pub lines: Vec<(String, Health)>,
     /// For a tile that the pods of a workload share: its name.
     pub workload: Option<String>,
-    /// Whether it counts the pods that have no seat.
-    pub is_count: bool,
+    pub form: Form,
 }
 
 /// A room with its pods in their places.
@@ -71,6 +84,8 @@ pub struct Filling {
     pub contents: Contents,
     /// The part of the room that is left for the pods by its caption.
     pub area: Rect,
+    /// Where the pods without a node have their caption, if there is room for it.
+    pub caption_at: Option<Point>,
     /// The part that is left to say what is wrong with the node.
     pub for_cause: Rect,
     /// Empty if the pods are too many for tiles.
@@ -87,14 +102,16 @@ fn cell(picture: &Picture) -> f32 {
     if picture.is_wide() { 15.0 } else { picture.target }
 }
 
-/// The words above the pods without a node.
+pub const WAITING: &str = "no node yet";
+
+/// The words for the pods without a node.
 pub fn caption(contents: &Contents) -> String {
     if contents.more > 0 {
         format!("+ {} more pods", contents.more)
     } else if contents.occupants.is_empty() {
         "waiting pods".into()
     } else {
-        "no node yet".into()
+        WAITING.into()
     }
 }
 
@@ -102,7 +119,18 @@ impl Filling {
     pub(super) fn empty(picture: &Picture, room: &Room, contents: Contents) -> Self {
         let (area, for_cause, slots) = (room.pods, Rect::default(), Vec::new());
         let Picture { target, is_excerpt, .. } = *picture;
-        Self { room: room.clone(), contents, area, for_cause, slots, cell: cell(picture), target, is_excerpt }
+        let caption_at = Some((area.x + 2.0, area.y + 13.0));
+        Self {
+            room: room.clone(),
+            contents,
+            area,
+            caption_at,
+            for_cause,
+            slots,
+            cell: cell(picture),
+            target,
+            is_excerpt,
+        }
     }
 
     /// What is wrong with the node; empty unless all of it fits below the pods.
@@ -144,7 +172,7 @@ impl Filling {
 
     /// The place of a pod that has a tile.
     pub fn slot_of(&self, occupant: usize) -> Option<&Slot> {
-        self.slots.iter().find(|slot| slot.occupants.contains(&occupant))
+        self.slots.iter().find(|slot| slot.form != Form::Mark && slot.occupants.contains(&occupant))
     }
 }
 

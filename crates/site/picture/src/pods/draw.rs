@@ -1,6 +1,6 @@
 //! The shapes of the pods in a room.
 
-use super::arrange::{Filling, INDENT, LINE, Slot, caption, text_indent};
+use super::arrange::{Filling, Form, INDENT, LINE, Slot, caption, text_indent};
 use super::occupant::{Contents, Kind, Occupant};
 use super::words;
 use crate::element::el;
@@ -43,9 +43,7 @@ impl Filling {
             if occupants.is_empty() && self.contents.more == 0 && !has_frame {
                 return hints(room.pods);
             }
-            if self.area != room.pods {
-                drawn.push(text("caption", (room.pods.x + 2.0, room.pods.y + 13.0), &caption(&self.contents)));
-            }
+            drawn.extend(self.caption_at.map(|at| text("caption", at, &caption(&self.contents))));
         }
         let Contents { system, folded_agents, is_unfolded, .. } = &self.contents;
         let has_fold = !system.is_empty() || !folded_agents.is_empty() || (*is_unfolded && !self.is_excerpt);
@@ -70,7 +68,7 @@ impl Filling {
         } else if !self.slots.is_empty() {
             drawn.extend(self.slots.iter().flat_map(|slot| self.slot(slot)));
         } else if occupants.len() > across * down {
-            drawn.extend(self.summary());
+            drawn.extend(self.summary(self.area));
         } else {
             drawn.extend(self.marks(occupants.iter(), self.area));
         }
@@ -121,11 +119,8 @@ impl Filling {
 
         let marks = occupants.iter().map(|index| self.contents.occupants[*index].mark).collect();
         let mut drawn = shares(marks, Rect::new(at.x + 4.0, at.bottom() - 5.0, at.w - 8.0, 4.0));
-        drawn.push(if node.is_empty() {
-            text("caption", (at.x + 4.0, at.center().1 + 3.0), words)
-        } else {
-            fold(*at, Fold::SystemPods(node.clone()), &format!("{} on {node}", count(number, "more pod")), words, false)
-        });
+        let label = format!("{} on {node}", count(number, "more pod"));
+        drawn.push(fold(*at, Fold::SystemPods(node.clone()), &label, words, false));
         drawn
     }
 
@@ -138,22 +133,19 @@ impl Filling {
 
         let marks: Vec<Mark> = occupants.iter().map(|occupant| occupant.mark).collect();
         let is_failing = marks.contains(&Mark::Failing);
-        let mut drawn = if marks.len() as f32 * (DOTS + 1.0) > room.w {
+        let mut drawn = if self.slots.is_empty() {
             shares(marks, room)
         } else {
-            let square = |(index, mark): (u8, Mark)| {
-                let at = Rect { x: room.x + (DOTS + 1.0) * f32::from(index), w: DOTS, ..room };
-                rect(&format!("dot {}", mark.class()), at, 3.0)
-            };
-            (0..).zip(marks).map(square).collect()
+            let square = |slot: &Slot| rect(&format!("dot {}", marks[slot.occupants[0]].class()), slot.rect, 3.0);
+            self.slots.iter().map(square).collect()
         };
         drawn.extend(is_failing.then(|| sign(State::Stopped, (room.right() - 3.0, room.y + 1.0))));
         drawn
     }
 
     /// More pods than have room: their numbers, a bar, and marks for the failing ones.
-    fn summary(&self) -> Vec<Node> {
-        let (room, occupants) = (self.area, &self.contents.occupants);
+    fn summary(&self, room: Rect) -> Vec<Node> {
+        let occupants = &self.contents.occupants;
         let with = |mark: Mark| occupants.iter().filter(move |occupant| occupant.mark == mark);
         let (all, ready, failing) = (occupants.len(), with(Mark::Ready).count(), with(Mark::Failing).count());
         let (class, wordings) = match failing {
@@ -166,7 +158,7 @@ impl Filling {
         let bar = Rect::new(room.x + 2.0, room.y + LINE + 1.0, room.w - 4.0, (room.h - LINE - 1.0).min(DOTS));
         let mut drawn = shares(occupants.iter().map(|occupant| occupant.mark).collect(), bar);
         drawn.push(text(class, (bar.x, room.y + 12.0), first_fitting(&[&wordings[0], &wordings[1]], SMALL, bar.w)));
-        if bar.bottom() + 2.0 + self.cell <= room.bottom() {
+        if self.slots.is_empty() && bar.bottom() + 2.0 + self.cell <= room.bottom() {
             let row = Rect { y: bar.bottom() + 2.0, ..room };
             drawn.extend(self.marks(with(Mark::Failing).take((room.w / self.cell) as usize), row));
         }
@@ -185,11 +177,15 @@ impl Filling {
     }
 
     fn slot(&self, slot: &Slot) -> Vec<Node> {
-        if slot.is_count {
-            return self.counter(slot);
-        }
         let occupants = || slot.occupants.iter().map(|index| &self.contents.occupants[*index]);
         let at = slot.rect;
+        match slot.form {
+            Form::Tile => {}
+            Form::Mark => return self.marks(occupants(), at),
+            Form::Count => return self.counter(slot),
+            Form::Summary => return self.summary(at),
+        }
+
         let mut drawn = Vec::new();
         if occupants().all(|occupant| occupant.is_fenced) {
             drawn.push(rect("fence", at.inset(-2.0), 13.0));

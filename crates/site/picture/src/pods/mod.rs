@@ -6,7 +6,7 @@ mod occupant;
 mod seats;
 mod words;
 
-pub use arrange::{Filling, ONE_ROW, Slot};
+pub use arrange::{Filling, Form, ONE_ROW, Slot};
 pub use draw::{mark, shares};
 pub use occupant::{Census, Contents, Kind, Occupant};
 pub use seats::PITCH;
