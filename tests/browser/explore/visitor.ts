@@ -5,7 +5,6 @@ import { saveSheets, type Shot } from '../support/contact-sheet';
 import { newMark, test as base } from '../support/site';
 import { storedText } from '../support/stored';
 import { type Control, installEyes, type Sight } from './eyes';
-import { isKnown } from './known';
 
 export type Action =
   | { open: string }
@@ -154,7 +153,7 @@ export class Visitor {
       return { isLoading: true, controls: [], flaws: [] };
     }
 
-    const isNew = (flaw: string) => !isKnown(flaw) && !this.failures.includes(flaw) && !(this.hasBrowserAnswered && flaw.startsWith('no answer'));
+    const isNew = (flaw: string) => !this.failures.includes(flaw) && !(this.hasBrowserAnswered && flaw.startsWith('no answer'));
     const withCause = (flaw: string) => (flaw === 'focus lost' ? `focus lost: after ${JSON.stringify(this.actions.at(-1))}` : flaw);
     return { ...sight, flaws: [...new Set(sight.flaws)].map(withCause).filter(isNew) };
   }
