@@ -1,8 +1,9 @@
 //! The panes of a lab or an incident: their layout, and the focus.
 
-use crate::base::layout::{Layout, Purpose};
+use crate::base::layout::{Layout, Purpose, Stage};
 use crate::base::router::{Parameter, Router};
 use crate::link::store::{self, Kind, kinds::by_name};
+use crate::link::world_link::WorkbenchFacet;
 use crate::views::console::type_on_after_click;
 use leptos::prelude::*;
 use page::exercise::Status;
@@ -47,10 +48,12 @@ pub fn keep_layout(name: String, usual: Purpose, status: Memo<Status>) {
 /// Lets you type as soon as the exercise opens. A frame must not take the focus from the page around it.
 pub fn focus_console(status: Memo<Status>) {
     let router: Router = expect_context();
-    let is_open = Memo::new(move |_| status.get() != Status::Closed);
+    let stage: Stage = expect_context();
+    let has_prompt = WorkbenchFacet::from_context().has_prompt;
+    let is_visible = Memo::new(move |_| status.get() != Status::Closed && stage.is_built() && has_prompt.get());
 
     Effect::new(move || {
-        if is_open.get() && !router.embedded {
+        if is_visible.get() && !router.embedded {
             type_on_after_click();
         }
     });

@@ -119,7 +119,7 @@ const KINDS: Kind[] = [
   { kind: 'exam', path: 'exam', start: 'Start the exam' },
 ];
 const SCREENS = [
-  { name: 'laptop', viewport: { width: 1366, height: 650 }, pictureHeight: 354, labPictureHeight: 285 },
+  { name: 'laptop', viewport: { width: 1366, height: 650 }, pictureHeight: 354, labPictureHeight: 289 },
   { name: 'phone', viewport: { width: 390, height: 664 }, pictureHeight: 208, labPictureHeight: 208 },
 ];
 
