@@ -7,6 +7,7 @@ use super::purpose::other_command;
 const GROUPS: &str = "alarm auth check endpoint lease member role snapshot user";
 /// The last words of the verbs that change nothing.
 const LOOKS: &str = "get hashkv health help list status timetolive version watch";
+const DEFAULT_ENDPOINT: &str = "127.0.0.1:2379";
 const KEY_VERBS: &str = "del get put watch";
 /// The words with which a task says whom to ask.
 const MEMBER_WORDS: [&str; 5] = ["etcd-", "follower", "leader", "member", "server"];
@@ -127,8 +128,13 @@ fn address(endpoint: &str) -> (&str, &str) {
 
 fn compare_endpoints(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> {
     let used = deed.run.endpoints.first()?;
-    let default = brief.mentions("without --endpoints").then_some("127.0.0.1:2379");
-    let wanted = model.option("endpoints").or(default).filter(|wanted| !is_variable(wanted))?;
+    let default = brief.mentions("without --endpoints").then_some(DEFAULT_ENDPOINT);
+    let wanted = model.option("endpoints").or(default)?;
+    if is_variable(wanted) {
+        let is_left_out = !deed.call.has("endpoints") && deed.run.endpoints == [DEFAULT_ENDPOINT];
+        let sentence = brief.contrast("Without `--endpoints`, your request went to", used, wanted);
+        return (is_left_out && brief.names(wanted)).then_some(Fit::Differs(sentence));
+    }
 
     let is_same = |own: &str, wanted: &str| {
         let ((own_host, own_port), (host, port)) = (address(own), address(wanted));

@@ -38,7 +38,7 @@ use fit::{Brief, Deed, Fit};
 use protocol::record::LineRecord;
 use work::Work;
 
-/// The most lines of an [`Entry`]. A session of `ssh` can have any number.
+/// The most lines of an [`Entry`]. A pasted script can have any number.
 const LINES_MAX: usize = 64;
 
 /// What a learner has entered at one prompt.
@@ -112,6 +112,7 @@ impl Judgment {
         let is_refused = objection.is_some();
         let latest = match (work.latest_try(has_output), objection) {
             (latest @ Try::Different(_), _) | (latest, None) => latest,
+            (latest, Some(Try::Different(_))) if work.is_on_course() => latest,
             (_, Some(objection)) => objection,
         };
         Self { is_refused, has_other_format, latest, takes_time: work.takes_time() }

@@ -238,3 +238,34 @@ fn a_try_is_compared_with_the_right_answer_that_has_its_tool() {
     task.also_right.push("etcdctl get a".into());
     assert_eq!(judge(&task, "etcdctl get b", 0, "").reply("", false).text(), "You used the key `b`, not `a`.");
 }
+
+#[test]
+fn a_redirection_is_neither_an_argument_nor_a_command() {
+    let calls = call::of_script("etcd 2> etcd.log &\nls a 2>&1 | head -n 2 > b");
+    let words = Vec::from_iter(calls.iter().map(|call| format!("{} {}", call.program, call.operands.join(" "))));
+    assert_eq!(words, ["etcd ", "ls a", "head 2"]);
+}
+
+#[test]
+fn a_line_that_is_meant_to_fail_is_a_part_in_any_spelling() {
+    let task = task("Ask for the pods, and visit `web`.", "kubectl get pods --request-timeout=3s\ncurl web", "Hello");
+    let reply = |line| judge(&task, line, 1, "error").reply("", true);
+
+    assert!(matches!(reply("k get po --request-timeout 3s"), Reply::Open(text) if text.starts_with("That is a part")));
+    assert!(matches!(reply("kubectl get pods --request-timeout=soon"), Reply::Wrong(_)));
+    assert!(matches!(reply("curl web"), Reply::Wrong(_)));
+}
+
+#[test]
+fn a_write_to_the_wrong_server_is_no_part_but_its_correction_is() {
+    let solution = "etcdctl --endpoints=$ALL put a 1\netcdctl --endpoints=$ALL put b 2";
+    let task = task("With `--endpoints=$ALL`, store `1` under `a`, and `2` under `b`.", solution, "");
+    let write = |line| [record(line, 0, vec![Effect::Key { key: "a".into(), is_deleted: false }])];
+    let lines = ["etcdctl put a 1", "etcdctl --endpoints=etcd-a:2379 put a 1"].map(write);
+    let entries = lines.each_ref().map(|lines| Entry { lines, output: Some("OK") });
+    let reply = |count: usize| Judgment::of(&task, &entries[..count], true).reply("", false);
+
+    let elsewhere = "Without `--endpoints`, your request went to `127.0.0.1:2379`, not `$ALL`.";
+    assert_eq!(reply(1), Reply::Wrong(elsewhere.into()));
+    assert_eq!(reply(2), Reply::Open("That is a part of it.".into()));
+}

@@ -1,5 +1,7 @@
 //! All that a learner has done for a step, beside the calls of its solution.
 
+mod course;
+
 use super::call::{self, Call, is_among};
 use super::fit::{Brief, Deed, Fit, code, has_failed};
 use super::ruling::NOT_FOUND;
@@ -175,7 +177,7 @@ impl<'a> Work<'a> {
     /// What speaks against a request of the solution that is not made.
     fn objection_about(&self, index: usize) -> Option<Try> {
         let model = &self.solution[index];
-        for one in self.deeds.iter().rev() {
+        for one in self.deeds.iter().rev().filter(|one| !self.is_for_other_call(one, model)) {
             match &one.fits[index] {
                 // This later try may be another way, and then an earlier mistake no longer matters.
                 Fit::Differs(_) if one.counts && !one.is_planned() && one.deed.call.kind == model.kind => return None,
@@ -418,17 +420,6 @@ impl<'a> Work<'a> {
         sentence.map_or(Try::None, Try::Aside)
     }
 
-    /// The reply to a request of the solution while others are open.
-    fn part(&self, last: &Compared<'_>, has_output: bool) -> Try {
-        let next = self.indexes().find(|index| !self.may_be_made(*index)).map(|index| &self.solution[index]);
-        // A check says what is missing, and the way to its goal is for the learner to find.
-        let next = next.filter(|model| !has_output && (model.is_look() || self.task.check.is_none()));
-
-        let rest = next.and_then(purpose::of_model).map(|purpose| format!("You still need a command that {purpose}."));
-        let rest = rest.or_else(|| self.mismatch(last).filter(|_| !has_output)).unwrap_or_default();
-        Try::Part(format!("That is a part of it. {rest}").trim_end().to_owned())
-    }
-
     /// How a deed differs from the request of the solution that it is closest to.
     fn difference<'b>(&self, one: &'b Compared<'_>) -> Option<&'b str> {
         let own = &one.deed.call;
@@ -452,6 +443,9 @@ impl<'a> Work<'a> {
         let Some(last) = tries.last() else { return self.aside() };
         if self.clears_away(last) {
             return Try::None;
+        }
+        if self.is_on_course() {
+            return if last.deed.run.exit_code.is_some() { self.part(last, has_output) } else { Try::None };
         }
         let mut latest = tries.iter().rev().take_while(|one| one.entry == last.entry);
 
@@ -478,7 +472,8 @@ impl<'a> Work<'a> {
             let lacks = model.and_then(|model| parts::missing_option(own, model, &self.brief));
             Try::Unclear { lacks, difference: self.latest_explanation(&tries) }
         } else {
-            let sentence = self.explanation(last).or_else(|| self.mismatch(last));
+            let sentence =
+                self.explanation(last).or_else(|| self.mismatch(last).filter(|_| !self.is_before_filter(last)));
             Try::Part(sentence.unwrap_or_else(|| "Your command has run.".to_owned()))
         }
     }

@@ -60,6 +60,7 @@ pub(crate) fn commands(script: &str) -> Vec<Command> {
                         command.document = document.collect::<Vec<_>>().join("\n");
                     }
                     "<" | ">" | ">>" => command.redirections.extend(words.next()),
+                    ">&" => _ = words.next(),
                     "timeout" if command.words.is_empty() => _ = words.next(),
                     _ if command.words.is_empty() && (PREFIXES.contains(&word.as_str()) || word.contains('=')) => {}
                     _ => command.words.push(word),
@@ -81,10 +82,15 @@ fn split(line: &str) -> Vec<Vec<String>> {
     let mut quote = None;
 
     for letter in line.chars().chain([';']) {
-        let is_in_operator = quote.is_none() && word.ends_with(['<', '>']);
-        let ends_command = quote.is_none() && ";|&()`".contains(letter);
+        let is_in_operator = quote.is_none() && (word.ends_with(['<', '>']) || word == ">&");
+        let is_operator = quote.is_none() && (matches!(letter, '<' | '>') || letter == '&' && word == ">");
+        let ends_command = quote.is_none() && !is_operator && ";|&()`".contains(letter);
         let is_space = quote.is_none() && letter.is_whitespace();
-        let is_operator = quote.is_none() && matches!(letter, '<' | '>');
+
+        // The number of a stream is no argument.
+        if is_operator && matches!(word.as_str(), "1" | "2") {
+            word.clear();
+        }
         if (ends_command || is_space || is_operator != is_in_operator) && !word.is_empty() {
             words.push(std::mem::take(&mut word));
         }

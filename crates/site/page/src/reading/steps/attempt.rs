@@ -165,15 +165,8 @@ impl Attempt {
 
     /// Whether the last command of the solution has failed unexpectedly. An earlier one may be meant to.
     pub fn has_bad_command(&self, task: &Task, entries: &[Entry]) -> bool {
-        if std::env::var("TYPING_BEFORE").is_err() {
-            let last = entries.iter().rfind(|entry| is_part_of(task, entry));
-            return !self.is_output_accepted && last.is_some_and(|entry| entry.last_failure().is_some());
-        }
-        let is_bad = |(index, entry): (usize, &Entry)| {
-            let is_repeated = entries[index + 1..].iter().any(|later| is_same_command(&later.script, &entry.script));
-            entry.last_failure().is_some() && is_part_of(task, entry) && !is_repeated
-        };
-        !self.is_output_accepted && entries.iter().enumerate().any(is_bad)
+        let last = entries.iter().rfind(|entry| is_part_of(task, entry));
+        !self.is_output_accepted && last.is_some_and(|entry| entry.last_failure().is_some())
     }
 
     pub fn has_ended(&self) -> bool {
@@ -278,7 +271,7 @@ impl Attempt {
 
     /// Compares the reader's own commands with the solution.
     fn judge(&mut self, step: Step<'_>, transcript: &Transcript) {
-        if !step.task.is_asked && std::env::var("TYPING_BEFORE").is_err() {
+        if !step.task.is_asked {
             self.sequel = sequel(step.task, &transcript.entries);
         }
 
