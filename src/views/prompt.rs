@@ -43,11 +43,18 @@ pub struct Field {
     readline: StoredValue<Readline>,
     /// Whether it belongs to a shell, where Up and Down go through the history. In a drill, they move in a long answer.
     is_shell: bool,
+    /// Whether that shell waits for the rest of a command.
+    pub is_continuing: StoredValue<bool>,
 }
 
 impl Field {
     pub fn new() -> Self {
-        Self { area: NodeRef::new(), readline: StoredValue::default(), is_shell: false }
+        Self {
+            area: NodeRef::new(),
+            readline: StoredValue::default(),
+            is_shell: false,
+            is_continuing: StoredValue::new(false),
+        }
     }
 
     pub fn of_shell() -> Self {
@@ -92,7 +99,13 @@ impl Field {
 
     /// Empties the prompt, and returns the event that tries its line.
     pub fn submit<Asked: From<Request>>(self) -> Asked {
-        Request::Submit(self.take()).into()
+        if !self.is_continuing.get_value() {
+            return Request::Submit(self.take()).into();
+        }
+
+        let text = self.line().text;
+        self.show(&self.readline.write_value().continue_command(&text));
+        Request::Submit(text).into()
     }
 
     /// Edits the line, and returns what else the key asks for.

@@ -34,12 +34,18 @@ pub fn ShellPrompt(
     /// What the shell shows before your line.
     sign: Memo<String>,
     is_busy: Memo<bool>,
+    /// Whether the shell waits for the rest of a command.
+    is_continuing: Memo<bool>,
     /// The words to choose from after Tab.
     choices: Memo<String>,
     on_typing: Callback<Typing>,
 ) -> impl IntoView {
+    Effect::new(move |_| field.is_continuing.set_value(is_continuing.get()));
+
     let on_event = Callback::new(move |request: Request| match request {
-        Request::Submit(text) if text.is_empty() && !is_busy.get_untracked() => on_typing.run(Typing::GoOn),
+        Request::Submit(text) if text.is_empty() && !is_busy.get_untracked() && !is_continuing.get_untracked() => {
+            on_typing.run(Typing::GoOn)
+        }
         Request::Submit(text) => on_typing.run(Typing::Enter(text)),
         Request::Complete(line) => on_typing.run(Typing::Complete(line)),
         Request::Recall => field.recall(),

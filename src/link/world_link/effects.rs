@@ -44,6 +44,7 @@ impl WorldLink {
         let core = self.core();
         show(self.lab, &core.lab().map(str::to_owned));
         show(self.name, &core.name());
+        show(self.cluster_id, &core.entry().id);
         show(self.has_prompt, &core.has_prompt());
         show(self.is_decided, &core.is_decided());
         show(self.playback.is_kept, &core.is_story_kept());

@@ -140,6 +140,7 @@ facets! {
     ConsoleFacet {
         has_prompt: Signal<bool>,
         phase: Signal<Phase>,
+        cluster_id: Signal<String>,
         restored: Signal<u32>,
         clock: Signal<Clock>,
         prompt: Signal<Option<PromptView>>,

@@ -107,6 +107,8 @@ pub struct Shared {
     pub(super) is_elsewhere: RwSignal<bool>,
     /// Incremented when a session has been read from the store.
     restored: RwSignal<u32>,
+    /// The ID of the open cluster in the store.
+    cluster_id: RwSignal<String>,
     pub(super) clock: RwSignal<Clock>,
     members: RwSignal<Vec<MemberView>>,
     kubernetes: RwSignal<Known>,
@@ -175,6 +177,7 @@ impl WorldLink {
             last_panic: RwSignal::default(),
             is_elsewhere: RwSignal::default(),
             restored: RwSignal::default(),
+            cluster_id: RwSignal::default(),
             clock: RwSignal::new(Clock { now: 0, playing: true, speed: 1000 }),
             members: RwSignal::new(Vec::new()),
             kubernetes: RwSignal::default(),

@@ -7,7 +7,6 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
     router::Router,
 };
-use crate::views::console::PROMPT;
 use leptos::{either::Either, ev, html, prelude::*};
 use lesson::search::{Hit, Library};
 use std::sync::Arc;
@@ -27,9 +26,8 @@ pub fn SearchButton() -> impl IntoView {
     };
 
     dom::listen(window(), ev::keydown, move |event| {
-        // At the prompt, Ctrl-K belongs to the shell.
-        let is_at_prompt = || document().active_element().is_some_and(|focused| focused.id() == PROMPT);
-        let has_modifier = event.meta_key() || event.ctrl_key() && !is_at_prompt();
+        // A prompt with text, or an editor, has used the key itself.
+        let has_modifier = event.meta_key() || event.ctrl_key() && !event.default_prevented();
         if has_modifier && event.key().eq_ignore_ascii_case("k") {
             event.prevent_default();
             open();

@@ -32,6 +32,7 @@ pub fn Console(link: QuestionLink) -> impl IntoView {
                 has_kubernetes=link.peek(Asking::has_kubernetes)
                 sign=link.select(|asking| asking.terminal.prompt.as_ref().map(|it| it.text.clone()).unwrap_or_default())
                 is_busy=link.select(Asking::is_busy)
+                is_continuing=link.select(|asking| asking.terminal.is_continuing())
                 choices=link.select(|asking| asking.choices().join("  "))
                 on_typing
             />

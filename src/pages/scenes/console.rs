@@ -39,6 +39,7 @@ pub fn Console(
                 has_kubernetes=link.peek(|stage| stage.scene.has_kubernetes())
                 sign=link.select(|stage| stage.main_run().prompt.clone())
                 is_busy=link.select(|stage| stage.main_run().is_busy())
+                is_continuing=link.select(|stage| stage.main_run().is_continuing)
                 choices=link.select(|stage| stage.completions().join("  "))
                 on_typing
             />

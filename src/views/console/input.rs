@@ -41,12 +41,6 @@ pub fn InputLine() -> impl IntoView {
         (false, _) if !world.has_prompt.get() => "The page is loading…",
         (false, _) => "The cluster is being started…",
         (true, _) if has_early_input() => "Ctrl-C drops what is waiting",
-        // A shell on another node has shown its own prompt.
-        (true, Some(PromptState::Running))
-            if prompt.with(|own| own.contains('@') && own.trim_end().ends_with(['#', '$'])) =>
-        {
-            ""
-        }
         (true, Some(PromptState::Running)) => "Input for the running program; Ctrl-C stops it",
         (true, Some(PromptState::Closed)) if world.is_console_off() => "This machine has no power",
         (true, Some(PromptState::Closed)) => "The shell has ended; Enter starts a new one",

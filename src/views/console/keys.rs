@@ -12,6 +12,7 @@ use page::console::{
     keymap::{self, Command},
     line::{Line, common_prefix},
     readline::{Completion, Outcome, Readline},
+    unsent::{Seat, Unsent},
     xterm::{self, Pressed},
 };
 use page::room;
@@ -27,8 +28,8 @@ const SENTINEL: &str = "\u{200b}";
 /// The most candidates in the list.
 const LISTED: usize = 60;
 
-const NO_SUSPEND: &str = "Kubarium's terminal cannot suspend a program with Ctrl-Z. Open another terminal with +, or \
-    press Ctrl-C and run the command again with & at its end.";
+const NO_SUSPEND: &str = "Kubarium's terminal cannot suspend a program with Ctrl-Z. Choose New terminal in the \
+    console's menu, or press Ctrl-C and run the command again with & at its end.";
 const NO_QUIT: &str = "Kubarium's terminal does not send SIGQUIT for Ctrl-\\. Press Ctrl-C instead.";
 
 /// The state used by the key handlers; a handle that can be copied.
@@ -40,8 +41,9 @@ pub struct Keys {
     task: TaskPlace,
     pub area: NodeRef<leptos::html::Textarea>,
     readline: StoredValue<Readline>,
-    /// The editors and the unsent lines of the terminals that are not visible.
-    hidden: StoredValue<Vec<(TerminalId, Readline, Line)>>,
+    /// The editors of the terminals that are not visible.
+    hidden: StoredValue<Vec<(TerminalId, Readline)>>,
+    unsent: StoredValue<Unsent>,
     /// The pending completion request, and the line for which it was sent.
     requested: StoredValue<Option<(u64, Line, Completion)>>,
     pub candidates: RwSignal<Vec<Candidate>>,
@@ -70,6 +72,7 @@ impl Keys {
             area: NodeRef::new(),
             readline: StoredValue::default(),
             hidden: StoredValue::default(),
+            unsent: StoredValue::default(),
             requested: StoredValue::default(),
             candidates: RwSignal::default(),
             candidates_start: StoredValue::new(0),
@@ -87,11 +90,15 @@ impl Keys {
         let mut visible = None;
         Effect::new(move |_| {
             let active = world.terminals.active.get();
+            self.take_seat();
             if visible != Some(active) {
                 self.switch(visible.replace(active), active);
             }
+
             let open = world.terminals.open.get();
-            self.hidden.update_value(|hidden| hidden.retain(|(terminal, ..)| open.contains(terminal)));
+            for (closed, _) in self.hidden.write_value().extract_if(.., |(terminal, _)| !open.contains(terminal)) {
+                self.unsent.write_value().forget(closed);
+            }
         });
 
         Effect::new(move |_| {
@@ -111,6 +118,8 @@ impl Keys {
         Effect::new(move |_| {
             // Text inserted here can be reviewed first: nothing runs before Enter.
             if let Some(text) = world.draft.get() {
+                // A button may have opened another cluster for it.
+                self.take_seat();
                 self.run(Command::Abort);
                 self.show(&Line::at_end(text));
                 dom::focus(PROMPT);
@@ -164,21 +173,36 @@ impl Keys {
         lines.into_iter().flatten().for_each(|line| self.world.type_ahead(line));
     }
 
-    /// Switches to another terminal, with its history and unsent text.
+    /// Shows the unsent line of the open cluster's visible terminal.
+    fn take_seat(self) {
+        let world = self.world;
+        let seat = Seat { cluster: world.cluster_id.get(), terminal: world.terminals.active.get() };
+        if self.readline.with_value(Readline::is_searching) {
+            self.run(Command::Abort);
+        }
+
+        let shown = Some(self.line()).filter(|line| !line.text.contains(SENTINEL)).unwrap_or_default();
+        let line = self.unsent.write_value().turn_to(world.has_prompt.get().then_some(seat), shown.clone());
+        // Writing to the field would end a selection or a composition.
+        if line != shown {
+            self.show(&line);
+        }
+    }
+
+    /// Switches to the history of another terminal.
     fn switch(self, previous: Option<TerminalId>, next: TerminalId) {
         let mut readline = Readline::default();
         readline.history = History::of(self.world.past_lines(next));
         let Some(previous) = previous else { return self.readline.set_value(readline) };
 
-        let mut line = Line::default();
         self.hidden.update_value(|hidden| {
-            hidden.push((previous, self.readline.get_value(), self.line()));
+            hidden.push((previous, self.readline.get_value()));
             if let Some(at) = hidden.iter().position(|(terminal, ..)| *terminal == next) {
-                (_, readline, line) = hidden.remove(at);
+                (_, readline) = hidden.remove(at);
             }
         });
         self.readline.set_value(readline);
-        self.show(&line);
+        self.refresh(&self.line());
     }
 
     /// Handles a key in the field.
@@ -422,7 +446,7 @@ impl Keys {
             return;
         }
 
-        let awaits_command = self.world.prompt.read_untracked().as_ref().is_some_and(|prompt| prompt.awaits_command);
+        let awaits_command = self.world.prompt.read_untracked().as_ref().is_some_and(|prompt| prompt.awaits_command());
         if awaits_command && self.task.take_line(&text) {
             return self.show(&Line::default());
         }
@@ -441,7 +465,11 @@ impl Keys {
         };
 
         let remembered = entered.clone().unwrap_or_default();
-        if let Some(next) = self.readline.try_update_value(|readline| readline.next_line(remembered)) {
+        let remember = |readline: &mut Readline| match self.prompt_state() {
+            Some(PromptState::Continuation) => readline.continue_command(&remembered),
+            _ => readline.next_line(remembered),
+        };
+        if let Some(next) = self.readline.try_update_value(remember) {
             self.show(&next);
         }
         match entered {

@@ -83,3 +83,33 @@ test('a long answer of why is read from its beginning, and wraps on a phone', as
   await expect(site.log.getByText(/^Why /)).toBeInViewport();
   expect(await site.log.evaluate((log) => log.scrollWidth - log.clientWidth)).toBe(0);
 });
+
+test('Ctrl-K at an empty prompt opens the search', async ({ site, page }) => {
+  await site.ready();
+  await site.input.press('Control+k');
+  await expect(page.getByRole('dialog', { name: 'Search notes and labs' })).toBeVisible();
+});
+
+test('continued lines are one entry of the history, also after a reload', async ({ site, page }) => {
+  await site.ready();
+  await site.run('echo one \\');
+  await expect(page.locator('.console-line .prompt')).toHaveText('>');
+  await site.run('two');
+  await expect(site.log).toContainText('one two');
+  await site.input.press('ArrowUp');
+  await expect(site.input).toHaveValue('echo one \\\ntwo');
+
+  await page.reload();
+  await expect(site.log).toContainText('one two', { timeout: 60_000 });
+  await site.input.press('ArrowUp');
+  await expect(site.input).toHaveValue('echo one \\\ntwo');
+});
+
+test('an unsent line stays with its cluster', async ({ site, page }) => {
+  await site.ready('etcd');
+  await site.input.fill('etcdctl get mine');
+  await page.getByRole('banner').getByRole('link', { name: 'Playground' }).click();
+  await expect(site.input).toHaveValue('');
+  await page.goBack();
+  await expect(site.input).toHaveValue('etcdctl get mine');
+});

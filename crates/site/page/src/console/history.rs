@@ -48,6 +48,11 @@ impl History {
         (following < self.end()).then_some(following)
     }
 
+    /// Removes the newest entry, and returns it with a line that continues it.
+    pub(super) fn take_continued(&mut self, line: &str) -> String {
+        self.lines.pop().map_or_else(|| line.to_owned(), |beginning| [&beginning, "\n", line].concat())
+    }
+
     pub(super) fn position(&self) -> usize {
         self.position
     }

@@ -100,6 +100,8 @@ impl Readline {
             }
             (_, Chord::Text(key)) if self.is_after_escape => keymap::with_meta(key),
             (_, Chord::Named("Backspace")) if self.is_after_escape => Some(Command::BackwardKillWord),
+            // With nothing to delete, it opens the site's search.
+            (_, Chord::Control('k')) if line.text.is_empty() && !self.is_searching() => None,
             _ if self.belongs_to_field(event, line) => None,
             _ => keymap::lookup(event),
         };
@@ -159,6 +161,12 @@ impl Readline {
         self.begin(&line);
         self.recall(following, &mut line);
         line
+    }
+
+    /// The same for a line that continues a command. They are one entry, as if they had been pasted together.
+    pub fn continue_command(&mut self, entered: &str) -> Line {
+        let command = self.history.take_continued(entered);
+        self.next_line(command)
     }
 
     /// Whether Tab leaves the field now.

@@ -68,6 +68,11 @@ impl Terminal {
         }
     }
 
+    /// Whether the shell waits for the rest of a command.
+    pub fn is_continuing(&self) -> bool {
+        self.prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Continuation)
+    }
+
     /// Whether a program runs in the foreground.
     pub fn is_busy(&self) -> bool {
         self.prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running)

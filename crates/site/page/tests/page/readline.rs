@@ -5,6 +5,8 @@ use page::console::keyboard::{Chord, KeyEvent};
 use page::console::keymap::Command;
 use page::console::line::Line;
 use page::console::readline::{Completion, Outcome, Readline};
+use page::console::unsent::{Seat, Unsent};
+use protocol::TerminalId;
 
 /// A key in the notation of Emacs: `C-a`, `M-Backspace`, `S-Enter`, `SPC`.
 pub fn key(name: &str) -> KeyEvent {
@@ -150,6 +152,8 @@ fn the_console_and_the_browser_get_their_keys() {
         ("a", "C-\\", Outcome::Quit),
         ("a\nb", "ArrowDown", Outcome::Edited),
         ("", "Tab", Outcome::Default),
+        ("", "C-k", Outcome::Default),
+        ("a", "C-k", Outcome::Edited),
     ] {
         assert_eq!(Prompt::new(typed).press(keys), expected, "{typed:?} {keys}");
     }
@@ -174,4 +178,41 @@ fn no_sequence_of_keys_puts_the_cursor_inside_a_character() {
         prompt.press(&keys[(hash.0 >> 32) as usize % keys.len()]);
         assert!(prompt.line.text.is_char_boundary(prompt.line.cursor), "step {step}");
     }
+}
+
+#[test]
+fn continued_lines_are_one_entry() {
+    let mut prompt = Prompt::new("");
+    for _ in 0..2 {
+        prompt.readline.next_line("cat <<EOF".to_owned());
+        for line in ["a", "a", "", "EOF"] {
+            prompt.readline.continue_command(line);
+        }
+    }
+
+    prompt.press("C-p");
+    assert_eq!(prompt.line.text, "cat <<EOF\na\na\n\nEOF");
+    prompt.press("C-p");
+    assert_eq!(prompt.line.text, "echo three");
+}
+
+#[test]
+fn an_unsent_line_stays_with_its_cluster_and_terminal() {
+    let seat = |cluster: &str, terminal| Some(Seat { cluster: cluster.to_owned(), terminal: TerminalId(terminal) });
+    let mut unsent = Unsent::default();
+
+    for (shown, next, expected) in [
+        ("early", seat("a", 0), "early"),
+        ("first", seat("a", 0), "first"),
+        ("first", seat("a", 1), ""),
+        ("second", None, ""),
+        ("", seat("b", 0), ""),
+        ("other", seat("a", 1), "second"),
+        ("second", seat("a", 0), "first"),
+    ] {
+        assert_eq!(unsent.turn_to(next, Line::at_end(shown.to_owned())).text, expected);
+    }
+
+    unsent.forget(TerminalId(1));
+    assert_eq!(unsent.turn_to(seat("a", 1), Line::default()).text, "");
 }

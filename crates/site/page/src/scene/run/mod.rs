@@ -76,6 +76,8 @@ pub struct Run {
     transcript: Transcript,
     /// What the shell shows before your line.
     pub prompt: String,
+    /// Whether the shell waits for the rest of a command.
+    pub is_continuing: bool,
     /// Whether a command of the latest control has failed, or has not ended by itself.
     pub has_failed: bool,
     pub has_hung: bool,
@@ -138,6 +140,7 @@ impl Run {
             last_command: 0,
             transcript: Transcript::default(),
             prompt: String::new(),
+            is_continuing: false,
             has_failed: false,
             has_hung: false,
             acted: Vec::new(),

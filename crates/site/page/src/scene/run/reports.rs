@@ -12,7 +12,7 @@ use protocol::objects::Packed;
 use protocol::store::KeysQuery;
 use protocol::timeline::{Timeline, TimelineRequest};
 use protocol::{
-    ClockControl, CommandState, Ended, Frame, FromWorld, Input, Inside, KubernetesNews, PodState, PodView, PromptState,
+    ClockControl, CommandState, Frame, FromWorld, Input, Inside, KubernetesNews, PodState, PodView, PromptState,
     Subscription, ToWorld,
 };
 use std::sync::Arc;
@@ -151,6 +151,7 @@ impl Run {
 
     fn take_prompt(&mut self, prompt: &protocol::PromptView) {
         self.is_prompt_free = matches!(prompt.state, PromptState::Ready | PromptState::Closed);
+        self.is_continuing = prompt.state == PromptState::Continuation;
         self.ended = prompt.ended;
         self.prompt.clone_from(&prompt.text);
         if prompt.takes_keys && self.typed.is_some() && !self.has_hung {
