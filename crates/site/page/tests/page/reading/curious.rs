@@ -73,6 +73,13 @@ fn with_other_value(line: &str) -> String {
 }
 
 impl Reader {
+    /// One at the first step, who does not press Next unasked.
+    pub(super) fn at_beginning(browser: &'static Browser, note: &Note) -> Self {
+        let reader =
+            if note.chapters.is_empty() { Self::arrive(browser, note) } else { Self::at_chapter(browser, note, 0) };
+        Self { goes_on: false, ..reader }
+    }
+
     fn is_at_prompt(&self) -> bool {
         let core = self.tab.core();
         let terminals = &core.state().terminals;
@@ -296,9 +303,7 @@ fn read(note: &Note, seed: u64, tally: &mut Tally) {
     let browser = Browser::start();
     (0..random.below(1_000)).for_each(|_| _ = page::store::Browser::random(&&browser.profile));
 
-    let mut reader =
-        if note.chapters.is_empty() { Reader::arrive(browser, note) } else { Reader::at_chapter(browser, note, 0) };
-    reader.goes_on = false;
+    let reader = Reader::at_beginning(browser, note);
     let tasks = note.steps().iter().map(|step| step.task.drawn(0)).collect();
     let mut curious = CuriousReader { reader, tasks, random, tally };
 
@@ -312,21 +317,24 @@ fn read(note: &Note, seed: u64, tally: &mut Tally) {
     curious.read_blocks();
 }
 
+pub(super) fn is_chosen(slug: &str, is_in_sample: bool) -> bool {
+    match std::env::var("KUBARIUM_NOTES") {
+        Ok(names) => names.split(',').any(|name| name == slug),
+        Err(_) => sample::is_all() || is_in_sample,
+    }
+}
+
 #[test]
 fn a_curious_reader_gets_through_every_step() {
     let content = lesson::folder::read("../../../content".as_ref()).unwrap();
     let (_, essentials) = content.tracks.iter().find(|(_, track)| track.slug == "essentials").unwrap();
     let is_essential =
         |slug: &str| essentials.pages().any(|page| matches!(page, Page::Chapter { note, .. } if note == slug));
-    let is_chosen = |slug: &str| match std::env::var("KUBARIUM_NOTES") {
-        Ok(names) => names.split(',').any(|name| name == slug),
-        Err(_) => sample::is_all() || is_essential(slug),
-    };
 
     let seed = sample::seed();
     let mut tally = Tally::new();
     let mut failed = Vec::new();
-    for (_, note) in content.notes.iter().filter(|(_, note)| is_chosen(&note.slug)) {
+    for (_, note) in content.notes.iter().filter(|(_, note)| is_chosen(&note.slug, is_essential(&note.slug))) {
         let has_commands = !note.steps().is_empty() || !note.runs().is_empty();
         if has_commands && catch_unwind(AssertUnwindSafe(|| read(note, seed, &mut tally))).is_err() {
             failed.push(&note.slug);

@@ -10,6 +10,7 @@ mod levels;
 mod overview;
 mod replies;
 mod steps;
+mod typing;
 mod undo;
 
 use crate::tab::{Browser, Core, Tab, note};
