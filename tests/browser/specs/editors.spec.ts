@@ -21,7 +21,7 @@ test('an editor in a container has the keys and the screen as one here', async (
   await site.ready('tour');
   await site.outputOf('kubectl run box --image=busybox -- sleep 1d; kubectl wait --for=condition=Ready pod/box', 60_000);
   await site.run('kubectl exec -it box -- sh');
-  await expect(site.input).toHaveAttribute('placeholder', /^Input for the running program/);
+  await expect(page.locator('.console-line .prompt')).toContainText('root@box');
   await site.run('vi note');
   await expect(site.screen).toBeVisible();
   await page.keyboard.type('ifrom the keys');

@@ -174,6 +174,19 @@ fn undo_takes_back_the_latest_choice_with_its_control() {
 }
 
 #[test]
+fn a_control_answers_during_your_watch_and_outside_your_shell() {
+    for line in ["etcdctl watch count", "ETCDCTL_ENDPOINTS=127.0.0.1:1 bash"] {
+        let mut rehearsal = open(COUNTER);
+        rehearsal.send(Event::Type(line.into()));
+        rehearsal.send(Event::Choose(COUNT));
+        let began = rehearsal.stage.main_run().now;
+
+        rehearsal.until(|stage| stage.main_run().watched == "1").unwrap();
+        assert!(rehearsal.stage.main_run().now < began + 30_000_000, "{line}");
+    }
+}
+
+#[test]
 fn its_console_takes_your_lines_and_survives_an_editor_and_a_program_that_never_ends() {
     let mut rehearsal = open(COUNTER);
     for line in ["vi notes", "sleep 1000"] {

@@ -5,7 +5,7 @@ use base64::{
     Engine,
     engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
 };
-use protocol::{CommandState, CommandView, Digest, Ended, Logged, MadeUp, Nodes, SESSION_LIMITS, Session, Setup};
+use protocol::{CommandView, Digest, Logged, MadeUp, Nodes, SESSION_LIMITS, Session, Setup};
 use std::sync::Arc;
 
 /// The world with which your Kubernetes begins.
@@ -295,7 +295,7 @@ pub fn name(session: &Session) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::{Input, LabSetup, Nodes, Setup, TerminalId};
+    use protocol::{CommandState, Ended, Input, LabSetup, Nodes, Setup, TerminalId};
 
     fn submit(at: u64, text: &str) -> Logged {
         Logged { at, input: Input::Submit { terminal: TerminalId(0), text: text.into() } }

@@ -46,7 +46,7 @@ fn the_candidate_needs_ssh_and_sudo_and_has_no_why() {
         check(&mut page, line, expected);
     }
     shown(&mut page, Input::Interrupt { terminal: TERMINAL });
-    check(&mut page, "whoami\nwhoami\nexit\nwhoami", "root\nroot@worker1:~# ");
+    check(&mut page, "whoami\nwhoami\nexit\nwhoami", "root\nroot\nexit\ncandidate\ncandidate@worker1:~$ ");
     check(&mut page, "exit", "Connection to worker1 closed.");
 }
 

@@ -92,8 +92,13 @@ fn the_prompt_expands_its_escapes() {
 
 #[test]
 fn a_nested_bash_reads_the_bashrc_and_sh_does_not() {
-    check("echo 'echo rc; PS1=in:' > .bashrc\nbash\nexit", "rc\nin:exit\n");
-    check("echo 'echo rc' > .bashrc\nPS1=in: sh\necho !!", "in:!!\nin:");
+    for (lines, output) in
+        [("echo 'echo rc; PS1=in:' > .bashrc\nbash", "rc\n"), ("echo 'echo rc' > .bashrc\nPS1=in: sh\necho !!", "!!\n")]
+    {
+        let mut driver = Driver::new();
+        assert_eq!(driver.enter(lines), output);
+        assert_eq!(driver.terminal.nested_prompt(), Some((State::Prompt, "in:".to_owned())));
+    }
 }
 
 #[test]

@@ -72,6 +72,8 @@ pub struct Run {
     typed: Option<Typed>,
     ended: u32,
     is_prompt_free: bool,
+    /// Whether you have left a shell open, as with `ssh`.
+    is_nested: bool,
     last_command: u64,
     transcript: Transcript,
     /// What the shell shows before your line.
@@ -137,6 +139,7 @@ impl Run {
             typed: None,
             ended: 0,
             is_prompt_free: false,
+            is_nested: false,
             last_command: 0,
             transcript: Transcript::default(),
             prompt: String::new(),

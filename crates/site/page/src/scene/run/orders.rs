@@ -12,6 +12,8 @@ use protocol::{Fault, Input, ToWorld};
 const COMMAND_TIMEOUT: u64 = 60 * SECOND;
 /// Traffic ends by itself after a few minutes, so it is ordered again after this time.
 const RENEWAL: u64 = 120 * SECOND;
+/// How long a line of yours holds up a control.
+const GRACE: u64 = 5 * SECOND;
 
 impl Run {
     pub(super) fn give(&mut self, input: Input) {
@@ -30,7 +32,9 @@ impl Run {
 
     /// Carries out the waiting acts, up to the next script.
     pub(super) fn perform(&mut self) {
-        let timeout = self.scene.within + COMMAND_TIMEOUT;
+        let is_yours = self.typed.as_ref().is_some_and(|typed| typed.order.0.is_none());
+        let is_in_the_way = is_yours && self.queue.iter().any(|(control, _)| control.is_some());
+        let timeout = if is_in_the_way { GRACE } else { self.scene.within + COMMAND_TIMEOUT };
         if let Some(typed) = self.typed.as_mut().filter(|typed| self.now > typed.at + timeout) {
             typed.at = self.now;
             self.has_hung = true;
@@ -76,7 +80,18 @@ impl Run {
         }
     }
 
+    /// Ends whatever has the figure's only terminal, and says why.
+    pub(super) fn reopen_terminal(&mut self, reason: &str) {
+        self.give(Input::CloseTerminal { terminal: TERMINAL });
+        self.give(Input::OpenTerminal { terminal: TERMINAL });
+        (self.ended, self.is_nested) = (0, false);
+        self.transcript.push(LineKind::Notice, reason.to_owned());
+    }
+
     fn begin(&mut self, (control, act): Order) {
+        if self.is_nested && control.is_some() && matches!(act, Act::Run(_)) {
+            self.reopen_terminal("The figure has closed your shell, to run its command at the first prompt.");
+        }
         if let Some(button) = control.filter(|index| self.scene.controls[*index].kind == ControlKind::Button) {
             self.pressed = Some((button, self.now));
             self.requests.clear();

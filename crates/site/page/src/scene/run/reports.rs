@@ -3,7 +3,6 @@
 use super::{Column, Phase, Run, TERMINAL};
 use crate::cluster::diagram_query;
 use crate::question::NO_FULL_SCREEN;
-use crate::scene::LineKind;
 use calendar::micros::SECOND;
 use lesson::scene::Chart;
 use lesson::spotlight::View;
@@ -152,13 +151,12 @@ impl Run {
     fn take_prompt(&mut self, prompt: &protocol::PromptView) {
         self.is_prompt_free = matches!(prompt.state, PromptState::Ready | PromptState::Closed);
         self.is_continuing = prompt.state == PromptState::Continuation;
+        self.is_nested = prompt.is_nested;
         self.ended = prompt.ended;
         self.prompt.clone_from(&prompt.text);
         if prompt.takes_keys && self.typed.is_some() && !self.has_hung {
             self.has_hung = true;
-            self.give(Input::CloseTerminal { terminal: TERMINAL });
-            self.give(Input::OpenTerminal { terminal: TERMINAL });
-            self.transcript.push(LineKind::Notice, NO_FULL_SCREEN.to_owned());
+            self.reopen_terminal(NO_FULL_SCREEN);
         }
     }
 
