@@ -15,6 +15,11 @@ pub fn WayBack() -> impl IntoView {
     let close = move || {
         let opener = opener.get_value();
         world.shown.send(ShownEvent::CloseupClosed);
+        // The closeup before it takes the focus itself.
+        if world.shown.closeup.read_untracked().is_some() {
+            return;
+        }
+
         request_animation_frame(move || {
             dom::focus_first("#view-diagram [tabindex='0']");
             let selected = sight::button(world.shown.part.get_untracked().as_ref());
