@@ -6,7 +6,7 @@ use crate::link::world_link::PanelFacet;
 use crate::views::{
     causes::AfterCauses,
     closeup::{CloseupButton, CloseupFrame},
-    hooks::keep_focus,
+    hooks::{after, keep_focus},
     objects::Command,
 };
 use leptos::{
@@ -17,6 +17,9 @@ use leptos::{
 use picture::panel::{WITHOUT_ETCD, commands::Section};
 use protocol::objects::{ObjectDetails, ObjectEvent};
 use protocol::{Step, Subject, ToWorld};
+
+/// How many milliseconds the cluster gets to react to a change before the search for causes is repeated.
+const SETTLING_MS: u64 = 2_000;
 
 /// The buttons that choose a section.
 #[component]
@@ -135,12 +138,26 @@ fn event(event: ObjectEvent) -> impl IntoView {
     }
 }
 
-/// The chain of causes, each with its command. They are found when the section opens, and experiments
-/// can then correct them.
+/// The chain of causes, each with its command. They are found when the section opens, and again after your inputs
+/// and the object's changes. Experiments can then correct them.
 #[component]
 pub fn Causes(subject: Subject) -> impl IntoView {
     let world = PanelFacet::from_context();
-    world.send(&ToWorld::Why(subject.clone()));
+    let asked = StoredValue::new(subject.clone());
+    let ask = move || world.send(&ToWorld::Why(asked.get_value()));
+    ask();
+
+    let revision = Memo::new(move |_| match find(world, &asked.read_value()) {
+        Found::Details(details) => Some(details.revision),
+        Found::Excuse(_) | Found::NothingYet => None,
+    });
+    Effect::new(move |previous: Option<()>| {
+        world.playback.logged.track();
+        revision.get();
+        if previous.is_some() {
+            after(SETTLING_MS, ask);
+        }
+    });
 
     let why = Memo::new(move |_| world.inside.why.get().filter(|why| why.subject == subject));
     let question = Memo::new(move |_| why.get().map_or("Looking for the causes…".into(), |why| why.question));

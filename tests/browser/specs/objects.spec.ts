@@ -76,6 +76,9 @@ test('traffic reaches the pods of a Service until a policy blocks it', async ({ 
   await expect(details.getByRole('button', { name: 'Why?' })).toHaveAttribute('aria-pressed', 'true');
   await expect(details.getByRole('listitem').last()).toContainText('created the NetworkPolicy deny');
   expect(await violations(page, '.cluster, .panel')).toEqual([]);
+
+  await site.outputOf('kubectl delete networkpolicy deny');
+  await expect(details).not.toContainText('created the NetworkPolicy deny');
 });
 
 test('the view is one tab stop, and the details offer their commands', async ({ site, page }) => {
@@ -136,7 +139,8 @@ test('a live figure shows what its block has created, and nothing else', async (
   expect(await violations(page, '.live')).toEqual([]);
   await choose(page, 'Layout', 'All tools');
   await page.getByRole('tab', { name: 'etcd', exact: true }).click();
-  await expect(figure).toContainText('pauses');
+  await site.run('kubectl scale deployment web --replicas=3');
+  await expect(figure.getByRole('button', { name: /^Pod / })).toHaveCount(3);
 });
 
 test('workloads that name each other form a chain, which can be saved as an image', async ({ site, page }) => {
