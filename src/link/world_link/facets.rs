@@ -206,6 +206,7 @@ facets! {
 
     /// The tab Objects and its figures.
     ObjectsFacet {
+        playback: Playback,
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
         inside: InsideSignals,

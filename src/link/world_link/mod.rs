@@ -50,8 +50,7 @@ pub struct Clock {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Followed {
     Nothing,
-    /// With the text of the command.
-    Asked(String),
+    Asked,
     Found(Waterfall),
     /// The trace no longer contains the command.
     Forgotten,
@@ -341,8 +340,8 @@ impl WorldLink {
     }
 
     /// Requests the causal tree of a finished command.
-    pub fn follow(self, id: u64, text: String) {
-        self.followed.set(Followed::Asked(text));
+    pub fn follow(self, id: u64) {
+        self.followed.set(Followed::Asked);
         self.shown.send(ShownEvent::Selected(Selection::Messages));
         self.send(&ToWorld::Follow(id));
     }

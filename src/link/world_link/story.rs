@@ -26,7 +26,7 @@ pub struct Playback {
     /// Fires when an input has been added to the session.
     pub logged: RwSignal<()>,
     /// The command whose trace is shown if it has no story.
-    fallback: RwSignal<Option<(u64, String)>>,
+    fallback: RwSignal<Option<u64>>,
     commands: RwSignal<Commands>,
 }
 
@@ -74,8 +74,8 @@ impl WorldLink {
     }
 
     /// Requests the story of a command or, if it has none, the list of its messages.
-    pub fn replay_or_trace(self, command: u64, text: String) {
-        self.playback.fallback.set(Some((command, text)));
+    pub fn replay_or_trace(self, command: u64) {
+        self.playback.fallback.set(Some(command));
         self.replay(command);
     }
 
@@ -101,8 +101,8 @@ impl WorldLink {
             if is_bare && self.shown.view.get_untracked() == ClusterView::Diagram {
                 self.shown.send(ShownEvent::ViewChosen(ClusterView::Raft));
             }
-        } else if let Some((command, text)) = fallback {
-            self.follow(command, text);
+        } else if let Some(command) = fallback {
+            self.follow(command);
         } else {
             let text = "Only the latest commands that reached the cluster can be followed. Run the command again to follow it.";
             self.notify(Some(Notice::plain(text)));

@@ -208,6 +208,13 @@ impl Log {
         self.0.borrow().buttons.iter().find(|(button, _)| button == element).map(|(_, command)| command.clone())
     }
 
+    /// Marks the Follow button of the command with this id, and no other.
+    pub fn mark_followed(&self, followed: Option<u64>) {
+        for (button, command) in &self.0.borrow().buttons {
+            dom::set(button, "aria-current", if followed == Some(command.id) { "true" } else { "false" });
+        }
+    }
+
     fn wake(&self) {
         let mut sheet = self.0.borrow_mut();
         let is_idle = sheet.waiting.is_empty() && sheet.news.is_empty() && sheet.additions.is_empty();

@@ -208,6 +208,13 @@ pub fn Console(
     Effect::watch(move || world.clears.get(), move |_, _, _| output.forget(), false);
     Effect::new(move |_| output.closed(&world.terminals.open.get()));
 
+    Effect::new(move || {
+        let followed = world.shown.followed.get().map(|story| story.command);
+        for (_, log) in output.logs.get_value() {
+            log.mark_followed(followed);
+        }
+    });
+
     mention_alias(world, output);
     evidence::follow_task(output);
 
@@ -215,9 +222,9 @@ pub fn Console(
         let log = output.of(world.terminals.active.get_untracked());
         match log.and_then(|log| log.command_to_follow(&event_target(&event))) {
             Some(command) if untrack(|| layout.filled()) == Some(Pane::Console) => {
-                world.follow(command.id, command.text);
+                world.follow(command.id);
             }
-            Some(command) => world.replay_or_trace(command.id, command.text),
+            Some(command) => world.replay_or_trace(command.id),
             // The space below the output has nothing to read, so a tap there asks for the keyboard.
             None if event_target::<web_sys::Element>(&event).matches(".flow, .below-input") == Ok(true) => {
                 keys.open_early();
@@ -396,7 +403,7 @@ fn Screen(terminal: TerminalId) -> impl IntoView {
             </p>
             <p class="full-hint">
                 "Ctrl-Alt-C leaves this program. Ctrl-Shift-V pastes. "
-                <span>"Ctrl-Alt-W, -N and -T stand for Ctrl-W, -N and -T, which browsers keep."</span>
+                <span>"For Ctrl-W, Ctrl-N and Ctrl-T, also hold Alt."</span>
             </p>
         </div>
     }

@@ -26,9 +26,8 @@ fn Messages() -> impl IntoView {
     on_cleanup(move || world.highlighted.set(Vec::new()));
 
     let command = move || match &*world.followed.read() {
-        Followed::Asked(text) => text.clone(),
         Followed::Found(waterfall) => waterfall.text.clone(),
-        Followed::Nothing | Followed::Forgotten => "a command".to_owned(),
+        Followed::Nothing | Followed::Asked | Followed::Forgotten => "a command".to_owned(),
     };
     let remark = |words: &'static str| Either::Right(view! { <p class="quiet" role="status">{words}</p> });
     let content = move || match world.followed.get() {
@@ -36,7 +35,7 @@ fn Messages() -> impl IntoView {
         Followed::Forgotten => {
             remark("Only the messages of the latest commands are kept. Run this one again to follow it.")
         }
-        Followed::Nothing | Followed::Asked(_) => remark("Collecting the messages…"),
+        Followed::Nothing | Followed::Asked => remark("Collecting the messages…"),
     };
 
     view! {
@@ -64,20 +63,26 @@ fn Tree(waterfall: Waterfall) -> impl IntoView {
         world.highlighted.set(names);
         layout.reveal(Pane::Cluster);
     };
-    let row = move |(span, row): &(WaterfallSpan, Row)| {
+    let current = RwSignal::new(None);
+    let row = move |(index, (span, row)): (usize, &(WaterfallSpan, Row))| {
         let class = Family::of(&span.component).class();
         let place = match &span.to {
             Some(to) => format!("{} → {}", title(&span.component), title(to)),
             None => title(&span.component),
         };
         let chosen = span.clone();
+        let choose = move |_| {
+            current.set(Some(index));
+            show(&chosen);
+        };
+        let is_current = move || (current.get() == Some(index)).to_string();
         let percent = |thousandths: u64| format!("{}.{}%", thousandths / 10, thousandths % 10);
         let (left, width) = (percent(row.left), percent(row.width));
         let indent = row.depth.to_string();
         view! {
             <tr class=class>
                 <th scope="row" style:--depth=indent>
-                    <button type="button" class="span" title=span.label.clone() on:click=move |_| show(&chosen)>
+                    <button type="button" class="span" title=span.label.clone() aria-current=is_current on:click=choose>
                         <span class="of">{place}</span>
                         <span class="what">{span.label.clone()}</span>
                     </button>
@@ -113,7 +118,7 @@ fn Tree(waterfall: Waterfall) -> impl IntoView {
                 <tbody>
                     {move || {
                         let shown = if everything.get() { count } else { FIRST };
-                        all.with_value(|all| all.iter().take(shown).map(row).collect_view())
+                        all.with_value(|all| all.iter().take(shown).enumerate().map(row).collect_view())
                     }}
                 </tbody>
             </table>

@@ -252,6 +252,7 @@ fn Sender(card: Memo<Card>, controls: Controls) -> impl IntoView {
                 type="button"
                 class="object-stop object-sender"
                 class:is-on=is_on
+                aria-disabled=move || (controls.is_stale.get() && !is_on()).to_string()
                 tabindex="-1"
                 title=move || about(rate.get().unwrap_or(TRAFFIC_RATE))
                 aria-label=move || format!("{} to {}", verb(), service().name)

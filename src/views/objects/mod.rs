@@ -37,7 +37,6 @@ pub(crate) fn lazy_objects(shown: Signal<bool>) -> LazyView {
 pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     let world = ObjectsFacet::from_context();
     let layout: Layout = expect_context();
-    let controls = Controls { world, opened: Memo::new(move |_| world.shown.part.read().as_ref()?.subject()) };
 
     let named = only.first().cloned();
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
@@ -45,9 +44,17 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
         if !is_visible.get() {
             return last.cloned().flatten();
         }
-        let all = world.inside.objects.read().open()?;
+        let all = match &*world.playback.shot.read() {
+            Some(followed) => followed.scene.known.objects.open()?,
+            None => world.inside.objects.read().open()?,
+        };
         Some(if only.is_empty() { all } else { figure::narrowed(all, &only) })
     });
+    let controls = Controls {
+        world,
+        opened: Memo::new(move |_| world.shown.part.read().as_ref()?.subject()),
+        is_stale: Memo::new(move |_| objects.read().as_ref().is_some_and(|view| view.is_stale)),
+    };
 
     let host = NodeRef::<html::Div>::new();
     let layer = NodeRef::<html::Div>::new();
@@ -121,10 +128,14 @@ struct Controls {
     world: ObjectsFacet,
     /// The object whose panel is open.
     opened: Memo<Option<Subject>>,
+    /// Whether etcd is down, so that no Service can be looked up.
+    is_stale: Memo<bool>,
 }
 
 impl Controls {
     fn set_open(self, namespace: String, is_open: bool) {
+        // A followed step has neither other namespaces nor traffic.
+        self.world.end_story();
         self.world.inside.objects_query.update(|query| {
             query.open.retain(|(known, _)| *known != namespace);
             query.open.push((namespace, is_open));
@@ -143,6 +154,7 @@ impl Controls {
 
     /// Starts or stops the traffic to a Service.
     fn switch_traffic(self, Subject { namespace, name, .. }: Subject, is_on: bool) {
+        self.world.end_story();
         self.world.send(&ToWorld::Input(Input::Traffic { namespace, service: name, is_on }));
     }
 

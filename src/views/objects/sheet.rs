@@ -45,7 +45,6 @@ pub(super) fn Sheet(
     let spaces = select(objects, |view| view.as_ref().map_or_else(Vec::new, |view| view.spaces.clone()));
     let is_empty = select(spaces, Vec::is_empty);
     let has_cards = select(spaces, |spaces| spaces.iter().any(|space| space.cards().next().is_some()));
-    let is_stale = select(objects, |view| view.as_ref().is_some_and(|view| view.is_stale));
     let more = select(objects, |view| view.as_ref().map_or(0, |view| view.more));
     let has_report = select(objects, Option::is_some);
 
@@ -65,7 +64,7 @@ pub(super) fn Sheet(
 
     view! {
         <Show when=move || !is_empty.get() && !has_only_etcd.get() fallback=move || absence.clone()>
-            {move || is_stale.get().then(|| note(STALE.into()))}
+            {move || controls.is_stale.get().then(|| note(STALE.into()))}
             <Rows each=move || spaces.get() key=|space: &Space| space.name.clone() let:space>
                 <Namespace space controls />
             </Rows>

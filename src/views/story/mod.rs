@@ -50,7 +50,7 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
         });
     }
 
-    let command = StoredValue::new((story.command, story.text.clone()));
+    let command = story.command;
     Effect::new(move || {
         let at = player.at.get();
         let Some(shot) = shots.get(at) else { return };
@@ -70,10 +70,7 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
         world.end_story();
         dom::after(0, || dom::focus(TRACK));
     };
-    let trace = move |_| {
-        let (id, text) = command.get_value();
-        world.follow(id, text);
-    };
+    let trace = move |_| world.follow(command);
     let look_inside = move |_| {
         if let Some(target) = target.get_untracked() {
             world.shown.open(Closeup::Inside(target));

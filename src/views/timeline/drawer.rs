@@ -149,7 +149,7 @@ fn EventRow(entry: Entry, on_choice: Callback<()>) -> impl IntoView {
             Either::Left(button("Show", &format!("when {text}"), Callback::new(move |()| world.look_at(Some(at)))))
         }
         Kind::Input { index, command } => Either::Right((
-            command.map(|id| button("Follow", &text, Callback::new(move |()| world.replay(id)))),
+            command.map(|id| button("Follow", &text, Callback::new(move |()| world.replay_or_trace(id)))),
             button("Continue from before", &text, Callback::new(move |()| world.rewind(index))),
         )),
     };

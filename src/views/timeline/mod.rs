@@ -3,8 +3,8 @@
 mod drawer;
 mod track;
 
-use crate::base::escape::close_on_escape;
 use crate::base::lazy::{Lazy, LazyView, wasm_split};
+use crate::base::{dom, escape::close_on_escape};
 use crate::link::world_link::{History, Phase, TimelineFacet};
 use crate::views::hooks::after;
 use leptos::prelude::*;
@@ -127,8 +127,10 @@ fn NextMessage(is_paused: Memo<bool>) -> impl IntoView {
             found.set(frame.wire.first().map_or_else(|| "No message was sent.".into(), words::message));
         }
     });
+    let note = NodeRef::<leptos::html::P>::new();
     Effect::new(move || {
         if !found.read().is_empty() {
+            after(0, move || note.get_untracked().iter().for_each(|note| dom::keep_in_sight(note)));
             after(NOTE_MS, move || found.set(String::new()));
         }
     });
@@ -150,7 +152,7 @@ fn NextMessage(is_paused: Memo<bool>) -> impl IntoView {
         >
             {icon(|| "M4 3.5v13l8-6.5zM13.5 3.5H16v13h-2.5z")}
         </button>
-        <p class=move || if is_told() { "timeline-note of-step" } else { "visually-hidden" } aria-live="polite">
+        <p class=move || if is_told() { "timeline-note of-step" } else { "visually-hidden" } aria-live="polite" node_ref=note>
             {move || found.get()}
         </p>
     }

@@ -63,7 +63,7 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
             report.marks.iter().filter(|mark| mark.at == at).find_map(|mark| Some(words::followed(&mark.event)?.id))
         })
     });
-    let follow = move || command.get_untracked().into_iter().for_each(|id| world.replay(id));
+    let follow = move || command.get_untracked().into_iter().for_each(|id| world.replay_or_trace(id));
     let key = move |event: KeyboardEvent| {
         match report.with_untracked(|report| moved(report, cursor.get_untracked(), &event.key())) {
             Some(at) if !event.alt_key() => world.look_at(at),
@@ -75,7 +75,7 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
     };
     let press = move |event: &web_sys::Event| {
         match painted_labels.pressed(event) {
-            Some(Action::Follow(id)) => world.replay(id),
+            Some(Action::Follow(id)) => world.replay_or_trace(id),
             Some(Action::LookAt(at)) => world.look_at(Some(at)),
             None => return,
         }

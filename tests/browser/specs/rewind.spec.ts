@@ -36,7 +36,7 @@ test('two skips lead to an eviction, and dragging shows the views before it', as
   await page.keyboard.press('Escape');
   for (const event of [/^worker1 is NotReady$/, /evicted$/]) {
     await button(page, 'Skip ahead').click();
-    await expect(timeline.getByRole('paragraph')).toHaveText(event, { timeout: 30_000 });
+    await expect(timeline.getByRole('paragraph').last()).toHaveText(event, { timeout: 30_000 });
   }
   const leaving = page.getByRole('button', { name: /^pod default\/web-/ }).filter({ hasText: 'Terminating' });
   await expect(leaving.first()).toBeVisible();

@@ -10,7 +10,7 @@ use leptos_use_timeout_fn::use_timeout_fn;
 use lesson::spotlight::Cast;
 use picture::raft::flights;
 use picture::raft::{self, Action, Overlay, Packet, members::Clusters, replay::Replay};
-use protocol::{Frame, MemberView, Part, StoryStep};
+use protocol::{Frame, MemberView, Part, RaftView, Story, StoryStep};
 use web_sys::{KeyboardEvent, MouseEvent};
 
 /// The time between two drawings of moving messages, in milliseconds. Without a GPU, each is expensive.
@@ -36,6 +36,7 @@ pub(super) fn Members(
         world.shown.followed.with(|story| story.as_ref()?.steps.get(world.playback.at.get()).cloned())
     });
     let replay = use_replay(shared, followed);
+    let raft = use_held_logs(shared, raft);
 
     let highlighted = Memo::new(move |_| {
         let is_told = is_diagram || world.shown.narrator.get() == Some(Narrator::Player);
@@ -116,6 +117,19 @@ pub(super) fn Members(
     };
 
     view! { <div id=id tabindex="-1" node_ref=host on:click=click on:keydown=key></div> }
+}
+
+/// A report only has the latest entries, so the first one with the entries of a followed command stays until that ends.
+fn use_held_logs(Shared { world, .. }: Shared, live: RwSignal<RaftView>) -> Memo<RaftView> {
+    Memo::new(move |held: Option<&RaftView>| match (held, world.shown.followed.get()) {
+        (Some(held), Some(story)) if reaches_end_of(held, &story) => held.clone(),
+        _ => live.get(),
+    })
+}
+
+fn reaches_end_of(view: &RaftView, story: &Story) -> bool {
+    let reported = view.members.iter().filter_map(|member| member.log.last()).map(|entry| entry.index).max();
+    reported >= story.steps.iter().flat_map(|step| &step.members).map(|member| member.last_index).max()
 }
 
 /// The messages of a fast cluster or of a followed step, slowed down. The signal changes for each drawing.

@@ -68,7 +68,9 @@ impl Strips {
     fn terms(&self) -> Node {
         let term_at =
             |index| self.entries.iter().find(|entry| entry.index == index && !entry.is_lost()).map(|entry| entry.term);
-        self.row("is-terms", "term", None, |index| {
+        // The terms of old entries are not reported.
+        let label = if self.window.clone().any(|index| term_at(index).is_some()) { "term" } else { "" };
+        self.row("is-terms", label, None, |index| {
             let term = term_at(index)?;
             let is_first = term_at(index - 1).is_none_or(|before| before < term);
             Some(if is_first {
