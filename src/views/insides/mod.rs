@@ -163,15 +163,23 @@ pub(crate) fn lazy_latest_decision(target: Target) -> LazyView {
 /// What a component has last done, in a sentence for its panel.
 #[component]
 fn LatestDecision(target: Target) -> impl IntoView {
+    let is_any_instance = target.instance.is_none();
     let inside = Inside::of_figure(target, Pane::Cluster).for_any_step();
     let words = Memo::new(move |_| {
+        let report = inside.report.get()?;
         // The panel itself says that a process is down, and what follows from that.
-        if inside.report.get()?.process.is_some_and(|it| it.power != protocol::Power::Running || it.is_cut_off) {
+        if report.process.as_ref().is_some_and(|it| it.power != protocol::Power::Running || it.is_cut_off) {
             return None;
         }
 
         let slide = inside.slide(picture::insides::LAST_STAGE);
-        let when = if slide.example.is_some() { Some("For example".to_owned()) } else { slide.age };
+        let when = match report.process {
+            Some(process) if is_any_instance && report.instances.len() > 1 => {
+                Some(format!("For example, on {}", process.instance))
+            }
+            _ if slide.example.is_some() => Some("For example".to_owned()),
+            _ => slide.age,
+        };
         Some((when, slide.sentence?.text))
     });
 

@@ -29,15 +29,19 @@ fn switches(world: PanelFacet, part: &Part) -> Vec<Switch> {
 /// The faults of a part; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Faults {
-    part: StoredValue<Part>,
+    /// Its node while that has no power, because nothing else can start it.
+    part: Memo<Part>,
     switches: Memo<Vec<Switch>>,
 }
 
 impl Faults {
     pub fn of(part: Part) -> Self {
         let world = PanelFacet::from_context();
-        let part = StoredValue::new(part);
-        Self { part, switches: Memo::new(move |_| switches(world, &part.read_value())) }
+        let part = Memo::new(move |_| match part.node() {
+            Some(node) if part.subject().is_none() && world.kubernetes.read().is_off(&part) => Part::Node(node.into()),
+            _ => part.clone(),
+        });
+        Self { part, switches: Memo::new(move |_| switches(world, &part.get())) }
     }
 
     fn those(self, is_wanted: fn(&Switch) -> bool) -> Vec<Switch> {
@@ -96,7 +100,7 @@ fn FaultButton(faults: Faults, switch: Signal<Switch>) -> impl IntoView {
     let press = move |event: web_sys::MouseEvent| {
         // The second half of a double click would repair what the first has broken.
         if is_possible() && event.detail() < 2 {
-            impose(world, &faults.part.get_value(), fault());
+            impose(world, &faults.part.get_untracked(), fault());
         }
     };
 
@@ -109,7 +113,7 @@ fn FaultButton(faults: Faults, switch: Signal<Switch>) -> impl IntoView {
             aria-disabled=move || (!is_possible()).to_string()
             on:click=press
         >
-            {move || label(fault(), &faults.part.read_value())}
+            {move || label(fault(), &faults.part.read())}
         </button>
     }
 }

@@ -122,13 +122,14 @@ fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>) -> impl Into
         name if is_known.get() => view! { <Now name /> }.into_any(),
         name => view! { <Away name /> }.into_any(),
     };
+    let is_absent_pod = move || matches!(*part.read_value(), Part::Pod { .. }) && !is_known.get();
     let pods = if let Part::Node(node) = &name { Some(view! { <Pods node=node.clone() /> }) } else { None };
 
     view! {
         <Show when=move || !is_explained()><About part=part.get_value() has_kubernetes /></Show>
         {activity}
         {facts}
-        <Commands name=name.clone() />
+        <Show when=move || !is_absent_pod()><Commands name=part.get_value() /></Show>
         {move || view! { <Partners name=part.get_value() has_kubernetes=has_kubernetes.get() /> }}
         <Watches name=name.clone() />
         {pods}

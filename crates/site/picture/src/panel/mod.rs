@@ -46,7 +46,7 @@ pub fn away(name: &Part, setup: Setup, scene: &Scene) -> &'static str {
         }
         Family::Learner => "You type its commands in the console.",
         _ if matches!(name, Part::Pods(_)) && setup.nodes().is_some() => "Click a pod in the diagram to see its state.",
-        _ if matches!(name, Part::Pod { .. }) => "This pod is gone.",
+        _ if matches!(name, Part::Pod { .. }) => "This pod does not exist at this moment.",
         _ if matches!(name, Part::Service { .. }) => "This Service does not exist.",
         _ if is_node && matches!(setup, Setup::BareNodes(_)) => {
             "This machine becomes a node when its kubelet registers with an API server."
