@@ -100,9 +100,9 @@ pub fn focus_element(element: &Element) {
     }
 }
 
-/// Moves the focus to an element of the text, which stays where it is.
+/// Moves the focus to an element of the text or of the front page, which stays where it is.
 pub fn focus_in_place(element: &Element) {
-    let text = element.closest(".note-scroll").ok().flatten().map(|text| (text.scroll_top(), text));
+    let text = element.closest(".note-scroll, main").ok().flatten().map(|text| (text.scroll_top(), text));
     focus_element(element);
     if let Some((top, text)) = text {
         text.set_scroll_top(top);

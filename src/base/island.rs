@@ -123,7 +123,18 @@ pub fn relocate(element: &Element, host: &Element) {
     _ = host.append_child(element);
 
     let moved = StoredValue::new_local((marker, element.clone()));
-    on_cleanup(move || _ = moved.try_with_value(|(marker, element)| marker.replace_with_with_node_1(element)));
+    on_cleanup(move || {
+        let Some((marker, element)) = moved.try_get_value() else { return };
+        let focused = document().active_element().filter(|focused| element.contains(Some(focused)));
+        _ = marker.replace_with_with_node_1(&element);
+
+        // The browser drops the focus of what moves.
+        request_animation_frame(move || {
+            if let Some(focused) = focused.filter(|_| dom::nobody_has_focus()) {
+                dom::focus_in_place(&focused);
+            }
+        });
+    });
 }
 
 /// Adds the attributes to the build's markup that only make sense with the site's code. It is also a directive:

@@ -1,5 +1,6 @@
 //! What all closeups share. A closeup has the place of the picture, and one way back.
 
+use crate::base::layout::{Layout, Pane};
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{dom, escape::close_on_escape};
 use crate::link::world_link::PanelFacet;
@@ -27,8 +28,10 @@ pub fn WayBack() -> impl IntoView {
         });
     };
     // In a presentation, the key ends that first.
+    let layout: Layout = expect_context();
+    let is_visible = Memo::new(move |_| layout.shows(Pane::Cluster));
     Effect::new(move || {
-        if !world.playback.is_presented.get() {
+        if is_visible.get() && !world.playback.is_presented.get() {
             close_on_escape(close);
         }
     });

@@ -11,6 +11,7 @@ use crate::base::{
     component::{Family, target_of},
     dom,
     escape::close_on_escape,
+    layout::{Layout, Pane},
 };
 use crate::link::world_link::PanelFacet;
 use crate::views::hooks::after;
@@ -47,6 +48,7 @@ pub fn PanelFrame(
     children: Children,
 ) -> impl IntoView {
     let shown = PanelFacet::from_context().shown;
+    let layout: Layout = expect_context();
     let root = NodeRef::<html::Section>::new();
     let body = NodeRef::<html::Div>::new();
 
@@ -58,8 +60,9 @@ pub fn PanelFrame(
             return;
         }
 
-        dom::keep_in_sight(&root);
+        // Where both do not fit, the panel wins.
         sight::keep(shown.part.get_untracked().as_ref());
+        dom::keep_in_sight(&root);
         // The panel can be far from the picture in the order of the Tab key.
         let by_key = document().query_selector(
             ":is(.stage, .scene-picture, .object-view, .drill-state, .in-figure) :not(.insides):focus-visible",
@@ -81,7 +84,7 @@ pub fn PanelFrame(
     };
     // An inside lies over the panel of its own component, whichever has come first.
     let is_inside_open = Memo::new(move |_| {
-        let own = shown.part.read().as_ref().and_then(target_of);
+        let own = shown.part.read().as_ref().and_then(target_of).filter(|_| layout.shows(Pane::Cluster));
         own.zip(shown.inside.get()).is_some_and(|(own, open)| own.component == open.component)
     });
     Effect::new(move || {

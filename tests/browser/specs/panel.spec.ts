@@ -1,5 +1,5 @@
 // A click selects, and the panel answers in view. crates/site/page/tests/page/shown.rs has the rules of what is shown.
-import { player } from '../support/player';
+import { next, player } from '../support/player';
 import { button, expect, test, violations } from '../support/site';
 import { expectTask, readOn, taskBar } from '../support/task';
 
@@ -76,4 +76,51 @@ test('on /cluster, a command from the panel brings the console, and the picture 
   await expect(site.input).toBeFocused();
   await expect(site.input).toHaveValue(/^kubectl describe pod/);
   expect(await page.locator('.stage').boundingBox()).toEqual(before);
+});
+
+test('during Follow, the objects and the log of etcd are those of the step', async ({ site, page }) => {
+  await site.ready('playground');
+  await site.run('kubectl run db --image=redis');
+  const pod = page.getByRole('button', { name: /^Pod db,/ });
+  await expect(pod).toContainText('Running');
+
+  await button(page, 'Follow: kubectl run db --image=redis').click();
+  await next(player(page, /^Follow/));
+  await page.getByRole('tab', { name: 'etcd', exact: true }).click();
+  await expect(page.locator('#etcd-members')).toContainText('/registry/pods/');
+  await page.getByRole('tab', { name: 'Objects' }).click();
+  await expect(pod).toContainText('Pending');
+
+  await page.keyboard.press('Escape');
+  await expect(pod).toContainText('Running');
+});
+
+test('the panel of a process on a node without power offers to start the node', async ({ site, page }) => {
+  await site.ready('');
+  await button(page, 'Switch worker1 off').click();
+  const panel = await site.inspect('kubelet worker1');
+
+  await panel.getByRole('button', { name: /^Restart .*worker1/ }).click();
+  await expect(button(page, 'Switch worker1 off')).toBeVisible();
+});
+
+test('the panel of all kubelets says which one it quotes', async ({ site, page }) => {
+  await site.open('labs/kubelet-configuration');
+  await expectTask(page, 'open', 120_000);
+
+  await taskBar(page).getByRole('link', { name: 'kubelet' }).click();
+  await expect(site.panel.locator('.panel-now')).toContainText(/^For example, on (worker|controlplane)/);
+});
+
+test('closing a story in a short window leaves the page where it is', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 560 });
+  await site.ready('etcd');
+  await page.getByRole('button', { name: /^Kill the leader/ }).click();
+  const story = player(page, 'Kill the leader');
+  await next(story);
+
+  await page.getByRole('main').evaluate((main) => (main.scrollTop = 0));
+  await page.keyboard.press('Escape');
+  await expect(story).toBeHidden();
+  await expect(page.getByRole('heading', { level: 1 })).toBeInViewport();
 });
