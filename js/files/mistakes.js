@@ -39,7 +39,9 @@ export async function check(text, apply) {
   );
   const what = all.length > checked.length ? `the first ${checked.length} objects` : 'this file';
   const isRefused = mistakes.some(({ severity }) => severity === 'error');
-  return { mistakes: mistakes.sort((one, other) => one.from - other.from), summary: `The cluster would ${isRefused ? 'refuse' : 'accept'} ${what}.` };
+  const refusal = checked.length > 1 ? 'refuse the marked objects of' : 'refuse';
+  const verdict = isRefused ? refusal : 'accept';
+  return { mistakes: mistakes.sort((one, other) => one.from - other.from), summary: `The cluster would ${verdict} ${what}.` };
 }
 
 /**

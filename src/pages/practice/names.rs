@@ -8,15 +8,21 @@ use leptos::{ev, prelude::*, task::spawn_local};
 use web_sys::{Element, MouseEvent};
 
 pub const INVITATION: &str = "Click a name to copy it.";
+const CONFIRMATION_MS: i32 = 2_000;
 
-/// Copies the name that you have clicked, if it is one, and says so in `status`.
+/// Copies the name that you have clicked, if it is one, and says so there and in `status`.
 pub fn copy_name(event: &MouseEvent, status: RwSignal<String>) {
-    let Some(name) = closest(event, ".copyable").and_then(|button| button.text_content()) else { return };
+    let Some(button) = closest(event, ".copyable") else { return };
+    let Some(name) = button.text_content() else { return };
     let copying = clipboard::copy(&name);
     spawn_local(async move {
         let is_copied = copying.await;
         let text = if is_copied { format!("Copied: {name}") } else { "The browser does not allow copying.".into() };
         status.try_set(text);
+
+        // The status can be out of view. The stylesheet shows this title above the name.
+        dom::set(&button, "title", if is_copied { "Copied" } else { "Not copied" });
+        dom::after(CONFIRMATION_MS, move || dom::set(&button, "title", "Copy"));
     });
     type_on_after_click();
 }

@@ -100,14 +100,13 @@ pub fn TerminalTabs() -> impl IntoView {
             <button
                 type="button"
                 class="button small plain"
-                aria-label=move || format!("Close terminal {}", terminals.active.get().0 + 1)
                 title="Close this terminal (or press Delete on its tab)"
                 on:click=move |_| {
                     close(terminals.active.get_untracked());
                     dom::focus("console-input");
                 }
             >
-                "×"
+                {move || format!("Close terminal {}", terminals.active.get().0 + 1)}
             </button>
         </div>
     }

@@ -179,8 +179,10 @@ fn NameForm(
     #[prop(into)] on_cancel: Callback<()>,
 ) -> impl IntoView {
     let create = move || {
-        if let Some(path) = field.get_untracked().and_then(|field| path_of(&field.value())) {
-            on_create.run(path);
+        let Some(field) = field.get_untracked() else { return };
+        match path_of(&field.value()) {
+            Some(path) => on_create.run(path),
+            None => _ = field.report_validity(),
         }
     };
     let key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
@@ -198,6 +200,7 @@ fn NameForm(
                 {..verbatim()}
                 aria-label="Name of the new file"
                 placeholder="pod.yaml"
+                required
                 node_ref=field
                 on:keydown=key
             />

@@ -33,6 +33,8 @@ pub fn CopyField(
         }
     };
     let copy = move |_| {
+        // Otherwise, a second press would change nothing that you can see or hear.
+        said.set(String::new());
         let clipboard = window().navigator().clipboard();
         // A page that is served without HTTPS has no clipboard.
         let copying = (!clipboard.is_undefined()).then(|| JsFuture::from(clipboard.write_text(&text.get_untracked())));
