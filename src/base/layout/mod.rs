@@ -352,10 +352,11 @@ impl Layout {
         }
     }
 
-    /// Whether a narrow screen shows the picture, the task and the console together.
+    /// Whether a narrow screen shows the picture, the task and the console together. A lab needs that room for its
+    /// console.
     pub fn is_answering(self) -> bool {
         let is_at_console = self.has_tabs() && self.tab.get() == Pane::Console;
-        is_at_console && self.has_task.get() && self.purpose.get() != Purpose::Practice
+        is_at_console && self.has_task.get() && self.purpose.get() != Purpose::Practice && !self.is_lab()
     }
 
     /// Whether the console stands beside the notes without the cluster, whose clock it then has to show.

@@ -81,6 +81,9 @@ test('Back finds your place in the list of labs', async ({ site, page }) => {
   await expect(page.getByText(/\d+ solved$/)).toBeVisible();
   const more = page.locator('.all-labs details').last();
   await more.locator('summary').click();
+  // The page only hears of scrolling in the next frame.
+  await more.getByRole('link').last().scrollIntoViewIfNeeded();
+  await expect(more.getByRole('link').last()).toBeInViewport();
   await more.getByRole('link').last().click();
   await expect(taskBar(page)).toBeVisible();
   await page.goBack();
@@ -125,4 +128,14 @@ test('in Today, Read on covers nothing of the question', async ({ site, page }) 
   const endOfText = await page.locator('#text-pane').evaluate((text) => text.getBoundingClientRect().bottom);
   expect((await lead(page).boundingBox())?.y).toBeGreaterThanOrEqual(endOfText);
   await readOn(page);
+});
+
+test("on a phone, a lab's console has the room of the picture", async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await site.open('labs/first-steps');
+  await labIsReady(page);
+  await page.getByRole('tab', { name: 'Console' }).click();
+
+  await site.outputOf('seq 40');
+  await expect.poll(() => consoleLines(page)).toBeGreaterThanOrEqual(16);
 });

@@ -120,7 +120,7 @@ const KINDS: Kind[] = [
 ];
 const SCREENS = [
   { name: 'laptop', viewport: { width: 1366, height: 650 }, pictureHeight: 354, labPictureHeight: 289 },
-  { name: 'phone', viewport: { width: 390, height: 664 }, pictureHeight: 208, labPictureHeight: 208 },
+  { name: 'phone', viewport: { width: 390, height: 664 }, pictureHeight: 208, labPictureHeight: 0 },
 ];
 
 /** With `SCENES=FOLDER`, this also keeps a picture of each theme, to compare the kinds side by side. */
