@@ -46,23 +46,27 @@ const OCCUPANTS: Record<string, (site: Site) => Promise<void>> = {
   },
 };
 
+// An editor fills the front page, which then has no story to press.
+for (const name of ['a watch', 'ssh']) {
+  test(`a story answers during ${name}`, async ({ site, page }) => {
+    await site.ready('');
+    await OCCUPANTS[name](site);
+    await page.getByRole('button', { name: /^Ship a bad image/ }).click();
+    await expect(site.log).toContainText('kubectl set image', SLOW);
+  });
+}
+
 for (const [name, occupy] of Object.entries(OCCUPANTS)) {
-  test(`Apply, a repair and a story answer during ${name}`, async ({ site, page }) => {
+  test(`Apply and a repair answer during ${name}`, async ({ site, page }) => {
     await site.ready('playground');
     await site.outputOf('ssh worker2 systemctl stop kubelet');
     await occupy(site);
     await button(page, 'Start it').click();
-    await expect(site.log).toContainText('systemctl start kubelet', SLOW);
+    await expect(page.locator('.fault-line')).toBeHidden(SLOW);
 
-    await page.getByRole('tab', { name: 'Terminal 1' }).click();
     await button(page, 'Apply').click();
     await expect(site.log).toContainText(' created', SLOW);
     await expect(page.getByRole('tab', { name: /^Terminal/ })).toHaveCount(2);
-
-    await site.ready('');
-    await occupy(site);
-    await page.getByRole('button', { name: /^Ship a bad image/ }).click();
-    await expect(site.log).toContainText('kubectl set image', SLOW);
   });
 
   test(`a block, Do it for me and Ask Why? answer during ${name}`, async ({ site, page }) => {

@@ -77,7 +77,7 @@ test('a command that you enter while a cluster starts stays with its task', asyn
   await button(page, 'Start the trial').tap();
   await page.getByRole('link', { name: 'Task 2' }).tap();
   await page.getByRole('tab', { name: 'Console' }).tap();
-  await expect(page.locator('#pane-console')).toContainText('task 2');
+  await expect(page.locator('.task-slot')).toContainText('Task 2 of');
 
   // A phone's keyboard inserts text without a key for each letter.
   await site.input.tap();

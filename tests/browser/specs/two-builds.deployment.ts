@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { SAVED, clearHttpCache, finishChapter, leaveSite, saveCopy, storedKeys, visitAfterDeployment } from '../support/offline';
 import { PagesHost } from '../support/pages-host';
 import { Site, button, seededTest } from '../support/site';
+import { storedText } from '../support/stored';
+import { expectTask, taskButton } from '../support/task';
 
 type Build = 'OLD' | 'NEW';
 
@@ -162,6 +164,49 @@ test.describe('with a service worker', () => {
     host.disconnect();
     await clearHttpCache(page);
     await page.reload();
+    await expectWork(site, 'NEW');
+  });
+
+  // The old build needs chapters, which came with release 0.8.
+  test('two chapters and an open ssh outlast a deployment, also offline', async ({ site, page, host }) => {
+    const chapters = ['chapter-one-container', 'chapter-the-kubelet-restarts-containers'];
+    const openChapter = async (chapter: string) => {
+      await page.goto('/elsewhere');
+      await site.ready(`${ESSAY}#${chapter}`);
+    };
+
+    for (const chapter of chapters) {
+      await openChapter(chapter);
+      await taskButton(page, 'Do it for me').click();
+      await expectTask(page, 'done');
+      await site.outputOf(`echo $((6 * 7))-${chapter} > ~/mine`);
+      await expect.poll(() => storedText(page, 'files')).toContain(`42-${chapter}`);
+    }
+
+    await beginWork(site);
+    await site.run('ssh worker1');
+    await expect(page.locator('.console-line .prompt')).toContainText('root@worker1');
+    await site.outputOf('cd /tmp; MINE=kept');
+    expect(await saveCopy(page)).toBe(SAVED);
+
+    host.folder = folder('NEW');
+    await clearHttpCache(page);
+    await site.ready(START);
+    await expectBuild(page, 'NEW');
+    expect(await saveCopy(page)).toBe(SAVED);
+    await leaveSite(page);
+
+    for (const chapter of chapters) {
+      await openChapter(chapter);
+      expect(await site.outputOf('cat ~/mine')).toEqual([`42-${chapter}`]);
+      await expect(page.locator('.chapter .note-step').first()).toHaveAttribute('data-state', 'done');
+    }
+
+    host.disconnect();
+    await clearHttpCache(page);
+    await site.ready(START);
+    expect(await site.outputOf('echo $(hostname) $PWD $MINE')).toEqual(['worker1 /tmp kept']);
+    await site.run('exit');
     await expectWork(site, 'NEW');
   });
 
