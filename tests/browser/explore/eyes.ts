@@ -276,7 +276,9 @@ function makeEyes() {
     expectEscape() {
       updateLayers();
       // An inside goes before the panel of its own component.
-      const last = layers.at(-1)?.querySelector('.look-inside[aria-pressed=true]') ? all('.insides')[0] : layers.at(-1);
+      const latest = layers.at(-1)?.querySelector('.look-inside[aria-pressed=true]') ? all('.insides')[0] : layers.at(-1);
+      // Back can open a panel behind a dialog.
+      const last = layers.findLast((layer) => layer.matches(':modal')) ?? latest;
       const isTaken = document.fullscreenElement !== null || document.activeElement?.matches(`:is(${FIELDS}):not(dialog input)`);
       debts = () => (last && !isTaken && layers.includes(last) ? [`ignores Escape: ${describe(last)}`] : []);
     },
