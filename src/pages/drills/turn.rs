@@ -3,6 +3,7 @@
 use super::verdict::{Explanations, ModelLine};
 use super::{Setting, changes::Changes, link::RoundLink, log::Log, progress::Dots};
 use crate::base::{dom, flow::FlowLink, route::Route};
+use crate::link::store;
 use crate::pages::learning::NextUp;
 use crate::views::hooks::{closest, in_next_frame};
 use crate::views::prompt::{Keys, Prompt};
@@ -10,6 +11,7 @@ use crate::views::prose::Prose;
 use crate::views::task_bar::{Placement, TaskBar};
 use leptos::{html::Div, prelude::*};
 use page::drills::{Action, Command, Event, Purpose, Round, Turn};
+use page::today::is_returning;
 use web_sys::MouseEvent;
 
 const HINT: &str = "`Tab` completes, also names from the task. `↑` repeats. `Esc` clears. `F1` explains your line. \
@@ -57,6 +59,9 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
         Some(view! { <p class="drill-note"><a href=href target="_blank">"Read the note"</a></p> })
     };
 
+    // A newcomer has no track to return to, and would wait for its code.
+    let leads_on = link.setting == Setting::Page && is_returning(store::get());
+
     let bar = link.select(Round::bar);
     let tool = link.select_turn(|turn| turn.deck.tool.clone());
     let choices = link.select(|round| round.completions().join("  "));
@@ -87,7 +92,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
             </div>
             <Changes link />
         </div>
-        {(link.setting == Setting::Page).then(|| view! { <div class="drill-onward"><NextUp /></div> })}
+        {leads_on.then(|| view! { <div class="drill-onward"><NextUp /></div> })}
     }
 }
 

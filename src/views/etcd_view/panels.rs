@@ -20,7 +20,7 @@ use picture::store::{Press, briefs, draw, history, with_all_keys};
 use protocol::KeysQuery;
 use web_sys::MouseEvent;
 
-#[wasm_split(stories, fallible)]
+#[wasm_split(etcd_panels, fallible)]
 pub(crate) fn lazy_store_panel() -> LazyView {
     Ok(ViewFn::from(StorePanel))
 }
@@ -62,7 +62,7 @@ fn StorePanel() -> impl IntoView {
     }
 }
 
-#[wasm_split(stories, fallible)]
+#[wasm_split(etcd_panels, fallible)]
 pub(crate) fn lazy_key_panel(key: Vec<u8>) -> LazyView {
     Ok(ViewFn::from(move || view! { <KeyPanel key=key.clone() /> }))
 }
@@ -101,7 +101,7 @@ fn KeyPanel(key: Vec<u8>) -> impl IntoView {
     }
 }
 
-#[wasm_split(stories, fallible)]
+#[wasm_split(etcd_panels, fallible)]
 pub(crate) fn lazy_entry_panel(entry: StoreEntry) -> LazyView {
     Ok(ViewFn::from(move || {
         let inside = EtcdFacet::from_context().inside;
@@ -113,7 +113,7 @@ pub(crate) fn lazy_entry_panel(entry: StoreEntry) -> LazyView {
     }))
 }
 
-#[wasm_split(stories, fallible)]
+#[wasm_split(etcd_panels, fallible)]
 pub(crate) fn lazy_all_keys() -> LazyView {
     Ok(ViewFn::from(AllKeys))
 }

@@ -19,8 +19,19 @@ use xtask::sh;
 use split::Sharing;
 
 /// The site's parts, in the order in which first visits need them.
-const SITE_PARTS: &[&str] =
-    &["messages", "picture", "timeline", "library", "stories", "learning", "drills", "labs", "insides", "views"];
+const SITE_PARTS: &[&str] = &[
+    "messages",
+    "picture",
+    "timeline",
+    "library",
+    "stories",
+    "learning",
+    "etcd_panels",
+    "drills",
+    "labs",
+    "insides",
+    "views",
+];
 
 /// Code that the first commands do not use stays out of the interpreter's part, which every command needs.
 const MACHINE_PARTS: split::Hosts = &[

@@ -149,7 +149,7 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
     }
 }
 
-#[wasm_split(stories, fallible)]
+#[wasm_split(etcd_panels, fallible)]
 pub(crate) fn lazy_raft_tables() -> LazyView {
     Ok(ViewFn::from(|| {
         let world = EtcdFacet::from_context();
