@@ -166,3 +166,15 @@ test('a manifest that is dropped on Learn goes to the home directory', async ({ 
   await drop(page, 'map.yaml', 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: mine\n');
   await expect(button(page, 'Run kubectl apply -f ~/map.yaml')).toBeVisible({ timeout: 120_000 });
 });
+
+test('a folded solution of MkDocs stays folded, and its manifest applies', async ({ site, page }) => {
+  const manifest = ['```yaml', 'apiVersion: v1', 'kind: ConfigMap', 'metadata:', '  name: mine', '```'];
+  await site.open('your-notes');
+  await paste(page, ['# Practice', '??? success "Solution"', '    === "YAML"', ...manifest.map((line) => `        ${line}`)].join('\n'));
+
+  await expect(heading(page, 'Practice')).toBeVisible();
+  await expect(button(page, 'Save and apply')).toBeHidden();
+  await page.getByText('Solution', { exact: true }).click();
+  await button(page, 'Save and apply').click();
+  await expect(site.log).toContainText('configmap/mine created', { timeout: 120_000 });
+});

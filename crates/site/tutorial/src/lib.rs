@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 pub mod blocks;
+mod boxes;
 pub mod compare;
 mod folder;
 pub mod foreign;

@@ -1,6 +1,7 @@
 //! Reads ordinary Markdown, with Killercoda's marks such as `{{exec}}` after code.
 
 use crate::blocks::Item;
+use crate::boxes::Boxes;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd, TextMergeWithOffset};
 
 /// The info of a block of code without a fence.
@@ -41,19 +42,21 @@ impl Source {
     /// Removes the marks after fences, with which they would not close. Ends a block of HTML after each line of tags,
     /// because it would swallow the Markdown below.
     fn of(text: &str) -> Self {
-        let (mut source, mut fence, mut is_raw) = (Self::default(), None, false);
+        let (mut source, mut fence, mut is_raw) = (Self::default(), None::<String>, false);
+        let mut boxes = Boxes::default();
         for line in text.lines() {
+            let line = &boxes.unwrap(line, fence.is_some() || is_raw, &mut source.text)[..];
             let bare = line.trim_start_matches([' ', '\t', '>']).trim_end();
             let sign = if bare.starts_with('~') { '~' } else { '`' };
             let (signs, rest) = bare.split_at(bare.len() - bare.trim_start_matches(sign).len());
             let (mut kept, mut mark, mut gap) = (line, None, "");
-            match fence {
+            match &fence {
                 Some(open) if !signs.starts_with(open) => {}
                 _ if signs.len() >= 3 && marked(rest).is_some() => {
                     (kept, mark, fence) = (&line[..line.trim_end().len() - rest.len()], marked(rest), None);
                 }
                 Some(_) => fence = fence.filter(|_| !rest.is_empty()),
-                None if signs.len() >= 3 && !rest.contains('`') => fence = Some(signs),
+                None if signs.len() >= 3 && !rest.contains('`') => fence = Some(signs.to_owned()),
                 None => {
                     is_raw |= bare.starts_with("<pre") || bare.starts_with("<!--");
                     is_raw &= !bare.contains("</pre>") && !bare.contains("-->");
@@ -63,6 +66,7 @@ impl Source {
             source.lines.push((source.text.len(), mark.map(|(mark, _)| mark.to_owned())));
             source.text.extend([kept, "\n", gap]);
         }
+        boxes.finish(&mut source.text);
         source
     }
 

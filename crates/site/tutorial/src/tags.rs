@@ -6,7 +6,7 @@ use lesson::html::escape;
 const KEPT: &str =
     "b blockquote br code details em hr i kbd li ol p pre strong sub summary sup table tbody td th thead tr u ul";
 /// These only carry styles or addresses, so their content is enough.
-const DROPPED: &str = "a center div font span";
+const DROPPED: &str = "a aside center div font span";
 
 /// Replaces the character references that are usual in code.
 pub(crate) fn unescape(html: &str) -> String {

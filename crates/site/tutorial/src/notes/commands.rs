@@ -377,7 +377,8 @@ fn without_punctuation(word: &str) -> &str {
         return word;
     }
 
-    let word = &word[..word.find(|c: char| !c.is_ascii()).unwrap_or(word.len())];
+    let dash = if is_flag(word) { word.len() - word.trim_start_matches(programs::DASHES).len() } else { 0 };
+    let word = &word[..word[dash..].find(|c: char| !c.is_ascii()).map_or(word.len(), |end| dash + end)];
     let word = word.trim_end_matches(['.', ',', ':', '!', '?', '`']);
     if word.contains('(') { word } else { word.trim_end_matches(')') }
 }

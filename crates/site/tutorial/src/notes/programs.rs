@@ -118,8 +118,11 @@ pub(super) fn name(word: &str) -> &str {
     }
 }
 
+/// Editors make a long dash of the hyphens before a flag, which the console's tip corrects.
+pub(super) const DASHES: [char; 3] = ['-', '–', '—'];
+
 pub(super) fn is_flag(word: &str) -> bool {
-    word.starts_with('-') && word.trim_start_matches('-').starts_with(|c: char| c.is_ascii_alphanumeric())
+    word.starts_with(DASHES) && word.trim_start_matches(DASHES).starts_with(|c: char| c.is_ascii_alphanumeric())
 }
 
 /// Whether a word is a flag, a path, a variable or the like.

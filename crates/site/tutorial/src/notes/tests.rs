@@ -401,3 +401,73 @@ fn a_manifest_is_saved_under_the_name_that_its_page_uses() {
         assert_eq!(names, expected, "{text}");
     }
 }
+
+const POD: &str = "```yaml\napiVersion: v1\nkind: Pod\nmetadata:\n  name: web\n```";
+
+/// A page for each form of a box with this content, and whether that form is folded.
+fn boxes(content: &str) -> Vec<(String, bool)> {
+    let below = |head: &str, margin: &str, foot: &str| {
+        let lines: Vec<String> = content.lines().map(|line| format!("{margin}{line}")).collect();
+        format!("Before.\n\n{head}\n{}\n{foot}\nAfter.", lines.join("\n"))
+    };
+    let tabs = "import Tabs from '@theme/Tabs';\n\n<Tabs\n  groupId=\"way\">\n  <TabItem value=\"a\" label=\"Title\">";
+
+    vec![
+        (below("!!! note \"Title\"", "    ", ""), false),
+        (below("!!! title inline end\n", "\t", ""), false),
+        (below("???+ success \"Title\"", "    ", ""), false),
+        (below("??? success \"Title\"\n", "    ", ""), true),
+        (below("=== \"Title\"\n", "    ", ""), false),
+        (below("??? tip \"Title\"\n    === \"YAML\"", "        ", ""), true),
+        (below("1. Step\n\n    ??? tip \"Title\"", "        ", ""), true),
+        (below("> [!TITLE]", "> ", ""), false),
+        (below("> [!question]- Title", "> ", ""), true),
+        (below(tabs, "    ", "  </TabItem>\n</Tabs>"), false),
+    ]
+}
+
+#[test]
+fn the_content_of_a_box_is_markdown() {
+    for (text, is_folded) in boxes(&format!("Read *this*.\n\n{POD}\n\n```sh\nkubectl get pods\n```")) {
+        let page = read(&text);
+        let html = &page.html;
+
+        for mark in ["!!!", "???", "===", "[!", "```", "Tab", "import", "*"] {
+            assert!(!html.contains(mark), "{mark} in {html}");
+        }
+        assert!(html.contains("Title</") && html.contains("<em>this</em>"), "{html}");
+        assert_eq!(html.contains("<details>"), is_folded, "{html}");
+        assert!(html.trim_end().ends_with("<p>After.</p>"), "{html}");
+        assert_eq!(html.matches("<blockquote>").count(), html.matches("</blockquote>").count(), "{html}");
+        assert_eq!(html.contains("</details>"), is_folded, "{html}");
+
+        let saved = "\napiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nEOF";
+        assert!(page.actions.iter().any(|it| matches!(it, Action::Run(script) if script.contains(saved))), "{text}");
+
+        let line = 1 + text.lines().position(|line| line.ends_with("kubectl get pods")).unwrap();
+        assert_eq!(page.commands, [Command { text: "kubectl get pods".to_owned(), line, outdated: None }]);
+
+        let (_, items) = crate::markdown::items(&crate::markdown::pieces(&text, 1));
+        let roles = crate::blocks::roles(&items);
+        assert_eq!(roles.iter().filter(|role| matches!(role, crate::blocks::Role::Run(_))).count(), 1, "{text}");
+    }
+}
+
+#[test]
+fn marks_in_code_and_in_sentences_begin_no_box() {
+    for text in ["```\n!!! note\n> [!NOTE]\n```", "!!! Never do this in production", "??? what?", "=== RUN", "> [!] a"]
+    {
+        let html = read(text).html;
+        assert!(!html.contains("<strong>") && !html.contains("<details>"), "{html}");
+    }
+    assert!(read("??? tip \"Use `a` <script>\"").html.contains("<summary>Use <code>a</code> &lt;script&gt;</summary>"));
+    assert!(read("<TabItem label=\"A\">one</TabItem>\n\n    two").html.contains("<p>one</p>\n<pre>two"));
+}
+
+#[test]
+fn the_marks_of_notion_and_hugo_and_long_dashes_are_understood() {
+    assert!(!read("<aside>\nA tip.\n</aside>").html.contains("aside"));
+    assert_eq!(title("index.md", "+++\ntitle = \"Pods\"\n+++\nText"), "Pods");
+    assert_eq!(commands("Run kubectl get pods —all-namespaces."), ["kubectl get pods —all-namespaces"]);
+    assert_eq!(commands("- kubectl get pods — lists them"), ["kubectl get pods"]);
+}

@@ -27,7 +27,8 @@ pub(super) fn split<'a>(path: &str, text: &'a str) -> Titled<'a> {
 
     let (front, after_front) = front_matter(text).unwrap_or(("", text));
     let (heading, body) = first_heading(after_front).unwrap_or((String::new(), after_front));
-    let declared = front.lines().find_map(|line| line.strip_prefix("title:")).unwrap_or_default();
+    let declared = front.lines().find_map(|line| line.strip_prefix("title")?.trim_start().strip_prefix([':', '=']));
+    let declared = declared.unwrap_or_default();
     let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
 
     let words = [&heading, declared.trim_matches([' ', '"', '\'']), stem].into_iter().find(|words| !words.is_empty());
