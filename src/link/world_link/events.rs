@@ -134,6 +134,10 @@ impl WorldLink {
         self.act(|core| core.select_terminal(terminal));
     }
 
+    pub fn show_home_terminal(self) {
+        self.act(Core::show_home_terminal);
+    }
+
     pub fn open_terminal(self) {
         self.act(Core::open_terminal);
     }

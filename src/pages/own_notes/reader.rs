@@ -59,6 +59,8 @@ pub fn Reader(
             Some((names, notes)) => spawn_local(async move {
                 let bundles: Vec<_> = notes.bundles.iter().filter(|bundle| names.contains(&bundle.name)).collect();
                 if hub.supply_stored(&bundles).await && !page.is_disposed() {
+                    // The files are on the console's own machine.
+                    world.show_home_terminal();
                     carry_out(action, world, layout);
                 }
             }),

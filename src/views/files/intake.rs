@@ -10,6 +10,8 @@ use leptos::prelude::*;
 use page::files::{size, split, suggestion};
 use protocol::Input;
 use protocol::files::{FileAnswer, FileQuery, Parcel, ParcelFile};
+use std::cell::RefCell;
+use std::collections::VecDeque;
 use std::pin::Pin;
 use tutorial::notes::intake::Place;
 use wasm_bindgen::{JsCast, JsValue};
@@ -18,17 +20,34 @@ use wasm_bindgen_futures::spawn_local;
 /// A transfer, which ends with a report or with the reason for its failure.
 pub type Work = Pin<Box<dyn Future<Output = Result<Option<Report>, String>>>>;
 
+thread_local! {
+    /// The transfers that wait for the running one, each with the beginning of its sentence for a failure.
+    static WAITING: RefCell<VecDeque<(String, Work)>> = const { RefCell::new(VecDeque::new()) };
+}
+
 impl Hub {
-    /// Runs a transfer, unless another one is running. `failure` begins the sentence if it fails.
+    /// Runs a transfer, after any that is running. `failure` begins the sentence if it fails.
     pub fn transfer(self, failure: String, work: Work) {
+        WAITING.with_borrow_mut(|waiting| waiting.push_back((failure, work)));
         if self.report.get_untracked() == Some(Report::Busy) {
             return;
         }
-        self.progress.set(String::new());
+
         self.report.set(Some(Report::Busy));
         spawn_local(async move {
-            let failed = |reason: String| Some(Report::Failed(format!("{failure}: {}.", reason.trim_end_matches('.'))));
-            self.report.set(work.await.unwrap_or_else(failed));
+            let mut report = None;
+            while let Some((failure, work)) = WAITING.with_borrow_mut(VecDeque::pop_front) {
+                self.progress.set(String::new());
+                let failed =
+                    |reason: String| Some(Report::Failed(format!("{failure}: {}.", reason.trim_end_matches('.'))));
+                let latest = work.await.unwrap_or_else(failed);
+
+                // A later success must not hide a failure.
+                if !matches!(report, Some(Report::Failed(_))) {
+                    report = latest;
+                }
+            }
+            self.report.set(report);
         });
     }
 

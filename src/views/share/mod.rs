@@ -19,6 +19,7 @@ use crate::link::{
 };
 use crate::views::player::viewpoint;
 use leptos::{either::Either, prelude::*, task::spawn_local};
+use page::cluster::has_earlier_files;
 use page::viewpoint::{Playing, Viewpoint};
 use snippet::SessionSnippet;
 use web_sys::Event;
@@ -90,6 +91,12 @@ fn ShareDialog() -> impl IntoView {
                 who opens them replays those inputs. After an update of the site, the results can differ: to \
                 keep your files and objects, export them in Your clusters."
             </p>
+            {has_earlier_files(&world.session()).then(|| view! {
+                <p>
+                    "They also have every copy that has gone to "<code>"~/earlier"</code>
+                    " in this cluster, even if you have undone its command or deleted it since."
+                </p>
+            })}
             <Show when=move || world.is_cut()>
                 <p role="alert">
                     "This cluster cannot store any more inputs, so your latest ones are missing from the link and the file."

@@ -30,6 +30,17 @@ pub(crate) fn find(world: &World, submissions: &[usize], paths: &[String]) -> Fi
             }
         }
     }
+
+    for path in paths.iter().filter(|path| path.starts_with('/') && !is_within(path, HOME)) {
+        let Some((folder, name)) = path.rsplit_once('/') else { continue };
+        let folder = if folder.is_empty() { "/" } else { folder };
+        let entry = world.machine().list(folder).into_iter().find(|entry| entry.name == name);
+        if let Some(entry) = entry.filter(|entry| !entry.is_folder && !entry.is_link)
+            && found.iter().all(|(known, _)| known != path)
+        {
+            found.push((path.clone(), entry));
+        }
+    }
     FileAnswer::Own(read(world, found))
 }
 
@@ -63,7 +74,7 @@ pub(crate) fn pack(world: &World, own: &OwnFiles) -> FileAnswer {
     let (older, newer): (Vec<_>, Vec<_>) = own.files.iter().partition(|(file, _)| file.path.starts_with(EARLIER));
     for (file, Bytes(content)) in newer.into_iter().chain(older) {
         let has_it_at = |path: &str| world.machine().read(&absolute(path)).is_some_and(|it| it[..] == content[..]);
-        let name = file.path.strip_prefix(EARLIER).unwrap_or(&file.path);
+        let name = file.path.strip_prefix(EARLIER).unwrap_or(&file.path).trim_start_matches('/');
         if has_it_at(&file.path) || taken.iter().any(|other| is_within(name, other) || is_within(other, name)) {
             continue;
         }
@@ -97,6 +108,9 @@ fn is_blocked(world: &World, path: &str) -> bool {
 }
 
 fn absolute(path: &str) -> String {
+    if path.starts_with('/') {
+        return path.to_owned();
+    }
     format!("{HOME}/{path}").trim_end_matches('/').to_owned()
 }
 

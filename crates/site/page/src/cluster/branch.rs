@@ -159,13 +159,15 @@ impl<B: Browser> Cluster<'_, B> {
         let has_later_inputs = input < earlier.log.len() && self.is_touched();
         let first = earlier.log.iter().enumerate().skip(input).find_map(|(index, it)| Some(Deed::of(index, it)?.label));
         earlier.cut(input, at);
+        let has_unsaved_text = has_later_inputs && self.has_unsaved_text();
         self.collect_files(input, self.entry().id.clone());
         self.put_copy_aside(Remark::BeforeGoingBack);
         self.keeper.replace(earlier);
         self.restart();
 
         self.control_clock(ClockControl::Pause);
-        self.state.notice = Some(wording::went_back(has_later_inputs, first.as_deref()));
+        let notice = wording::went_back(has_later_inputs, first.as_deref());
+        self.state.notice = Some(wording::with_unsaved_text(notice, has_unsaved_text));
     }
 
     /// Keeps the current session with its disks as an entry of its own, unless the one that was put aside continues it.

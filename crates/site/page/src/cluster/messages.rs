@@ -113,6 +113,7 @@ impl<B: Browser> Cluster<'_, B> {
         self.run.now = frame.now;
         self.keeper.advance(frame);
         self.note_changes(frame);
+        self.follow_screens(frame);
         self.confirm_recovery();
         if frame.commands.iter().any(|command| matches!(command.state, CommandState::Ended { .. })) {
             self.store_soon();

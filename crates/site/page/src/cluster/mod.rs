@@ -17,6 +17,7 @@ mod navigation;
 mod need;
 mod note;
 mod original;
+mod overwritten;
 mod own_files;
 mod queue;
 mod recovery;
@@ -34,15 +35,18 @@ pub(crate) use handover::is_automatic;
 pub use kubernetes::{Known, Scene, diagram_query};
 pub use need::Need;
 pub use note::NoteCluster;
+pub use own_files::has_earlier_files;
 pub use recovery::InterruptWatch;
 pub use state::{Claim, Module, Notice, Offer, Phase, Stage, State};
 pub use terminals::Terminals;
 pub use undo::Deed;
 
+use crate::console::screen::Screen;
 use crate::route::Route;
 use crate::session::Record;
 use crate::store::{Browser, Draft, Entry, Store, heads};
 use keeper::Keeper;
+use protocol::files::OwnFiles;
 use protocol::{Input, Session, Setup, TerminalId, ToWorld};
 use std::collections::VecDeque;
 
@@ -129,6 +133,12 @@ struct Run {
     story: story::Story,
     /// The latest lines that have effects.
     changes: Vec<undo::Change>,
+    /// Your files as they were before the page's latest command.
+    guarded: OwnFiles,
+    /// Your files from another chapter, until your first input in this one.
+    arrived: Option<own_files::Arrived>,
+    /// How each terminal's screen is used.
+    screens: Vec<(TerminalId, Screen)>,
 }
 
 impl<'store, B: Browser> Cluster<'store, B> {

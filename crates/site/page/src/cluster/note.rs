@@ -82,7 +82,10 @@ impl<B: Browser> Cluster<'_, B> {
 
         self.run.moves.push(input.clone());
         match input {
-            Input::Submit { text, .. } => self.submit(text),
+            Input::Submit { text, .. } => {
+                self.guard_files();
+                self.submit(text);
+            }
             _ => self.input(input),
         }
     }

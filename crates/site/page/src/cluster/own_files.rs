@@ -2,15 +2,16 @@
 //!
 //! The old world hands them over just before it ends. The new one packs those that it lacks, and gets them as an input.
 
+use super::handover::is_automatic;
 use super::worker::Worker;
-use super::{Cluster, Phase, wording};
+use super::{Cluster, Phase, overwritten, wording};
 use crate::beginning::Beginning;
 use crate::files::HOME;
 use crate::store::Browser;
-use protocol::files::{FileAnswer, FileNews, FileQuery, OwnFiles, Parcel};
+use protocol::files::{EARLIER, FileAnswer, FileNews, FileQuery, OwnFiles, Parcel};
 use protocol::objects::Packed;
 use protocol::record::Author;
-use protocol::{Input, ToWorld};
+use protocol::{Input, Session, ToWorld};
 
 /// The views count their questions from 1.
 const QUERY_ID: u64 = 0;
@@ -24,6 +25,20 @@ pub(super) struct Transfer {
     files: Option<OwnFiles>,
 }
 
+/// Those of your files that the new world lacks.
+pub(super) struct Arrived {
+    parcel: Parcel,
+    left_out: Vec<String>,
+}
+
+/// Whether a session stores copies in `~/earlier`, which its link and its file then have too.
+pub fn has_earlier_files(session: &Session) -> bool {
+    session.log.iter().any(|logged| match &logged.input {
+        Input::Files(parcel) => parcel.files.iter().any(|file| file.path.starts_with(EARLIER)),
+        _ => false,
+    })
+}
+
 impl<B: Browser> Cluster<'_, B> {
     /// Asks the world for the files that your inputs have written, from the one with the index `first` on. The cluster
     /// with the ID `to` gets them when it is next ready.
@@ -34,6 +49,15 @@ impl<B: Browser> Cluster<'_, B> {
             return;
         }
 
+        let (submissions, paths) = self.your_writes(first);
+        if self.state.phase == Phase::Ready && !(submissions.is_empty() && paths.is_empty()) {
+            self.ask_about_files(&FileQuery::Own { submissions, paths });
+            self.transfer = Some(Transfer { from, to, files: None });
+        }
+    }
+
+    /// The arguments of [`FileQuery::Own`] for your inputs from the one with the index `first` on.
+    pub(super) fn your_writes(&self, first: usize) -> (Vec<usize>, Vec<String>) {
         let session = self.session();
         let first = first.max(Beginning::of(session).inputs);
         let mut submissions = Vec::new();
@@ -51,11 +75,7 @@ impl<B: Browser> Cluster<'_, B> {
                 _ => {}
             }
         }
-
-        if self.state.phase == Phase::Ready && !(submissions.is_empty() && paths.is_empty()) {
-            self.ask_about_files(&FileQuery::Own { submissions, paths });
-            self.transfer = Some(Transfer { from, to, files: None });
-        }
+        (submissions, paths)
     }
 
     /// Whether the worker has yet to hand the files over.
@@ -80,14 +100,24 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Takes the answer of the old world or of the new one.
     pub(super) fn receive_files(&mut self, news: &Packed<FileNews>) {
-        let Some(transfer) = &mut self.transfer else { return };
-        let Some(FileNews::Answer { id: QUERY_ID, answer }) = news.open() else { return };
+        let Some(FileNews::Answer { id, answer }) = news.open() else { return };
+        if id == overwritten::QUERY_ID && self.state.phase == Phase::Ready {
+            return self.receive_guarded(answer);
+        }
+        let Some(transfer) = self.transfer.as_mut().filter(|_| id == QUERY_ID) else { return };
 
         match answer {
             FileAnswer::Own(files) if files != OwnFiles::default() => transfer.files = Some(files),
             // That world is already being replaced, so the next one is asked again.
             FileAnswer::Earlier { .. } if self.state.phase != Phase::Ready => {}
-            FileAnswer::Earlier { parcel, left_out } => self.deliver_files(parcel, &left_out),
+            FileAnswer::Earlier { parcel, left_out } => {
+                // A chapter that you only look at stores no copy of them.
+                let is_other_chapter = transfer.from != transfer.to;
+                self.run.arrived = Some(Arrived { parcel, left_out });
+                if !is_other_chapter || self.is_touched() || !self.run.unconfirmed.iter().all(is_automatic) {
+                    self.deliver_arrived_files();
+                }
+            }
             _ => self.transfer = None,
         }
 
@@ -96,14 +126,16 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    fn deliver_files(&mut self, parcel: Parcel, left_out: &[String]) {
+    /// Gives the world the files that it has packed, if it has.
+    pub(super) fn deliver_arrived_files(&mut self) {
+        let Some(Arrived { parcel, left_out }) = self.run.arrived.take() else { return };
         let Some(Transfer { from, to, files: Some(own) }) = self.transfer.take() else { return };
 
         // It is no news that a file stays in `~/earlier` from one chapter to the next.
         let mut paths: Vec<String> = parcel.files.iter().map(|file| file.path.clone()).collect();
         paths.retain(|path| from == to || !own.files.iter().any(|(file, _)| file.path == *path));
         if !paths.is_empty() || !left_out.is_empty() {
-            self.state.notice = Some(wording::kept_files(self.state.notice.take(), &paths, left_out));
+            self.state.notice = Some(wording::kept_files(self.state.notice.take(), &paths, &left_out));
         }
 
         if !parcel.files.is_empty() {

@@ -1,9 +1,10 @@
 //! The console's terminals: which are open, which one is visible, and the prompt of each.
 
 use super::{Cluster, Notice};
+use crate::console::screen::{Document, Screen};
 use crate::store::Browser;
 use calendar::micros::SECOND;
-use protocol::{Input, Logged, PromptState, PromptView, TERMINALS_MAX, TerminalId};
+use protocol::{Frame, Input, Logged, PromptState, PromptView, Stream, TERMINALS_MAX, TerminalId};
 
 /// How long a command gets to end before a button takes another terminal, in microseconds of world time.
 const GRACE: u64 = 2 * SECOND;
@@ -79,10 +80,7 @@ impl<B: Browser> Cluster<'_, B> {
             return;
         }
 
-        let is_idle = |terminal: &TerminalId| {
-            *terminal != terminals.active && terminals.prompts.iter().any(|it| it.terminal == *terminal && it.is_home())
-        };
-        match terminals.open.iter().copied().find(is_idle) {
+        match self.idle_terminal() {
             Some(idle) => self.select_terminal(idle),
             None if terminals.open.len() < TERMINALS_MAX as usize => self.open_terminal(),
             None => {
@@ -90,6 +88,47 @@ impl<B: Browser> Cluster<'_, B> {
                 self.state.notice = Some(Notice::plain(ALL_BUSY));
             }
         }
+    }
+
+    /// Leaves a shell on another machine or in a pod for a terminal on the console's own machine, if there is room
+    /// for one.
+    pub fn show_home_terminal(&mut self) {
+        if !self.state.terminals.prompt.as_ref().is_some_and(|prompt| prompt.is_nested) {
+            return;
+        }
+
+        match self.idle_terminal() {
+            Some(idle) => self.select_terminal(idle),
+            None => self.open_terminal(),
+        }
+    }
+
+    /// Another terminal that waits for a command on the console's own machine.
+    fn idle_terminal(&self) -> Option<TerminalId> {
+        let terminals = &self.state.terminals;
+        let is_idle = |terminal: &TerminalId| {
+            *terminal != terminals.active && terminals.prompts.iter().any(|it| it.terminal == *terminal && it.is_home())
+        };
+        terminals.open.iter().copied().find(is_idle)
+    }
+
+    pub(super) fn follow_screens(&mut self, frame: &Frame) {
+        let screens = &mut self.run.screens;
+        for chunk in frame.console.iter().filter(|chunk| chunk.stream != Stream::Notice) {
+            if screens.iter().all(|(terminal, _)| *terminal != chunk.terminal) {
+                screens.push((chunk.terminal, Screen::default()));
+            }
+            for (_, screen) in screens.iter_mut().filter(|(terminal, _)| *terminal == chunk.terminal) {
+                screen.split(&chunk.text);
+            }
+        }
+    }
+
+    /// Whether an editor in an open terminal has text that it has not saved.
+    pub(super) fn has_unsaved_text(&self) -> bool {
+        self.run.screens.iter().any(|(terminal, screen)| {
+            self.state.terminals.open.contains(terminal) && screen.document == Some(Document::Modified)
+        })
     }
 
     /// The latest line or Ctrl-C at the visible terminal.

@@ -42,8 +42,8 @@ impl Deed {
 /// A line that has effects.
 pub(super) struct Change {
     /// The index in the log of the input that has begun it.
-    input: usize,
-    line: LineRecord,
+    pub input: usize,
+    pub line: LineRecord,
 }
 
 impl<B: Browser> Cluster<'_, B> {
@@ -76,11 +76,12 @@ impl<B: Browser> Cluster<'_, B> {
 
         let mut earlier = self.session().clone();
         earlier.cut(deed.input, at);
+        let has_unsaved_text = self.has_unsaved_text();
         self.collect_files(deed.input, self.entry().id.clone());
         self.put_copy_aside(Remark::BeforeGoingBack);
         self.keeper.replace(earlier);
         self.restart();
-        self.state.notice = Some(wording::took_back(&deed.label));
+        self.state.notice = Some(wording::with_unsaved_text(wording::took_back(&deed.label), has_unsaved_text));
     }
 
     pub(super) fn note_changes(&mut self, frame: &Frame) {
@@ -89,6 +90,7 @@ impl<B: Browser> Cluster<'_, B> {
             if !line.effects.is_empty()
                 && let Some(input) = self.input_of(&line)
             {
+                self.keep_overwritten(input, &line);
                 self.run.changes.push(Change { input, line });
             }
         }

@@ -58,6 +58,14 @@ pub(super) fn took_back(deed: &str) -> Notice {
     with_aside(&format!("The cluster went back to before “{}”.", shortened(deed)), Some("A copy is in Your clusters."))
 }
 
+/// Adds to a notice about going back that an editor had unsaved text, if it had.
+pub(super) fn with_unsaved_text(mut notice: Notice, has_unsaved_text: bool) -> Notice {
+    if has_unsaved_text {
+        notice.text += " To get the text that you had not saved in the editor, bring that copy back.";
+    }
+    notice
+}
+
 fn shortened(text: &str) -> String {
     let short: String = text.chars().take(QUOTED_MAX).collect();
     if short.len() < text.len() { short + "…" } else { short }

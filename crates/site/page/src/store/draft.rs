@@ -1,6 +1,7 @@
 //! A session with its place in the store.
 
 use super::Snapshot;
+use crate::console::continued::Continued;
 use crate::session::{self, Course};
 use protocol::{Digest, Input, Session};
 use serde::{Deserialize, Serialize};
@@ -73,8 +74,9 @@ impl Draft {
     /// Fills in what the entry says about the content.
     pub fn of(mut entry: Entry, course: Arc<Course>, base: Option<Digest>) -> Self {
         let log = &course.session().log;
-        let last = log.iter().rev().find_map(|logged| match &logged.input {
-            Input::Submit { text, .. } => text.trim().lines().next(),
+        let continued = Continued::of(course.session());
+        let last = log.iter().enumerate().rev().find_map(|(index, logged)| match &logged.input {
+            Input::Submit { text, .. } if !continued.has(course.session(), index) => text.trim().lines().next(),
             _ => None,
         });
         entry.last_command = last.unwrap_or_default().chars().take(COMMAND_MAX).collect();

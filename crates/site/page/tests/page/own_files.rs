@@ -3,7 +3,7 @@
 use crate::tab::{Browser, Tab};
 use page::cluster::Arrival;
 use page::route::Route;
-use protocol::Setup;
+use protocol::{Input, Setup, TerminalId};
 
 fn undo(tab: &Tab) -> String {
     let deed = tab.core().latest_change().unwrap();
@@ -60,4 +60,18 @@ fn a_file_without_room_is_named_and_the_others_arrive() {
     tab.enter("echo mine | tee a b; truncate -s 5M large; ln -s . loop");
     assert!(undo(&tab).ends_with("~/earlier: b. There was no room in ~/earlier for large, a."), "{}", tab.notice());
     assert_prints(&tab, "cat earlier/b", "mine\n");
+}
+
+#[test]
+fn undo_says_where_the_unsaved_text_of_an_editor_is() {
+    let tab = Browser::start().ready_tab();
+    tab.enter("touch a");
+    assert!(!undo(&tab).contains("editor"));
+
+    tab.enter("touch b");
+    tab.act(|core| core.submit("vi b".to_owned()));
+    tab.idle();
+    tab.act(|core| core.input(Input::Keys { terminal: TerminalId(0), keys: "iunsaved".to_owned() }));
+    tab.idle();
+    assert!(undo(&tab).contains("the text that you had not saved in the editor"), "{}", tab.notice());
 }

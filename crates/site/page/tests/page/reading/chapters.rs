@@ -1,7 +1,7 @@
 //! Each chapter has its own cluster, which begins in its author's state.
 
 use super::*;
-use page::cluster::Book;
+use page::cluster::{Book, has_earlier_files};
 use page::reading::chapters::{Action, bar};
 use page::shelf::{Group, Listing};
 use page::store::{kinds::learning::Level, memory::run};
@@ -339,12 +339,14 @@ fn your_files_follow_you_to_new_chapters_and_to_the_single_page() {
     reader.enter("etcdctl put a1 x");
     reader.enter("echo mine > one.txt");
 
-    for (chapter, notice) in [(Some(1), "Your files are in ~/earlier: one.txt."), (Some(2), ""), (None, "")] {
+    for chapter in [Some(1), Some(2), None] {
         reader.turn(chapter);
         reader.tab.idle();
-        assert_eq!(reader.tab.notice(), notice);
+        assert!(!has_earlier_files(reader.tab.core().session()), "a look at a chapter stores no copy");
     }
     reader.enter("cat earlier/one.txt");
+    assert_eq!(reader.tab.notice(), "Your files are in ~/earlier: one.txt.");
+    assert!(has_earlier_files(reader.tab.core().session()));
     assert!(reader.console.ends_with("mine\n"), "{}", reader.console);
 
     reader.turn(Some(0));

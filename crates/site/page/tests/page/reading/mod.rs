@@ -8,6 +8,7 @@ mod faults;
 mod lab_steps;
 mod levels;
 mod overview;
+mod own_versions;
 mod replies;
 mod steps;
 mod typing;

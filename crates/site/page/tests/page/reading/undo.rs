@@ -234,3 +234,26 @@ fn the_page_takes_back_a_wrong_deletion_before_it_does_the_step() {
         assert_eq!(["apple", "banana", "cherry"].map(|fruit| reader.console.contains(fruit)), [false, true, true]);
     }
 }
+
+#[test]
+fn your_version_of_a_file_survives_any_solution() {
+    for (path, copy, solution) in [
+        ("lunch.yaml", "lunch.yaml", "cat > ~/lunch.yaml <<EOF\nsoup\nEOF"),
+        ("lunch.yaml", "lunch.yaml", "sed -i s/mine/soup/ lunch.yaml"),
+        ("lunch.yaml", "lunch.yaml", "echo soup > new; mv new lunch.yaml"),
+        ("/tmp/lunch.yaml", "tmp/lunch.yaml", "echo soup | tee /tmp/lunch.yaml"),
+    ] {
+        let step = format!("```step write\nWrite\n--- do\n{solution}\n--- check\ngrep -q soup {path}\n```");
+        let mut reader = Reader::arrive(Browser::start(), &parse(&step));
+        reader.enter(&format!("echo mine | tee other {path}"));
+
+        reader.click(Request::Solve);
+        reader.until(|reader| reader.status().done == [true]);
+        reader.pause(1);
+        assert_eq!(reader.tab.notice(), format!("Your files are in ~/earlier: {copy}."), "{solution}");
+
+        reader.reload();
+        reader.enter(&format!("cat earlier/{copy} {path}; ls earlier | wc -l"));
+        assert!(reader.console.ends_with("mine\nsoup\n1\n"), "{solution}: {}", reader.console);
+    }
+}
