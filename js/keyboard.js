@@ -4,6 +4,8 @@
 /** The most height that counts as cramped, in CSS pixels, on an upright phone and on any other screen. */
 const CRAMPED = { upright: 450, other: 240 };
 const UPRIGHT_WIDTH = 500;
+/** A keyboard that leaves at most this share of the window covers the console, however large the screen is. */
+const COVERED = 0.6;
 
 export const followKeyboard = () => {
   const viewport = window.visualViewport;
@@ -14,7 +16,7 @@ export const followKeyboard = () => {
     // Zooming also shrinks the viewport, but leaves as much of the screen.
     const height = viewport.height * viewport.scale;
     const limit = innerWidth <= UPRIGHT_WIDTH ? CRAMPED.upright : CRAMPED.other;
-    const isCramped = height <= limit && matchMedia('(pointer: coarse)').matches;
+    const isCramped = height <= Math.max(limit, COVERED * innerHeight) && matchMedia('(pointer: coarse)').matches;
 
     root.toggleAttribute('data-keyboard', isCramped);
     if (!isCramped) return;

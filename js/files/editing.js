@@ -105,7 +105,9 @@ async function build(parent, changed, save, apply, schema) {
   // Commands may have changed the cluster since the last check.
   place.addEventListener('focusin', () => checkAfter(PAUSE));
   parent.addEventListener('keydown', (event) => {
-    if (event.key === 's' && (event.ctrlKey || event.metaKey)) {
+    // On a layout without Latin letters, the key's position names the shortcut.
+    const isS = /^[ -~]$/.test(event.key) ? event.key === 's' : event.code === 'KeyS' && !event.altKey;
+    if (isS && (event.ctrlKey || event.metaKey)) {
       event.preventDefault();
       save();
     }

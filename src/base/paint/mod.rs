@@ -4,6 +4,7 @@
 pub mod image;
 mod painter;
 
+use crate::base::dom;
 use painter::{create, is_svg, make};
 use web_sys::{Blob, BlobPropertyBag, Element, KeyboardEvent, Url};
 
@@ -52,7 +53,8 @@ pub fn download_parts(name: &str, parts: &js_sys::Array) {
     let Ok(blob) = Blob::new_with_str_sequence_and_options(parts, &options) else { return };
     let Ok(address) = Url::create_object_url_with_blob(&blob) else { return };
     download_from(name, &address);
-    let _ = Url::revoke_object_url(&address);
+    // The download may begin after the click has returned.
+    dom::after(10_000, move || _ = Url::revoke_object_url(&address));
 }
 
 /// Offers what is at an address as a file download.

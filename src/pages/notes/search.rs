@@ -7,6 +7,7 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
     router::Router,
 };
+use crate::views::console::field;
 use leptos::{either::Either, ev, html, prelude::*};
 use lesson::search::{Hit, Library};
 use std::sync::Arc;
@@ -27,8 +28,9 @@ pub fn SearchButton() -> impl IntoView {
 
     dom::listen(window(), ev::keydown, move |event| {
         // A prompt with text, or an editor, has used the key itself.
-        let has_modifier = event.meta_key() || event.ctrl_key() && !event.default_prevented();
-        if has_modifier && event.key().eq_ignore_ascii_case("k") {
+        let key = field::key_event(&event);
+        let has_modifier = key.command || key.ctrl && !key.alt && !event.default_prevented();
+        if has_modifier && matches!(key.shortcut_key(), Some('k' | 'K')) {
             event.prevent_default();
             open();
         }
@@ -73,6 +75,10 @@ fn SearchDialog(query: String) -> impl IntoView {
     let field = NodeRef::<html::Input>::new();
     let results = NodeRef::<html::Ul>::new();
     let handle_key = move |event: KeyboardEvent| {
+        if field::key_event(&event).is_composing {
+            return;
+        }
+
         if event.key() == "Escape" {
             // In a field with text, browsers clear the text by default.
             event.prevent_default();

@@ -23,12 +23,14 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::Phase;
+use crate::views::console::field::key_event;
 use calendar::micros::SECOND;
 use document::{Documents, OpenDocument, Unsaved};
 use gloo_timers::future::TimeoutFuture;
 use internet::Addresses;
 use leptos::{html, prelude::*, task::spawn_local_scoped_with_cancellation};
 use lesson::spotlight::View;
+use page::console::keyboard::Chord;
 use page::files::{HOME, path_of};
 use tree::{Folders, Tree};
 use wasm_bindgen_futures::spawn_local;
@@ -185,12 +187,12 @@ fn NameForm(
             None => _ = field.report_validity(),
         }
     };
-    let key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
-        "Enter" => {
+    let key = move |event: web_sys::KeyboardEvent| match key_event(&event).chord() {
+        Chord::Named("Enter") => {
             event.prevent_default();
             create();
         }
-        "Escape" => on_cancel.run(()),
+        Chord::Named("Escape") => on_cancel.run(()),
         _ => {}
     };
 

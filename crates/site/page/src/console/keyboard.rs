@@ -99,7 +99,7 @@ impl KeyEvent {
     }
 
     /// The ASCII character by which a shortcut names this key.
-    fn shortcut_key(&self) -> Option<char> {
+    pub fn shortcut_key(&self) -> Option<char> {
         Some(self.character()?).filter(char::is_ascii).or_else(|| self.us_key())
     }
 
