@@ -138,6 +138,10 @@ fn follow_address() {
     let layout: Layout = expect_context();
     let stage: Stage = expect_context();
 
+    // The front page and the etcd page scroll in the same element.
+    let to_top = |_: &_, _: Option<&_>, _| document().get_element_by_id(MAIN).inspect(|main| main.set_scroll_top(0));
+    Effect::watch(move || router.route.get(), to_top, false);
+
     // The link that skips to the console works in any pane.
     Effect::new(move || {
         if stage.is_built() && router.fragment.get() == PROMPT {

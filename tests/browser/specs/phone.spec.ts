@@ -74,3 +74,11 @@ test('no field corrects what you type, or makes iOS zoom in', async ({ site, pag
     }
   }
 });
+
+test('a new page begins at its top', async ({ site, page }) => {
+  await site.ready('');
+  await page.getByRole('link', { name: /etcd playground/ }).last().tap();
+
+  await expect(page).toHaveURL(/\/etcd$/);
+  await expect(page.getByRole('heading', { level: 1 })).toBeInViewport();
+});
