@@ -1,7 +1,7 @@
 //! The screen output of full-screen programs, between the frames and the terminal display.
 
 use leptos::prelude::*;
-use page::console::screen::{Document, Screen};
+use page::console::screen::{Document, Program, Screen};
 use protocol::TerminalId;
 
 /// The screen output of one terminal; a handle that can be copied.
@@ -12,6 +12,7 @@ pub struct ScreenOutput {
     pub is_on: RwSignal<bool>,
     /// `None` for other programs, such as `watch`.
     pub document: RwSignal<Option<Document>>,
+    pub program: RwSignal<Option<Program>>,
     /// Incremented for new output.
     pub turn: RwSignal<u32>,
     codes: StoredValue<String>,
@@ -23,6 +24,7 @@ impl ScreenOutput {
             terminal,
             is_on: RwSignal::new(false),
             document: RwSignal::new(None),
+            program: RwSignal::new(None),
             turn: RwSignal::new(0),
             codes: StoredValue::new(String::new()),
         }
@@ -30,11 +32,18 @@ impl ScreenOutput {
 
     /// Removes the screen output from a text, and returns the rest.
     pub fn take(self, text: &str) -> String {
-        let mut screen = Screen { is_on: self.is_on.get_untracked(), document: self.document.get_untracked() };
+        let mut screen = Screen {
+            is_on: self.is_on.get_untracked(),
+            document: self.document.get_untracked(),
+            program: self.program.get_untracked(),
+        };
         let (printed, drawn) = screen.split(text);
 
         if self.document.get_untracked() != screen.document {
             self.document.set(screen.document);
+        }
+        if self.program.get_untracked() != screen.program {
+            self.program.set(screen.program);
         }
         if !drawn.is_empty() {
             self.codes.update_value(|codes| codes.push_str(&drawn));
@@ -56,5 +65,6 @@ impl ScreenOutput {
         self.codes.update_value(String::clear);
         self.is_on.set(false);
         self.document.set(None);
+        self.program.set(None);
     }
 }

@@ -75,6 +75,7 @@ impl Field {
     pub fn show(self, line: &Line) {
         if let Some(area) = self.area.get_untracked() {
             field::write(&area, line);
+            field::fit(&area);
         }
     }
 
@@ -137,7 +138,7 @@ impl Field {
                     return None;
                 }
 
-                field::write(&area, &line);
+                self.show(&line);
                 match outcome {
                     Outcome::Accept => Some(self.submit()),
                     Outcome::Complete(_) => Some(Request::Complete(line)),
@@ -173,6 +174,8 @@ where
             on_event.run(request.into());
         }
     };
+    field::follow_width(field.area);
+
     view! {
         <div class="drill-prompt">
             <textarea
@@ -186,6 +189,7 @@ where
                 maxlength="2000"
                 enterkeyhint="go"
                 on:keydown=press
+                on:input=|event| field::fit(&event_target(&event))
             />
             {children.map(|children| children())}
         </div>

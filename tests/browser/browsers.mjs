@@ -146,6 +146,12 @@ const inPage = {
     );
     named.dispatchEvent(new MouseEvent('click', { bubbles: true }));
   },
+  /** Whether the prompt has wrapped its text, and shows all of it. */
+  showsWrappedLine: () => {
+    const field = document.querySelector('#console-input');
+    const line = parseFloat(getComputedStyle(field).lineHeight);
+    return field.clientHeight > 1.5 * line && field.scrollHeight - field.clientHeight <= 1;
+  },
   leaves: () => document.documentElement.scrollWidth - innerWidth,
 };
 
@@ -183,6 +189,8 @@ async function tour(browser) {
   await browser.run(inPage.runBlock, 'etcdctl');
   await until('etcd shows the keys', says('/registry/pods/default/web-'));
   await browser.run(inPage.focus);
+  await browser.type(`true ${'wrapped '.repeat(20)}; `);
+  await until('a wrapped command can be read', () => browser.run(inPage.showsWrappedLine));
   await browser.type('echo re""loaded\n');
   await until('the console goes on', says('\nreloaded'));
 

@@ -98,7 +98,7 @@ pub fn Card(
                         </div>
                     </Lent>
                     <Lent borrower pane=Pane::Console title="The console of this question">
-                        <Console link />
+                        <Console link is_in_pane=untrack(|| borrower.is_some_and(|it| it.uses(Pane::Console))) />
                     </Lent>
                 </div>
             </QuestionBar>

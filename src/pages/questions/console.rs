@@ -2,6 +2,7 @@
 
 use super::link::QuestionLink;
 use crate::base::flow::FlowLink;
+use crate::views::console::{INPUT_NAME, OUTPUT_NAME};
 use crate::views::small_console::{Log, ShellPrompt, Typing};
 use crate::views::task_bar::TaskPlace;
 use leptos::prelude::*;
@@ -11,7 +12,13 @@ use protocol::Stream;
 
 /// You only type in it to find a fault. Otherwise, it shows the command of the question.
 #[component]
-pub fn Console(link: QuestionLink) -> impl IntoView {
+pub fn Console(
+    link: QuestionLink,
+    /// Whether it has the place of the main console.
+    is_in_pane: bool,
+) -> impl IntoView {
+    let (input_name, output_name) =
+        if is_in_pane { (INPUT_NAME, OUTPUT_NAME) } else { ("Your command for this question", "Output") };
     let task: TaskPlace = expect_context();
     let printed = link.select(|asking| asking.terminal.printed.clone());
     let queued = link.select(|asking| asking.queued.clone());
@@ -28,7 +35,7 @@ pub fn Console(link: QuestionLink) -> impl IntoView {
         view! {
             <ShellPrompt
                 field=link.field
-                label="Your command for this question"
+                label=input_name
                 has_kubernetes=link.peek(Asking::has_kubernetes)
                 sign=link.select(|asking| asking.terminal.prompt.as_ref().map(|it| it.text.clone()).unwrap_or_default())
                 is_busy=link.select(Asking::is_busy)
@@ -41,7 +48,7 @@ pub fn Console(link: QuestionLink) -> impl IntoView {
 
     view! {
         <div class="small-console question-console" translate="no">
-            <Log label="Output" field=link.field>
+            <Log label=output_name field=link.field>
                 <Lines printed />
                 {move || queued.get().into_iter().map(waiting).collect_view()}
             </Log>

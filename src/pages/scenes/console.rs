@@ -2,6 +2,7 @@
 
 use super::link::SceneLink;
 use crate::base::flow::FlowLink;
+use crate::views::console::{INPUT_NAME, OUTPUT_NAME};
 use crate::views::small_console::{Log, ShellPrompt, Typing};
 use crate::views::task_bar::TaskPlace;
 use leptos::prelude::*;
@@ -35,7 +36,7 @@ pub fn Console(
         view! {
             <ShellPrompt
                 field=link.field
-                label="Your command for this figure"
+                label=INPUT_NAME
                 has_kubernetes=link.peek(|stage| stage.scene.has_kubernetes())
                 sign=link.select(|stage| stage.main_run().prompt.clone())
                 is_busy=link.select(|stage| stage.main_run().is_busy())
@@ -48,7 +49,7 @@ pub fn Console(
 
     view! {
         <div class="small-console scene-console" translate="no">
-            <Log label="Commands" field=link.field>
+            <Log label=if is_in_pane { OUTPUT_NAME } else { "Commands" } field=link.field>
                 <For each=move || lines.get().into_iter().enumerate() key=|numbered| numbered.clone() children=line />
             </Log>
             {prompt}

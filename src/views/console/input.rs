@@ -1,6 +1,6 @@
 //! The console's input line.
 
-use super::keys::Keys;
+use super::{field, keys::Keys};
 use crate::base::verbatim::verbatim;
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
@@ -15,6 +15,7 @@ pub fn InputLine() -> impl IntoView {
     let keys: Keys = expect_context();
     let output: super::Output = expect_context();
     keys.follow_world();
+    field::follow_width(keys.area);
     let ready = Memo::new(move |_| world.phase.get() == Phase::Ready && world.has_prompt.get());
     let prompt = Memo::new(move |_| match (keys.search_result.get(), world.prompt.get()) {
         (Some(_), _) => "search: ".to_owned(),
@@ -29,8 +30,13 @@ pub fn InputLine() -> impl IntoView {
         let width = prompt.with(|prompt| prompt.chars().count());
         if let Some(area) = keys.area.get() {
             let _ = web_sys::HtmlElement::style(&area).set_property("--prompt", &width.to_string());
+            field::fit(&area);
         }
     });
+    let hint = move || match output.has_screen() {
+        true => super::screen_hint_id(world.terminals.active.get()),
+        false => "console-hint".to_owned(),
+    };
     let failed = Memo::new(move |_| matches!(world.phase.get(), Phase::Failed { .. }));
     let waiting = Memo::new(move |_| [world.typed_ahead.get(), keys.early_lines.get().unwrap_or_default()].concat());
     super::waiting::keep_over_reload(waiting);
@@ -76,8 +82,8 @@ pub fn InputLine() -> impl IntoView {
                 {..verbatim()}
                 id=ID
                 rows="1"
-                aria-label="Console input"
-                aria-describedby="console-hint"
+                aria-label=super::INPUT_NAME
+                aria-describedby=hint
                 enterkeyhint="send"
                 placeholder=placeholder
                 prop:readOnly=move || !ready.get() && keys.early_lines.read().is_none()

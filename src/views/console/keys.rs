@@ -397,9 +397,8 @@ impl Keys {
 
     /// Updates what depends on the line.
     fn refresh(self, line: &Line) {
-        // Not every browser adjusts the height of the field itself.
         if let Some(area) = self.area.get_untracked() {
-            area.set_rows(u32::try_from(line.text.split('\n').count()).unwrap_or(1));
+            field::fit(&area);
         }
 
         let no_match = if line.text.is_empty() {

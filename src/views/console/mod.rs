@@ -26,7 +26,7 @@ use crate::base::{
 use crate::link::world_link::ConsoleFacet;
 pub(crate) use help::{Explanations, lazy_explanation};
 pub use input::ID as PROMPT;
-use page::console::screen::Document;
+use page::console::screen::{Document, way_out};
 pub(crate) use waterfall::lazy_messages;
 
 use input::InputLine;
@@ -41,6 +41,10 @@ use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
 use status::Status;
 use tabs::{TerminalTabs, log_id};
 use web_sys::{Element, KeyboardEvent, MouseEvent};
+
+/// The accessible names of whichever console is in the console's pane. Every release keeps them.
+pub const INPUT_NAME: &str = "Console input";
+pub const OUTPUT_NAME: &str = "Console output";
 
 /// The logs of the terminals, which are created when their elements are in the document.
 #[derive(Clone, Copy)]
@@ -348,7 +352,7 @@ fn TerminalLog(terminal: TerminalId) -> impl IntoView {
             class="console-log"
             id=log_id(terminal)
             role="log"
-            aria-label="Console output"
+            aria-label=OUTPUT_NAME
             aria-description="Up and Down reach its buttons and tables."
             tabindex="0"
             inert=move || output.has_screen()
@@ -357,6 +361,10 @@ fn TerminalLog(terminal: TerminalId) -> impl IntoView {
             <div class="lines" node_ref=root></div>
         </div>
     }
+}
+
+fn screen_hint_id(terminal: TerminalId) -> String {
+    format!("screen-hint-{}", terminal.0)
 }
 
 /// The display for full-screen programs, which covers everything else in the terminal. Created for the first one.
@@ -402,8 +410,12 @@ fn Screen(terminal: TerminalId) -> impl IntoView {
                 {move || keys.composition.get()}
             </p>
             <p class="full-hint">
-                "Ctrl-Alt-C leaves this program. Ctrl-Shift-V pastes. "
-                <span>"For Ctrl-W, Ctrl-N and Ctrl-T, also hold Alt."</span>
+                <span id=screen_hint_id(terminal)>
+                    {move || way_out(drawn.program.get())}
+                    <span class="with-keyboard">
+                        " Shift-Tab leaves the console. Ctrl-Shift-V pastes. For Ctrl-W, Ctrl-N and Ctrl-T, also hold Alt."
+                    </span>
+                </span>
             </p>
         </div>
     }

@@ -88,3 +88,16 @@ test.describe('on a phone', () => {
     await expect(site.screen).toBeHidden();
   });
 });
+
+test('vi names its way out, and Shift-Tab leaves the console', async ({ site, page }) => {
+  await site.ready('console');
+  await site.run('vi notes');
+  await expect(site.input).toHaveAccessibleDescription(/:q! to discard\. Shift-Tab leaves/);
+
+  await page.keyboard.press('Shift+Tab');
+  await expect(site.input).not.toBeFocused();
+  await site.input.focus();
+  await page.keyboard.type(':q!\n');
+  await expect(site.screen).toBeHidden();
+  await expect(site.input).toHaveAccessibleDescription(/Escape, then Tab/);
+});

@@ -59,7 +59,7 @@ test("a question in a note has the only prompt, and gives the note's cluster bac
   await site.run('export MINE=42');
   await page.locator('.question-place').evaluate((place) => place.scrollIntoView());
 
-  const prompt = page.getByRole('textbox', { name: 'Your command for this question' });
+  const prompt = page.locator('.question-console').getByRole('textbox', { name: 'Console input' });
   await expect(prompt).toBeFocused(SLOW);
   await expect(page.getByRole('textbox')).toHaveCount(1);
   await page.keyboard.type('echo "[$MINE]"\n');

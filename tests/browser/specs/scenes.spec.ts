@@ -25,8 +25,8 @@ The ReplicaSet counts them.
 const worlds = (page: Page) => page.workers().filter((worker) => worker.url().includes('start-worker'));
 const bar = (page: Page) => page.getByRole('region', { name: 'Your task' });
 const cluster = (page: Page) => page.getByRole('region', { name: 'The cluster of this figure' });
-const commands = (page: Page) => page.getByRole('log', { name: 'Commands' });
-const prompt = (page: Page) => page.getByRole('textbox', { name: 'Your command for this figure' });
+const commands = (page: Page) => page.locator('.scene-console').getByRole('log');
+const prompt = (page: Page) => page.locator('.scene-console').getByRole('textbox', { name: 'Console input' });
 
 async function show(scene: Locator) {
   await scene.evaluate((figure) => figure.scrollIntoView());
@@ -240,4 +240,12 @@ test("another author's scene runs on its own, and its goal ticks", async ({ page
   await button(page, 'Start again').click();
   await expect(scene.getByRole('slider', { name: 'Replicas' })).toHaveValue('1');
   await expect(scene.getByRole('status')).toHaveText('You reached this goal earlier.');
+});
+
+test('a note that opens on a scene has a console with the promised names', async ({ site, page }) => {
+  await site.open('notes/pod-does-not-start');
+  await expect(prompt(page)).toBeVisible(SLOW);
+
+  await site.run('echo one two');
+  await expect(site.log).toContainText(/echo one two\s*one two/, SLOW);
 });

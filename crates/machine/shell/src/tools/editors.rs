@@ -53,8 +53,12 @@ impl Canvas {
     }
 
     /// Tells the terminal that it shows a document, and whether that has unsaved changes. The private mode 8450 travels
-    /// through `ssh` and `kubectl exec` to the site's console, and other terminals ignore it.
-    fn report_document(&mut self, is_modified: bool) {
+    /// through `ssh` and `kubectl exec` to the site's console, and other terminals ignore it. So does the
+    /// program's name, for the hint on how to leave it.
+    fn report_document(&mut self, program: &str, is_modified: bool) {
+        if self.is_modified.is_none() {
+            self.screen.draw(&format!("\x1b]8451;{program}\x07"));
+        }
         if self.is_modified.replace(is_modified) != Some(is_modified) {
             self.screen.draw(if is_modified { "\x1b[?8450h" } else { "\x1b[?8450l" });
         }
@@ -156,7 +160,7 @@ pub(super) async fn vi(process: Process) -> i32 {
         return if silent { vi.code() } else { 1 };
     };
     loop {
-        canvas.report_document(vi.is_modified());
+        canvas.report_document("vi", vi.is_modified());
         canvas.show(|rows, columns| vi.draw(rows, columns));
         for key in key::decode(&canvas.screen.keys().await) {
             let step = vi.key(key, &disk);
@@ -183,7 +187,7 @@ pub(super) async fn nano(process: Process) -> i32 {
     let disk = Disk(&process);
     let mut nano = Nano::open(name, line.unwrap_or(1), &disk);
     loop {
-        canvas.report_document(nano.is_modified());
+        canvas.report_document("nano", nano.is_modified());
         canvas.show(|rows, columns| nano.draw(rows, columns));
         for key in key::decode(&canvas.screen.keys().await) {
             if let Step::Quit(code) = nano.key(key, &disk) {
@@ -255,7 +259,7 @@ pub(super) async fn page(process: Process) -> i32 {
             if let Some(begin) = begin.take() {
                 pager.begin(&begin);
             }
-            canvas.report_document(false);
+            canvas.report_document("less", false);
             canvas.show(|rows, columns| pager.draw(rows, columns));
             if !press(&mut pager, &canvas.screen.keys().await) {
                 return code;
@@ -285,7 +289,7 @@ pub(super) async fn page(process: Process) -> i32 {
             Either::Second(_) => drop(readers.next()),
         }
         if begun {
-            canvas.report_document(false);
+            canvas.report_document("less", false);
             canvas.show(|rows, columns| pager.draw(rows, columns));
         }
     }

@@ -5,6 +5,38 @@ const LEAVE: &str = "\x1b[?1049l";
 /// Editors and pagers report their [`Document`] with `h` or `l` after this (`crates/machine/shell/src/tools/editors.rs`).
 const DOCUMENT_MODE: &str = "\x1b[?8450";
 
+/// They report their name after this, up to a bell.
+const PROGRAM_NAME: &str = "\x1b]8451;";
+
+/// A program that shows a document.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Program {
+    Vi,
+    Nano,
+    Pager,
+}
+
+impl Program {
+    fn named(name: &str) -> Option<Self> {
+        match name {
+            "vi" => Some(Self::Vi),
+            "nano" => Some(Self::Nano),
+            "less" => Some(Self::Pager),
+            _ => None,
+        }
+    }
+}
+
+/// How to leave a full-screen program, with keys that every layout and the key row of a phone have.
+pub fn way_out(program: Option<Program>) -> &'static str {
+    match program {
+        Some(Program::Vi) => "To leave vi, press Esc, and enter :wq to save or :q! to discard.",
+        Some(Program::Nano) => "To leave nano, press Ctrl-X.",
+        Some(Program::Pager) => "To leave the pager, press q.",
+        None => "To leave this program, press Ctrl-C.",
+    }
+}
+
 /// The state of the text in an editor or a pager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Document {
@@ -18,6 +50,7 @@ pub struct Screen {
     /// Whether a program uses all of it.
     pub is_on: bool,
     pub document: Option<Document>,
+    pub program: Option<Program>,
 }
 
 impl Screen {
@@ -35,8 +68,13 @@ impl Screen {
             {
                 self.document = Some(if mode.starts_with('h') { Document::Modified } else { Document::Saved });
             }
+            if self.is_on
+                && let Some((_, report)) = part.rsplit_once(PROGRAM_NAME)
+            {
+                self.program = report.split('\x07').next().and_then(Program::named);
+            }
             let Some(after) = after else { break };
-            self.document = None;
+            (self.document, self.program) = (None, None);
             self.is_on = !self.is_on;
             // Clears the screen for the next program.
             drawn.push_str("\x1bc");
@@ -48,7 +86,7 @@ impl Screen {
 
 #[cfg(test)]
 mod tests {
-    use super::Screen;
+    use super::{Program, Screen};
 
     #[test]
     fn full_screen_output_is_not_part_of_the_log() {
@@ -57,5 +95,16 @@ mod tests {
         assert!(screen.is_on);
         assert_eq!(screen.split("two\x1b[?1049lafter"), ("after".into(), "two\x1bc".into()));
         assert!(!screen.is_on);
+    }
+
+    #[test]
+    fn a_program_has_its_name_until_it_ends() {
+        let mut screen = Screen::default();
+        screen.split("\x1b[?1049h\x1b]8451;nano\x07text");
+        screen.split("more");
+        assert_eq!(screen.program, Some(Program::Nano));
+
+        screen.split("\x1b[?1049l\x1b[?1049h");
+        assert_eq!(screen.program, None);
     }
 }

@@ -20,7 +20,9 @@ pub fn pressed(event: &KeyEvent) -> Pressed {
         // As in Apple's Terminal, Option types. An escape character would end the insert mode of `vi`.
         Chord::Text(character) | Chord::Symbol { symbol: character, .. } => Some(character.to_string()),
         Chord::Meta(key) => Some(format!("\x1b{key}")),
-        Chord::Named(name) => named(name, event.shift).map(str::to_owned),
+        // The one key that leaves the console on any keyboard.
+        Chord::Named("Tab") if event.shift => None,
+        Chord::Named(name) => named(name).map(str::to_owned),
         Chord::Copy | Chord::Foreign => None,
     };
     sent.map_or(Pressed::Nothing, Pressed::Sent)
@@ -39,11 +41,10 @@ fn control(key: char) -> Option<char> {
 }
 
 /// The sequence for a key without a character. F5, F11 and F12 belong to the browser.
-fn named(key: &str, shift: bool) -> Option<&'static str> {
+fn named(key: &str) -> Option<&'static str> {
     Some(match key {
         "Enter" => "\r",
         "Backspace" => "\x7f",
-        "Tab" if shift => "\x1b[Z",
         "Tab" => "\t",
         "Escape" => "\x1b",
         "ArrowUp" => "\x1b[A",

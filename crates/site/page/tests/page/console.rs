@@ -71,7 +71,8 @@ fn a_full_screen_program_gets_the_sequences_of_xterm() {
     };
 
     assert_eq!(sent("C-w C-M-w C-c C-6 C-_ C-SPC ü M-u"), "\x17\x17\x03\x1e\x1f\0ü^u");
-    assert_eq!(sent("Enter Backspace Tab S-Tab Escape"), "\r\x7f\t^[Z^");
+    assert_eq!(sent("Enter Backspace Tab Escape"), "\r\x7f\t^");
+    assert_eq!(sent("S-Tab"), "Nothing");
     assert_eq!(sent("ArrowUp ArrowDown ArrowRight ArrowLeft Home End"), "^[A^[B^[C^[D^[H^[F");
     assert_eq!(sent("Insert Delete PageUp PageDown"), "^[2~^[3~^[5~^[6~");
     assert_eq!(sent("F1 F2 F3 F4 F6 F7 F8 F9 F10"), "^[11~^[12~^[13~^[14~^[17~^[18~^[19~^[20~^[21~");
