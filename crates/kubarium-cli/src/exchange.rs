@@ -141,7 +141,7 @@ fn copy_out(machine: &dyn Machine, path: &str, folder: &Path) -> Result<(), Stri
         } else {
             let content = machine.read(&path).ok_or_else(|| format!("--copy-out: {path} cannot be read"))?;
             std::fs::write(&to, content).map_err(failed)?;
-            if entry.is_executable {
+            if protocol::files::is_executable(entry.mode) {
                 make_executable(&to).map_err(failed)?;
             }
         }

@@ -2,7 +2,7 @@
 
 use crate::World;
 use machine_api::HOME;
-use protocol::files::{Bytes, EARLIER, FileAnswer, FileEntry, OwnFiles, Parcel, ParcelFile};
+use protocol::files::{Bytes, EARLIER, FileAnswer, FileEntry, OwnFile, OwnFiles, Parcel, ParcelFile, is_executable};
 
 /// The most files that come along, and their most bytes together. They become an input, which every copy stores.
 const FILES_MAX: usize = 1_000;
@@ -50,11 +50,11 @@ fn read(world: &World, mut found: Vec<(String, FileEntry)>) -> OwnFiles {
 
     let mut own = OwnFiles::default();
     let mut room = BYTES_MAX;
-    for (path, FileEntry { size, is_executable, .. }) in found {
+    for (path, FileEntry { size, mode, .. }) in found {
         let has_room = size <= room && own.files.len() < FILES_MAX;
         if has_room && let Some(content) = world.machine().read(&absolute(&path)) {
             room -= size;
-            own.files.push((ParcelFile { path, size: content.len() as u32, is_executable }, Bytes(content.into())));
+            own.files.push(OwnFile { path, mode, content: Bytes(content.into()) });
         } else {
             own.left_out.push(path);
         }
@@ -67,12 +67,14 @@ fn read(world: &World, mut found: Vec<(String, FileEntry)>) -> OwnFiles {
 pub(crate) fn pack(world: &World, own: &OwnFiles) -> FileAnswer {
     let mut files: Vec<ParcelFile> = Vec::new();
     let mut contents = Vec::new();
+    let mut modes = Vec::new();
     let mut left_out = own.left_out.clone();
     let mut taken: Vec<&str> = Vec::new();
 
     // A newer file replaces one that is already in the folder.
-    let (older, newer): (Vec<_>, Vec<_>) = own.files.iter().partition(|(file, _)| file.path.starts_with(EARLIER));
-    for (file, Bytes(content)) in newer.into_iter().chain(older) {
+    let (older, newer): (Vec<_>, Vec<_>) = own.files.iter().partition(|file| file.path.starts_with(EARLIER));
+    for file in newer.into_iter().chain(older) {
+        let Bytes(content) = &file.content;
         let has_it_at = |path: &str| world.machine().read(&absolute(path)).is_some_and(|it| it[..] == content[..]);
         let name = file.path.strip_prefix(EARLIER).unwrap_or(&file.path).trim_start_matches('/');
         if has_it_at(&file.path) || taken.iter().any(|other| is_within(name, other) || is_within(other, name)) {
@@ -84,10 +86,13 @@ pub(crate) fn pack(world: &World, own: &OwnFiles) -> FileAnswer {
         if is_blocked(world, &path) {
             left_out.push(file.path.clone());
         } else if !has_it_at(&path) {
-            files.push(ParcelFile { path, ..*file });
+            files.push(ParcelFile { path, size: content.len() as u32, is_executable: is_executable(file.mode) });
             contents.extend_from_slice(content);
+            modes.extend(file.mode.to_le_bytes());
         }
     }
+
+    contents.append(&mut modes);
     FileAnswer::Earlier { parcel: Parcel { files, gzip: Bytes(stored_gzip(&contents).into()) }, left_out }
 }
 

@@ -78,6 +78,12 @@ fn write(parcel: &Parcel, files: &Files) -> Result<(), String> {
         };
         written.map_err(|error| format!("{path}: {error}"))?;
     }
+
+    for (file, mode) in parcel.files.iter().zip(rest.as_chunks().0) {
+        let path = path::resolve(HOME, &file.path);
+        let changed = files.with(|vfs| vfs.chmod(&path, u16::from_le_bytes(*mode).into()));
+        changed.map_err(|error| format!("{path}: {error}"))?;
+    }
     Ok(())
 }
 
@@ -86,9 +92,9 @@ pub(crate) fn list(files: &Files, folder: &str) -> Vec<FileEntry> {
     let entry = |(name, own): (String, shell::Metadata)| {
         let is_link = own.kind == Kind::Link;
         let about = if is_link { files.metadata(&path::join(folder, &name)).ok()? } else { own };
-        let (is_folder, is_executable) = (about.kind == Kind::Dir, about.mode & 0o100 != 0);
+        let (is_folder, mode) = (about.kind == Kind::Dir, (about.mode & 0o7777) as u16);
         let shell::Metadata { size, modified, writer, .. } = about;
-        let entry = FileEntry { name, is_folder, is_link, is_executable, size, modified, writer };
+        let entry = FileEntry { name, is_folder, is_link, mode, size, modified, writer };
         (!matches!(about.kind, Kind::Device | Kind::Socket)).then_some(entry)
     };
     files.list(folder).unwrap_or_default().into_iter().filter_map(entry).collect()

@@ -32,7 +32,8 @@ impl<'de> Deserialize<'de> for Bytes {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Parcel {
     pub files: Vec<ParcelFile>,
-    /// Their contents in the same order, as one gzip file.
+    /// Their contents in the same order, as one gzip file. After them, it may have the permission bits of each file, in
+    /// two bytes with the lower one first. Release 0.9 and earlier ignore those.
     pub gzip: Bytes,
 }
 
@@ -53,7 +54,7 @@ pub enum FileQuery {
     /// The content of a file.
     Read(String),
     /// The files in the home directory whose [writer](FileEntry::writer) is among the sorted `submissions`, or that are at
-    /// or below one of the `paths`, which are like those of a [`ParcelFile`].
+    /// or below one of the `paths`, which are like those of a [`ParcelFile`]. Elsewhere, a path has to be that of a file.
     Own { submissions: Vec<usize>, paths: Vec<String> },
     /// The parcel that puts the files of another world into [`EARLIER`], except those that this world already has.
     Earlier(OwnFiles),
@@ -80,12 +81,22 @@ pub enum FileAnswer {
     },
 }
 
-/// Your files on their way from one world to another. All paths are relative to the home directory.
+/// Your files on their way from one world to another. The paths are relative to the home directory, unless
+/// they are outside it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OwnFiles {
-    pub files: Vec<(ParcelFile, Bytes)>,
+    pub files: Vec<OwnFile>,
     /// Those for which there is no room.
     pub left_out: Vec<String>,
+}
+
+/// One of the [`OwnFiles`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnFile {
+    pub path: String,
+    /// Its permission bits.
+    pub mode: u16,
+    pub content: Bytes,
 }
 
 /// An entry of a folder. A symbolic link has the properties of its target.
@@ -94,12 +105,18 @@ pub struct FileEntry {
     pub name: String,
     pub is_folder: bool,
     pub is_link: bool,
-    pub is_executable: bool,
+    /// Its permission bits.
+    pub mode: u16,
     pub size: u64,
     /// The world time of the last change.
     pub modified: i64,
     /// The [submission](crate::record::LineRecord::submission) of the last line that has changed or moved it.
     pub writer: Option<usize>,
+}
+
+/// Whether the owner may run a file with these permission bits.
+pub fn is_executable(mode: u16) -> bool {
+    mode & 0o100 != 0
 }
 
 /// What the world reports about files.

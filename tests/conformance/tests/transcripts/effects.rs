@@ -113,7 +113,7 @@ fn differences<'a, T: PartialEq>(
 }
 
 /// The size, the time and the executable bit of each file, by its path.
-fn files(world: &World, machine: &str) -> BTreeMap<String, (u64, i64, bool)> {
+fn files(world: &World, machine: &str) -> BTreeMap<String, (u64, i64, u16)> {
     let mut found = BTreeMap::new();
     let mut folders = Vec::from(FOLDERS.map(str::to_owned));
 
@@ -121,7 +121,7 @@ fn files(world: &World, machine: &str) -> BTreeMap<String, (u64, i64, bool)> {
         for entry in world.machine().list(&format!("{machine}{folder}")).into_iter().filter(|entry| !entry.is_link) {
             let path = format!("{folder}/{}", entry.name);
             if !entry.is_folder {
-                found.insert(path, (entry.size, entry.modified, entry.is_executable));
+                found.insert(path, (entry.size, entry.modified, entry.mode));
             } else if !UNWATCHED.iter().any(|end| path.ends_with(end)) {
                 folders.push(path);
             }

@@ -35,7 +35,7 @@ impl<B: Browser> Cluster<'_, B> {
     pub(super) fn receive_guarded(&mut self, answer: FileAnswer) {
         match answer {
             FileAnswer::Own(mut own) => {
-                own.files.retain(|(file, _)| !self.is_pages_version(&absolute(&file.path)));
+                own.files.retain(|file| !self.is_pages_version(&absolute(&file.path)));
                 self.run.guarded = own;
             }
             FileAnswer::Earlier { parcel, left_out } => {
@@ -60,7 +60,7 @@ impl<B: Browser> Cluster<'_, B> {
         let may_change = |path: &str| line.effects.contains(&Effect::More) || changes(line, &absolute(path));
         let guarded = &mut self.run.guarded;
         let overwritten = OwnFiles {
-            files: guarded.files.extract_if(.., |(file, _)| may_change(&file.path)).collect(),
+            files: guarded.files.extract_if(.., |file| may_change(&file.path)).collect(),
             left_out: guarded.left_out.extract_if(.., |path| may_change(path)).collect(),
         };
 

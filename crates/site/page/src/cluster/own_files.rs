@@ -133,7 +133,7 @@ impl<B: Browser> Cluster<'_, B> {
 
         // It is no news that a file stays in `~/earlier` from one chapter to the next.
         let mut paths: Vec<String> = parcel.files.iter().map(|file| file.path.clone()).collect();
-        paths.retain(|path| from == to || !own.files.iter().any(|(file, _)| file.path == *path));
+        paths.retain(|path| from == to || !own.files.iter().any(|file| file.path == *path));
         if !paths.is_empty() || !left_out.is_empty() {
             self.state.notice = Some(wording::kept_files(self.state.notice.take(), &paths, &left_out));
         }

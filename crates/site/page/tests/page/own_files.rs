@@ -75,3 +75,11 @@ fn undo_says_where_the_unsaved_text_of_an_editor_is() {
     tab.idle();
     assert!(undo(&tab).contains("the text that you had not saved in the editor"), "{}", tab.notice());
 }
+
+#[test]
+fn a_copy_has_the_permissions_of_its_file() {
+    let tab = Browser::start().ready_tab();
+    tab.enter("touch key script; chmod 600 key; chmod 750 script");
+    undo(&tab);
+    assert_prints(&tab, "stat -c %a earlier/*", "600\n750\n");
+}
