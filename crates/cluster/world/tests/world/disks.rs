@@ -360,17 +360,22 @@ fn old_session(setup: Setup) -> Session {
 
 /// Otherwise, every stored cluster would lose its log and start from its disks.
 #[test]
-fn a_replay_makes_the_work_that_0_7_stored() {
-    for (name, setup, work) in [("etcd", Setup::default(), ETCD_WORK), ("kubernetes", CLUSTER, KUBERNETES_WORK)] {
-        let stored = stored_disks(&format!("e58ecbd3-{name}")).disks;
-        // The page does not replay the clusters of another release.
-        if stored.kubernetes_release.is_some_and(|release| !release.contains(kube_api::minor_release())) {
-            continue;
-        }
+fn a_replay_makes_the_work_that_releases_stored() {
+    for release in ["e58ecbd3", "2d9fe41e", "3d0603ae"] {
+        let sample = format!("{}/testdata/sessions/{release}-leases.json", env!("CARGO_MANIFEST_DIR"));
+        let revision = Session::read(&crate::stored::Stored::read(sample.as_ref()).bytes).unwrap().revision();
 
-        let mut tab = Tab::open(old_session(setup));
-        tab.succeed(work);
-        assert_eq!(tab.archive().disks.work, stored.work, "{name}");
+        for (name, setup, work) in [("etcd", Setup::default(), ETCD_WORK), ("kubernetes", CLUSTER, KUBERNETES_WORK)] {
+            let stored = stored_disks(&format!("{release}-{name}")).disks;
+            // The page does not replay the clusters of another release.
+            if stored.kubernetes_release.is_some_and(|release| !release.contains(kube_api::minor_release())) {
+                continue;
+            }
+
+            let mut tab = Tab::open(Session::fresh(7, setup).with_revision(revision));
+            tab.succeed(work);
+            assert_eq!(tab.archive().disks.work, stored.work, "{release}-{name}");
+        }
     }
 }
 
@@ -393,7 +398,7 @@ fn disks_of_version_1_start() {
     }
 
     for (name, setup, _, results, output) in samples {
-        for release in ["", "e58ecbd3-"] {
+        for release in ["", "e58ecbd3-", "2d9fe41e-", "3d0603ae-"] {
             let archive = stored_disks(&format!("{release}{name}"));
             let files = archive.files(&archive.disks.file_systems[0]).unwrap();
             assert!(files.iter().any(|file| file.path.starts_with("/root/") && file.content() == Some(b"essay\n")));
