@@ -41,19 +41,21 @@ impl Beyond {
 }
 
 impl Vfs {
-    /// Mounts the file or directory `root` of another file system, replacing what is at this path.
+    /// Mounts the file or directory `root` of another file system, replacing what is at this path. Like a bind mount,
+    /// it follows a link at `root` once, so the mount point is never a link itself.
     ///
     /// # Errors
     /// If `root` does not exist, or there is no space for the mount point.
     pub fn mount(&mut self, at: &str, files: &Rc<RefCell<Vfs>>, root: &str, read_only: bool) -> Result<(), FsError> {
-        let is_dir = files.borrow().metadata(root)?.kind == Kind::Dir;
+        let root = files.borrow().canonical(root)?;
+        let is_dir = files.borrow().metadata(&root)?.kind == Kind::Dir;
         self.mkdir_all(if is_dir { at } else { path::parent(at) })?;
         if !is_dir && self.metadata(at).is_err() {
             self.write(at, "")?;
         }
         // If the path leads through another mount, the new mount is visible there.
         let at = self.canonical(at).unwrap_or_else(|_| at.to_owned());
-        self.mounts.push(Mount { at, files: files.clone(), root: root.to_owned(), read_only });
+        self.mounts.push(Mount { at, files: files.clone(), root, read_only });
         Ok(())
     }
 
