@@ -153,8 +153,7 @@ fn sync_claim(view: &mut View, place: &str) -> Plan {
                 plan.then(kinds::CLAIMS.update_status(with_binding(claim, volume)));
             }
             Some(volume) if requested(claim) > capacity(volume) => {
-                let message = "Ignoring the PVC: didn't find a plugin capable of expanding the volume; waiting for an \
-                    external controller to process this PVC.";
+                let message = "waiting for an external controller to expand this PVC";
                 plan.events.push(EventSpec::normal(claim, "volume_expand", "ExternalExpanding", message));
             }
             _ => {}

@@ -19,6 +19,13 @@ pub enum Cause {
         error: String,
     },
     PeerPort,
+    /// A member listens on this port, but the list has this URL for it.
+    Moved {
+        member: String,
+        id: u64,
+        port: u16,
+        listed: String,
+    },
     /// The names of the servers in each cluster, the address of one, and the node from which only that address works.
     Separate {
         clusters: Vec<Vec<String>>,
@@ -53,6 +60,7 @@ pub enum Audience {
 /// The first disagreement.
 pub fn examine(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
     handshakes(case, etcdctl)
+        .or_else(|| moved(case, etcdctl))
         .or_else(|| data(case, etcdctl))
         .or_else(|| clusters(case, etcdctl))
         .or_else(|| loopback(case, etcdctl, Audience::Clients))
@@ -114,6 +122,17 @@ pub fn handshakes(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
         case.about(etcdctl, advice);
         Verdict::PeersRefused
     })
+}
+
+/// Names a member whose peer port differs from the member list, if there is one.
+pub fn moved(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
+    let cause = working(case).into_iter().find_map(|server| {
+        let listed = server.unused_peer_url?;
+        Some(Cause::Moved { member: server.name, id: server.view.id, port: server.peer_port, listed })
+    })?;
+
+    case.about(etcdctl, cause);
+    Some(Verdict::PeersRefused)
 }
 
 /// Explains why the members of kubeadm's control plane nodes no longer form one cluster, if a restore has divided them.

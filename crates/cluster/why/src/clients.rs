@@ -7,6 +7,8 @@ use crate::members;
 use crate::verdict::{Fault, Verdict};
 use etcd::Bytes;
 use etcd::rpc::{Permission, Status, errors};
+use etcd::server::Inside;
+use etcd::store::{KeyRange, RangeOptions};
 use machine_api::by_hand::OwnUnit;
 use machine_api::tips::{Setback, TypedLine};
 
@@ -35,6 +37,17 @@ pub enum Cause {
         key: String,
         value: Bytes,
         revision: i64,
+    },
+    /// No key exists in the range of a request.
+    EmptyRange {
+        key: Bytes,
+        end: Bytes,
+    },
+    /// The history has the deleted keys of such a range at this revision; `None` after a compaction.
+    History {
+        key: Bytes,
+        end: Bytes,
+        revision: Option<i64>,
     },
     Lock {
         name: String,
@@ -116,8 +129,12 @@ fn explain(case: &mut Case, line: &TypedLine, setback: &Setback) -> Fault {
             key.as_ref().and_then(|key| near_miss(case, user, key)).or_else(|| permissions(case, user))?;
         }
         Setback::NoKey(key) => {
-            lost_key(case, key)?;
+            lost_keys(case, key.clone().into(), Bytes::default())?;
             return Some(Verdict::NoKey(key.clone()));
+        }
+        Setback::NoKeys { key, end } => {
+            lost_keys(case, key.clone().into(), end.clone().into())?;
+            return Some(Verdict::NothingFound(line.text.clone()));
         }
         Setback::Queued { name, behind } => {
             case.value(behind)?;
@@ -129,19 +146,46 @@ fn explain(case: &mut Case, line: &TypedLine, setback: &Setback) -> Fault {
     Some(Verdict::CommandFailed(line.text.clone()))
 }
 
-/// A key that has existed.
-fn lost_key(case: &mut Case, key: &str) -> Option<()> {
-    let (versions, _) = case.store()?.history(key.as_bytes(), 2);
-    let [latest, earlier] = &versions[..] else { return None };
-    if !latest.tombstone {
+/// The key or the range of a request, if it has had keys and has none now. `end` is empty for a single key.
+fn lost_keys(case: &mut Case, key: Bytes, end: Bytes) -> Option<()> {
+    let (store, range) = (case.store()?, KeyRange::new(&key, &end));
+    if store.range(&range, RangeOptions { count_only: true, ..RangeOptions::default() }).ok()?.count > 0 {
         return None;
     }
 
-    case.add(Cause::Value { key: key.into(), value: None });
-    let id = earlier.kv.lease;
-    let has_lease_ended = id != 0 && case.etcd()?.lessor.time_to_live(case.scene.now(), id, false).is_none();
-    match case.change_of_key(key.as_bytes()) {
-        Some(Change::Delete { .. }) => case.blame_key(key.as_bytes()),
+    let latest =
+        store.records().filter(|record| range.contains(&record.kv.key)).last().map(|record| record.kv.key.clone());
+    let versions = latest.as_ref().map(|key| store.history(key, 2).0).unwrap_or_default();
+    let empty = match range.is_single() {
+        true => Cause::Value { key: key.to_lossy(), value: None },
+        false => Cause::EmptyRange { key: key.clone(), end: end.clone() },
+    };
+
+    if let [deletion, earlier] = &versions[..] {
+        case.add(empty);
+        deleted(case, &deletion.kv.key, earlier.kv.lease);
+        case.add(Cause::History { key, end, revision: Some(deletion.kv.mod_revision - 1) });
+        return Some(());
+    }
+
+    // After a compaction, only the journal knows that a key was there.
+    let is_written = |topic: &Topic| matches!(topic, Topic::Written(key) if range.contains(key));
+    let (_, Change::Put(written)) = case.latest_change(&is_written)?.1.change()? else { return None };
+    let Change::Delete { .. } = case.change_of_key(written)? else { return None };
+    case.latest_change(&|topic| *topic == Topic::History)?;
+
+    case.add(empty);
+    case.blame_key(written);
+    case.add(Cause::History { key, end, revision: None });
+    Some(())
+}
+
+/// Says what has deleted a key that had this lease, or 0.
+fn deleted(case: &mut Case, key: &[u8], id: i64) {
+    let has_ended = |etcd: Inside<'_>| etcd.lessor.time_to_live(case.scene.now(), id, false).is_none();
+    let has_lease_ended = id != 0 && case.etcd().is_some_and(has_ended);
+    match case.change_of_key(key) {
+        Some(Change::Delete { .. }) => case.blame_key(key),
         Some(_) if has_lease_ended => {
             let revocation = Topic::RevokedLease(id);
             case.add(Cause::LeaseEnded { id, is_revoked: case.has_change(&revocation) });
@@ -149,7 +193,6 @@ fn lost_key(case: &mut Case, key: &str) -> Option<()> {
         }
         _ => case.give_up(),
     }
-    Some(())
 }
 
 /// A permission that was probably meant to include a key.

@@ -48,6 +48,8 @@ pub struct Journal {
     writes: Vec<Write>,
     /// The commands that have run a program in a pod or attached to one, each with the key of that pod.
     sessions: Vec<(u64, String)>,
+    /// The latest connection through `kubectl port-forward`.
+    pub(crate) forward: Option<crate::forwards::Forward>,
     /// The settings of the nodes that have reported any, by node and whether they are its manifests.
     files: SortedMap<(String, bool), SortedMap<String, Bytes>>,
     /// The names of the manifests that a kubelet reads, for each node on which they are in another directory.
@@ -289,6 +291,14 @@ impl Journal {
         if path.ends_with("/exec") || path.ends_with("/attach") {
             self.sessions.extend(key_of(target, "").map(|key| (command, key)));
             self.sessions.drain(..self.sessions.len().saturating_sub(SESSIONS_MAX));
+        }
+    }
+
+    /// Notes a request to the API server, if it forwards a connection to a pod.
+    pub fn forward(&mut self, at: u64, target: &str) {
+        let Some((path, port)) = target.split_once("/portforward?ports=") else { return };
+        if let (Some(pod), Ok(port)) = (key_of(path, ""), port.parse()) {
+            self.forward = Some(crate::forwards::Forward { at, pod, port });
         }
     }
 

@@ -2,6 +2,7 @@
 
 use crate::case::{Answer, Case};
 use crate::exits::message;
+use crate::members::Etcdctl;
 use crate::overview::Scope;
 use crate::verdict::{Fault, Verdict};
 use crate::{Scene, clients, wording};
@@ -38,6 +39,8 @@ const ENDLESS: [&str; 13] = [
 ];
 /// The exit codes after `timeout` and after Ctrl-C.
 const INTERRUPTED: [i32; 2] = [124, 130];
+/// Those of a shell that cannot run a program, or cannot find it.
+const NOT_STARTED: [i32; 2] = [126, 127];
 
 /// The latest line that has ended, apart from questions to `why`.
 pub struct LastCommand {
@@ -76,14 +79,42 @@ pub enum Cause {
         tool: &'static str,
         process: String,
     },
+    /// The error is all there is. `has_faults` says whether answers about other faults follow.
+    UnknownError {
+        has_faults: bool,
+    },
+    GoOn(Lead),
     /// `etcdctl` has found no such key, and nothing shows that it has existed.
     UnknownKey {
         key: String,
         member: String,
         data_dir: String,
     },
-    /// The rules find nothing else.
+    /// The failure is explained, and the rules find nothing else.
     NothingElse(Scope),
+}
+
+/// Where you can look for a cause that no rule knows.
+pub enum Lead {
+    Events,
+    Members(Etcdctl),
+    Journal,
+    Ports,
+    /// The help of this program.
+    Help(String),
+    /// What the shell makes of the line.
+    Trace,
+}
+
+/// Explains what a line has run into. The module for etcd must not refer to the rules for Kubernetes.
+pub type Rule = fn(&mut Case, &TypedLine) -> Fault;
+
+/// An answer about a line.
+struct Found {
+    line: u64,
+    verdict: Verdict,
+    /// Whether a tip or a rule has named the cause.
+    is_explained: bool,
 }
 
 impl LastCommand {
@@ -106,34 +137,38 @@ impl LastCommand {
 
 /// Puts the answer about your last failure before the others, and in the place of one that finds no fault. Returns the
 /// id of its line, if there is such an answer.
-pub fn put_first(case: &mut Case, answers: &mut Vec<Answer>, scope: Scope, last: Option<&LastCommand>) -> Option<u64> {
+pub fn put_first(
+    case: &mut Case,
+    answers: &mut Vec<Answer>,
+    scope: Scope,
+    last: Option<&LastCommand>,
+    rule: Rule,
+) -> Option<u64> {
     let is_alone = answers.last().is_some_and(|last| last.verdict.is_fine());
-    let (line, verdict) = quiet_setback(case, is_alone, last).or_else(|| failure(case, is_alone, last))?;
+    let found = quiet_setback(case, is_alone, last).or_else(|| failure(case, is_alone, last, rule))?;
 
     if is_alone {
         answers.pop();
         // An error of the server may be a fault, even if no rule finds it.
-        if !may_be_fault_of_cluster(case) {
+        if found.is_explained && !may_be_fault_of_cluster(case) {
             case.add(Cause::NothingElse(scope));
-        } else if api_status(case) >= Some(500) {
-            case.give_up();
         }
     }
-    answers.insert(0, case.close(Subject::default(), verdict));
-    Some(line)
+    answers.insert(0, case.close(Subject::default(), found.verdict));
+    Some(found.line)
 }
 
 /// Your latest `etcdctl` has not failed, but has found nothing or is still waiting.
-fn quiet_setback(case: &mut Case, is_alone: bool, last: Option<&LastCommand>) -> Option<(u64, Verdict)> {
+fn quiet_setback(case: &mut Case, is_alone: bool, last: Option<&LastCommand>) -> Option<Found> {
     let failed = case.scene.last_failure().map_or(0, |failed| failed.line.id);
     let line = case.scene.lines_after(failed).into_iter().rfind(|line| line.etcd_reports.is_some());
-    let line = line.filter(|line| is_news(case, line))?;
+    let line = line.filter(|line| is_recent(case.scene, line))?;
 
     let mut fault = case.suspect(&mut |case| clients::setback(case, &line));
     if fault.is_none() && (is_alone || last.is_some_and(|last| last.line.id == line.id)) {
         fault = unknown_key(case, &line);
     }
-    Some((line.id, fault?))
+    Some(Found { line: line.id, verdict: fault?, is_explained: true })
 }
 
 /// A line has asked for a key of which its server has no trace.
@@ -151,10 +186,10 @@ fn unknown_key(case: &mut Case, line: &TypedLine) -> Fault {
 }
 
 /// Your last failed line. After other commands, it only counts if it has to do with the cluster.
-fn failure(case: &mut Case, is_alone: bool, last: Option<&LastCommand>) -> Option<(u64, Verdict)> {
-    let failed = case.scene.last_failure().filter(|it| is_news(case, &it.line))?;
+fn failure(case: &mut Case, is_alone: bool, last: Option<&LastCommand>, rule: Rule) -> Option<Found> {
+    let failed = case.scene.last_failure().filter(|failed| is_news(case, failed))?;
     let tool = failed_tool(&failed).filter(|_| is_alone);
-    let FailedLine { line, connection, refusal, error, .. } = failed;
+    let FailedLine { line, words, connection, refusal, error } = failed;
     let LineState::Ended(code) = line.state else { return None };
 
     let at = line.started_at;
@@ -165,6 +200,7 @@ fn failure(case: &mut Case, is_alone: bool, last: Option<&LastCommand>) -> Optio
     if let Some(message) = error.filter(|_| counts && !has_tip && code.is_some()) {
         case.add(Cause::Error { at, message });
     }
+    let quotes = case.length();
 
     // A client that has got an answer has also got a connection, perhaps to another endpoint.
     match (&refusal, &connection) {
@@ -175,32 +211,57 @@ fn failure(case: &mut Case, is_alone: bool, last: Option<&LastCommand>) -> Optio
         }
         _ => {}
     }
-    if let Some(verdict) = case.suspect(&mut |case| clients::setback(case, &line)) {
-        return Some((line.id, verdict));
+    if let Some(verdict) = case.suspect(&mut |case| rule(case, &line)) {
+        return Some(Found { line: line.id, verdict, is_explained: true });
     }
 
-    if let Some(tool) = tool.filter(|_| !has_tip && refusal.is_none()) {
-        if let Some(process) = case.scene.journal().repaired_since(at) {
-            let is_member = case.scene.members().iter().any(|member| member.name == process && member.node == process);
-            let process = if is_member { format!("etcd on {process}") } else { process.to_owned() };
-            case.add(Cause::PastOutage { at, tool, process });
-        } else if case.length() == 0 {
-            case.add(Cause::Unexplained { at, tool, code });
-        }
+    let tool = tool.filter(|_| !has_tip && refusal.is_none());
+    if let Some(tool) = tool
+        && let Some(process) = case.scene.journal().repaired_since(at)
+    {
+        let is_member = case.scene.members().iter().any(|member| member.name == process && member.node == process);
+        let process = if is_member { format!("etcd on {process}") } else { process.to_owned() };
+        case.add(Cause::PastOutage { at, tool, process });
     }
-    (has_tip || case.length() > 0).then_some((line.id, Verdict::CommandFailed(line.text)))
+
+    if !has_tip && case.length() == quotes {
+        case.add(match quotes {
+            0 => Cause::Unexplained { at, tool: tool?, code },
+            _ => Cause::UnknownError { has_faults: !is_alone },
+        });
+        go_on(case, &words, code);
+    }
+    Some(Found { line: line.id, verdict: Verdict::CommandFailed(line.text), is_explained: has_tip })
+}
+
+/// Names the commands with which you can look for the cause of a program's failure yourself.
+fn go_on(case: &mut Case, words: &[String], code: Option<i32>) {
+    let program = words.first().map_or("", String::as_str);
+    let has_kubeadm = case.scene.nodes().is_some_and(|nodes| !nodes.is_plain());
+    let lead = match program {
+        "helm" | "kubectl" => Some(Lead::Events),
+        "etcdctl" => Some(Lead::Members(if has_kubeadm { Etcdctl::Kubeadm } else { Etcdctl::Plain })),
+        "crictl" | "kubeadm" | "systemctl" => Some(Lead::Journal),
+        _ => CLIENTS.contains(&program).then_some(Lead::Ports),
+    };
+    if let Some(lead) = lead {
+        case.add(Cause::GoOn(lead));
+    }
+
+    let is_name = !program.is_empty() && program.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
+    let has_started = !code.is_some_and(|code| NOT_STARTED.contains(&code));
+    case.add(Cause::GoOn(if is_name && has_started { Lead::Help(program.to_owned()) } else { Lead::Trace }));
 }
 
 /// The client or tool of a line, unless its exit code is an answer, or it was meant to be interrupted.
 fn failed_tool(FailedLine { line, words, .. }: &FailedLine) -> Option<&'static str> {
     let is_interrupted = INTERRUPTED.map(LineState::Ended).contains(&line.state);
-    if let Some(client) = client_of(line).filter(|_| !is_interrupted) {
+    if let Some(client) = client_of(words).filter(|_| !is_interrupted) {
         return Some(client);
     }
 
     let has = |wanted: &&str| words.iter().any(|word| word == wanted);
-    let is_wrapped = ["env", "ssh", "sudo", "timeout"].contains(&words.first()?.as_str());
-    let tool = TOOLS.into_iter().find(|tool| words[0] == *tool || is_wrapped && has(tool))?;
+    let tool = TOOLS.into_iter().find(|tool| words.first().is_some_and(|program| program == tool))?;
 
     let is_test = TESTS.iter().any(has) || tool == "systemctl" && has(&"status");
     let is_meant = is_test || is_interrupted && ENDLESS.iter().any(has);
@@ -214,9 +275,9 @@ pub fn has_waited_for(case: &Case, name: &str) -> bool {
     has("wait") && has(name)
 }
 
-/// The last client that a line names.
-fn client_of(line: &TypedLine) -> Option<&'static str> {
-    let mut words = line.text.split(|c: char| c.is_whitespace() || "'\"();&|".contains(c));
+/// The last client that the words of a program name. `kubectl exec` can pass a whole script.
+fn client_of(words: &[String]) -> Option<&'static str> {
+    let mut words = words.iter().flat_map(|word| word.split(|c: char| c.is_whitespace() || "'\"();&|".contains(c)));
     words.rfind(|word| CLIENTS.contains(word)).and_then(|word| CLIENTS.into_iter().find(|client| *client == word))
 }
 
@@ -227,7 +288,7 @@ pub fn host_label(case: &Case) -> Option<String> {
 }
 
 /// The HTTP status with which the API server has refused your last failed line.
-pub fn api_status(case: &Case) -> Option<u16> {
+fn api_status(case: &Case) -> Option<u16> {
     if let Some(Refusal::Api { code, .. }) = case.scene.last_failure()?.refusal { Some(code) } else { None }
 }
 
@@ -235,7 +296,17 @@ pub fn api_status(case: &Case) -> Option<u16> {
 pub fn may_be_fault_of_cluster(case: &Case) -> bool {
     let Some(failed) = case.scene.last_failure() else { return false };
     let is_refused = failed.connection.is_some() || matches!(api_status(case), Some(401 | 403 | 500..));
-    is_refused && failed.line.text.starts_with("kubectl ")
+    is_refused && failed.words.first().is_some_and(|program| program == "kubectl")
+}
+
+/// That `kubectl` as a line for an experiment, whose shell has none of your functions and aliases.
+pub fn to_repeat(case: &Case) -> Option<String> {
+    let FailedLine { line, words, .. } = case.scene.last_failure()?;
+    if line.text.starts_with("kubectl ") {
+        return Some(line.text);
+    }
+
+    Some(words.iter().map(|word| wording::shell_word(word)).collect::<Vec<_>>().join(" "))
 }
 
 /// Whether a line is yours, and either your last command or recent.
@@ -245,13 +316,15 @@ pub fn is_recent(scene: &dyn Scene, line: &TypedLine) -> bool {
 }
 
 /// Whether you have typed a line lately, and the same program has not succeeded since.
-fn is_news(case: &Case, failed: &TypedLine) -> bool {
-    fn program(line: &TypedLine) -> Option<&str> {
-        client_of(line).or(line.text.split_whitespace().next())
+fn is_news(case: &Case, failed: &FailedLine) -> bool {
+    fn program(words: &[String]) -> Option<&str> {
+        client_of(words).or(words.first().map(String::as_str))
     }
-    let is_retry = |line: &TypedLine| line.state == LineState::Ended(0) && program(line) == program(failed);
+    let is_retry = |line: &TypedLine| {
+        line.state == LineState::Ended(0) && line.programs.iter().any(|words| program(words) == program(&failed.words))
+    };
 
-    is_recent(case.scene, failed) && !case.scene.lines_after(failed.id).iter().any(is_retry)
+    is_recent(case.scene, &failed.line) && !case.scene.lines_after(failed.line.id).iter().any(is_retry)
 }
 
 fn server_side(case: &mut Case, line: &TypedLine, connection: &FailedConnection) {

@@ -23,6 +23,7 @@ mod defaults;
 mod exits;
 mod fields;
 mod finding;
+mod forwards;
 mod grants;
 mod incident;
 mod ingresses;
@@ -100,7 +101,9 @@ pub fn of_object(scene: &dyn Scene, subject: &Subject) -> Option<Finding> {
 /// The fault of a request that a command line has sent over the network of the nodes, or to the API server.
 pub fn of_line(scene: &dyn Scene, line: &TypedLine) -> Option<Finding> {
     let case = &mut Case::new(scene);
-    if let Some(verdict) = registry::refusal(case, line) {
+    if let Some(verdict) =
+        registry::refusal(case, line).or_else(|| case.suspect(&mut |case| forwards::closed(case, line)))
+    {
         return Finding::of(&case.close(Subject::default(), verdict));
     }
 
@@ -144,7 +147,7 @@ pub fn of_etcd_in_console(
     let mut all = vec![answer];
 
     if *question == Question::Cluster {
-        let explained = last_command::put_first(case, &mut all, Scope::Etcd, last);
+        let explained = last_command::put_first(case, &mut all, Scope::Etcd, last, clients::setback);
         if let Some(last) = last {
             last.lead_with_tip(&mut all, explained);
         }

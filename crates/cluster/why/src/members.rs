@@ -153,6 +153,7 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     } else if !has_quorum(case) {
         if agreement::loopback(case, etcdctl, Audience::Peers)
             .or_else(|| agreement::handshakes(case, etcdctl))
+            .or_else(|| agreement::moved(case, etcdctl))
             .is_none()
         {
             case.about(etcdctl, Cause::NoLeader);

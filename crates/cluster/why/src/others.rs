@@ -126,7 +126,7 @@ pub fn object(case: &mut Case, object: &Object) -> Fault {
         "Node" => nodes::node(case, object),
         "Service" if is_built_in => services::service(case, object),
         "Ingress" | "HTTPRoute" | "GRPCRoute" => ingresses::route(case, object, None),
-        "PersistentVolumeClaim" => storage::claim(case, object),
+        "PersistentVolumeClaim" => storage::growth(case, object).or_else(|| storage::claim(case, object)),
         "PersistentVolume" => storage::volume(case, object),
         "PodDisruptionBudget" => budget(case, object),
         "HorizontalPodAutoscaler" => autoscalers::autoscaler(case, object),

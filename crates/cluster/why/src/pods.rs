@@ -28,6 +28,8 @@ pub enum Cause {
     },
     ExplainedAbove,
     GracePeriod,
+    /// Its programs are process 1 of their containers.
+    ProcessOne,
     NoNode,
     Unattended,
     Failed,
@@ -72,6 +74,9 @@ pub fn pod(case: &mut Case, pod: &Object) -> Fault {
         let fault = others::terminating(case, pod);
         if pod.object_meta().finalizers().is_empty() && unattended(case, pod).is_none() {
             case.about(pod, Cause::GracePeriod);
+            if !pod.flag("/spec/shareProcessNamespace") && !pod.flag("/spec/hostPID") {
+                case.about(pod, Cause::ProcessOne);
+            }
         }
         return fault;
     }

@@ -3,9 +3,10 @@
 use crate::case::{Answer, Case};
 use crate::inquest::Asker;
 use crate::overview::Scope;
-use crate::verdict::Verdict;
+use crate::verdict::{Fault, Verdict};
 use crate::ways::Failure;
-use crate::{last_command, nodes, others, overview, requests, sent, units, ways, wording};
+use crate::{clients, forwards, last_command, nodes, others, overview, requests, sent, units, ways, wording};
+use machine_api::tips::TypedLine;
 use machine_api::why::Question;
 use net::Url;
 use protocol::Why;
@@ -52,7 +53,7 @@ impl Answers {
         let scope = if is_overview { Scope::of_cluster(case) } else { Scope::Subject };
         if is_asked_for
             && !is_explained
-            && let Some(explained) = last_command::put_first(case, &mut all, scope, last)
+            && let Some(explained) = last_command::put_first(case, &mut all, scope, last, of_line)
         {
             line = Some(explained);
             all_clear = None;
@@ -89,6 +90,10 @@ impl Answers {
         }
         all
     }
+}
+
+fn of_line(case: &mut Case, line: &TypedLine) -> Fault {
+    case.suspect(&mut |case| clients::setback(case, line)).or_else(|| forwards::closed(case, line))
 }
 
 /// Whether a question is about what your last failed line has waited for, or got no connection to.

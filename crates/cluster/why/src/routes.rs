@@ -15,6 +15,7 @@ use protocol::Fault as Press;
 /// What a node does with a connection.
 pub enum Cause {
     Closed { pod: Object, port: u16, open: Vec<u16>, is_local: bool },
+    Forwarded { pod: Object, port: u16 },
     Rules { node: String, service: Object, flaw: Flaw },
     ProxyRuns(Component),
 }

@@ -104,6 +104,9 @@ pub struct Member {
     pub node: String,
     pub view: View,
     pub client_url: String,
+    pub peer_port: u16,
+    /// Its peer URL in the lists of the others, if that has another port.
+    pub unused_peer_url: Option<String>,
     pub data_dir: String,
     /// The names and peer URLs in its `--initial-cluster`.
     pub initial_cluster: Vec<(String, String)>,

@@ -14,17 +14,28 @@ use kube_types::{StorageClass, Typed};
 pub enum Cause {
     Bound,
     Lost,
+    Smaller {
+        has: Value,
+        wanted: Value,
+    },
+    /// The CSI driver of its volume, if that has one.
+    NoResizer(Option<String>),
     Unused,
     Unbound,
     AwaitsProvisioner(String),
     SilentProvisioner,
     NoVolume,
-    Misfit { volume: Object, differences: Vec<Difference> },
+    Misfit {
+        volume: Object,
+        differences: Vec<Difference>,
+    },
     NoClass,
     UnknownClass,
     NoProvisioner,
     // About a volume.
-    Fits { waits_for_pod: bool },
+    Fits {
+        waits_for_pod: bool,
+    },
     Unavailable,
     Reserved,
     Released,
@@ -76,6 +87,21 @@ pub fn claim(case: &mut Case, claim: &Object) -> Fault {
         _ => unbound(case, claim, storage_class),
     }
     State::Unbound.of(claim)
+}
+
+/// A bound claim that asks for more than it has. Its pods work nevertheless.
+pub fn growth(case: &mut Case, claim: &Object) -> Fault {
+    let view = claim.as_persistent_volume_claim();
+    let (has, wanted) = (view.status().capacity().get("storage")?, view.spec().resources().requests().get("storage")?);
+    if view.status().phase() != "Bound" || quantity::units_of(has) >= quantity::units_of(wanted) {
+        return None;
+    }
+
+    let volume = case.get("PersistentVolume", "", view.spec().volume_name())?;
+    case.about(claim, Cause::Smaller { has: has.clone(), wanted: wanted.clone() });
+    case.about(claim, Cause::NoResizer(volume["spec"]["csi"]["driver"].as_str().map(str::to_owned)));
+    case.blame(claim, field!(PersistentVolumeClaim.spec.resources));
+    State::NotGrowing.of(claim)
 }
 
 fn waits_for_pod(class: StorageClass) -> bool {

@@ -46,6 +46,8 @@ pub enum Verdict {
     /// A line that has succeeded, but has a tip.
     CommandSurprises(String),
     NoKey(String),
+    /// A line that has asked for an empty range.
+    NothingFound(String),
     /// By its key in etcd.
     Undecodable(String),
     EtcdEnded,
@@ -126,6 +128,7 @@ pub enum State {
     NotRouting,
     // Claims and volumes.
     Unbound,
+    NotGrowing,
     Unusable,
     // Requests for certificates.
     NotIssued,

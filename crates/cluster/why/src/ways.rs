@@ -175,7 +175,8 @@ fn sent_by<'a>(case: &Case, line: &TypedLine, lines: &[TypedLine], all: &'a [Way
 /// The failure among the ways of a line. The other programs of a pod send requests too, so the line has to name the
 /// host, unless it may do so with a variable.
 fn failure_of(line: &TypedLine, ways: &[&Way]) -> Option<Failure> {
-    let is_named = |failure: &Failure| line.text.contains('$') || has_word(&line.text, &failure.host());
+    let texts = || line.programs.iter().flatten().chain([&line.text]);
+    let is_named = |failure: &Failure| texts().any(|text| text.contains('$') || has_word(text, &failure.host()));
     Failure::among(ways).filter(|failure| failure.way.client().is_none() || is_named(failure))
 }
 

@@ -40,6 +40,7 @@ pub enum Cause {
     Rejected { message: String },
     Suspended,
     Failed { message: String },
+    PodsDeleted { is_late: bool },
     Incomplete,
     Serves { pod: Object, port: u16 },
     Scheduled,
@@ -259,7 +260,14 @@ fn job(case: &mut Case, job: &Object) -> Fault {
         (None, Cause::Completed)
     } else if let Some(failed) = condition(job, "Failed").filter(|failed| failed.status() == "True") {
         case.about(job, Cause::Failed { message: failed.message().into() });
-        if pods::worst(case, &pods_of(case, job)).is_none() {
+        // A Job that fails deletes its active pods (`pkg/controller/job`, `deleteActivePods`).
+        let all = pods_of(case, job);
+        let is_late = failed.reason() == "DeadlineExceeded";
+        let restarts = job.text("/spec/template/spec/restartPolicy") == "OnFailure";
+        if (is_late || restarts) && all.iter().all(Object::is_terminating) {
+            case.about(job, Cause::PodsDeleted { is_late });
+            case.blame(job, SPEC);
+        } else if pods::worst(case, &all).is_none() {
             case.blame(job, SPEC);
         }
         return State::Failed.of(job);

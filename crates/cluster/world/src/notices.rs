@@ -87,9 +87,22 @@ impl World {
         }
     }
 
+    /// Gives the notices about ports. A pod or a member can change without any word to the machine, so call this once a
+    /// second.
+    pub(crate) fn review_ports(&mut self) {
+        if self.podman_containers.iter().any(|it| it.is_running) {
+            self.review_host_ports();
+        }
+        if self.cluster.all_members().any(|member| self.cluster.unused_peer_url(member).is_some()) {
+            let text = "Kubarium cuts off an etcd member whose peer port differs from the one in the member list, while a \
+                real one keeps working over the connections that it opens itself; `etcdctl member update` corrects the list.";
+            self.machine.notice(text.to_owned());
+        }
+    }
+
     /// Gives a notice if one of your pods listens on the machine where Podman runs. Neither knows the other's ports.
     #[inline(never)] // It stays out of the first download.
-    pub(crate) fn review_host_ports(&mut self) {
+    fn review_host_ports(&mut self) {
         let kubelet = protocol::Program::Kubelet.on(&self.cluster.setup().nodes.name(0)).to_string();
         if self.running(&kubelet).is_none() {
             return;

@@ -103,6 +103,28 @@ impl Cluster {
         failures.filter(|failure| failure.is_mutual).filter_map(refusal).collect()
     }
 
+    /// The peer URL that the other members have for a running one, if it neither listens on that port nor advertises it.
+    pub(crate) fn unused_peer_url(&self, member: &Member) -> Option<&String> {
+        let server = self.server(member.node)?;
+        let (id, advertised) = (server.member_id()?, &server.config().advertise_peer_urls);
+        let port = |url: &String| Some(net::Url::parse(url, "http")?.port);
+        let is_used = |url: &String| {
+            advertised.iter().any(|own| own == url || port(own) == port(url))
+                || member.peers.iter().any(|(_, own)| Some(*own) == port(url))
+        };
+
+        let mut unused = None;
+        for peer in self.all_members().filter_map(|peer| self.server(peer.node)) {
+            // Servers with the default flags all have the same ID.
+            let Some(urls) = peer.listed_peer_urls(id).filter(|_| peer.member_id() != Some(id)) else { continue };
+            if urls.iter().any(is_used) {
+                return None;
+            }
+            unused = urls.first();
+        }
+        unused
+    }
+
     fn peer_url(&self, member: &Member) -> Option<&String> {
         self.server(member.node)?.config().advertise_peer_urls.first()
     }

@@ -58,6 +58,7 @@ impl World {
         }
         let Message::Call { id, request: Call::Http(request), .. } = &sending.message else { return };
         self.journal.session(sending.command, &request.target);
+        self.journal.forward(self.now(), &request.target);
         if request.method != "GET" && request.target.starts_with("/api") && !request.target.contains("dryRun=") {
             let revision = self.stored_revision();
             self.journal.request(*id, sending.command, &request.target, revision);
@@ -171,6 +172,8 @@ impl Scene for World {
             name: member.name.clone(),
             view: view::server_view(&self.cluster, member),
             client_url: self.cluster.url(&member.host, member.client_port),
+            peer_port: member.peer_port,
+            unused_peer_url: self.cluster.unused_peer_url(member).cloned(),
             data_dir: member.data_dir.clone(),
             initial_cluster: self
                 .cluster

@@ -92,8 +92,9 @@ impl World {
 
                     // A tip with a place is about a new mistake in this very line, and a cause is compared above.
                     let typed = self.typed_lines(0).into_iter().find(|typed| typed.id == line);
-                    let is_look =
-                        typed.is_some_and(|it| it.state == LineState::Ended(0) && it.text.contains("kubectl"));
+                    let is_look = typed.is_some_and(|it| {
+                        it.state == LineState::Ended(0) && it.programs.iter().any(|words| words[0] == "kubectl")
+                    });
                     tips.retain(|tip| {
                         told.add_text(tip) || !is_look || tip.place.is_some() || tip.explanation.is_some()
                     });

@@ -275,9 +275,8 @@ impl World {
             history.sample(&self.cluster, time);
         }
 
-        // A pod can start without any word to the machine, so look once a second.
-        if self.podman_containers.iter().any(|it| it.is_running) && time / SECOND > self.now / SECOND {
-            self.review_host_ports();
+        if time / SECOND > self.now / SECOND {
+            self.review_ports();
         }
         self.now = self.now.max(time);
     }

@@ -54,6 +54,11 @@ fn etcdctl() {
 }
 
 #[test]
+fn commands_that_something_else_has_called() {
+    check("callers", etcd());
+}
+
+#[test]
 fn kubectl() {
     check("kubectl", kubernetes());
 }

@@ -126,7 +126,18 @@ impl Reply {
 /// The key that a request reads or writes; `None` for a range, or for an earlier revision.
 struct RequestedKey(Option<String>);
 
+/// The range that a request reads at the current revision, with its `key` and its `range_end`.
+struct RequestedRange(Vec<u8>, Vec<u8>);
+
 pub(crate) fn note_request(process: &shell::Process, request: &Request) {
+    if let Request::Range(range) = request
+        && range.revision == 0
+        && (1..=KEY_LENGTH_MAX).contains(&range.range_end.len())
+        && range.key.len() <= KEY_LENGTH_MAX
+    {
+        process.record_fact(|| RequestedRange(range.key.to_vec(), range.range_end.to_vec()));
+    }
+
     let (key, is_single) = match request {
         Request::Range(range) => (&range.key, range.range_end.is_empty() && range.revision == 0),
         Request::DeleteRange(deletion) => (&deletion.key, deletion.range_end.is_empty()),
@@ -142,7 +153,10 @@ pub fn setback(line: &shell::record::Line) -> Option<Setback> {
     let key = || Some(run.fact::<RequestedKey>()?.0.clone());
     if run.code() == Some(0) {
         let Reply::Keys { count: 0, .. } = *run.fact()? else { return None };
-        return key()?.map(Setback::NoKey);
+        return match run.fact::<RequestedRange>() {
+            Some(range) => Some(Setback::NoKeys { key: range.0.clone(), end: range.1.clone() }),
+            None => key()?.map(Setback::NoKey),
+        };
     }
 
     let user = run.fact::<Connection>()?.user.clone();

@@ -50,6 +50,14 @@ pub struct Write {
     pub response: Vec<u8>,
 }
 
+/// `kubectl cp` could not start `tar` in a container.
+pub struct NoTar {
+    pub pod: Value,
+    pub container: String,
+    /// The path in the container that was to be read or written.
+    pub file: String,
+}
+
 /// No object matches the request.
 pub struct NothingFound;
 

@@ -3,7 +3,7 @@
 //! Noting an effect takes no virtual time, and no program reads it.
 
 use crate::os::process::Proc;
-use crate::record::{Line, Stage};
+use crate::record::{Activity, Line, Stage};
 use crate::vfs::path;
 use std::any::Any;
 use std::cell::{Cell, RefCell};
@@ -123,6 +123,10 @@ pub(crate) fn current_writer() -> Option<usize> {
 
 pub(crate) fn current_line() -> Weak<Line> {
     RUNNING.with_borrow(|running| running.as_ref().map_or_else(Weak::new, |process| process.origin.borrow().clone()))
+}
+
+pub(crate) fn current_activity() -> Activity {
+    RUNNING.with_borrow(|running| running.as_ref().map(|process| process.activity.borrow().clone()).unwrap_or_default())
 }
 
 /// Begins or ends the turn of a process. Returns the previous one.

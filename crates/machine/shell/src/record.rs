@@ -16,8 +16,10 @@ use std::rc::{Rc, Weak};
 const LINES_MAX: usize = 16;
 /// The most older lines that are kept for their effects.
 const CHANGES_MAX: usize = 32;
-/// The most runs of a line, and the most facts of a run. Later ones are not recorded.
+/// How many of the first runs of a line are recorded, and how many of the latest ones after those.
 pub const RUNS_MAX: usize = 24;
+const LATEST_RUNS_MAX: usize = 8;
+/// The most facts of a run. Later ones are not recorded.
 const FACTS_MAX: usize = 32;
 /// The most bytes of a run's error message.
 const ERROR_MAX: usize = 1 << 10;
@@ -74,17 +76,36 @@ pub struct Line {
     kernel: Weak<Kernel>,
     session: Weak<RefCell<Session>>,
     runs: RefCell<Vec<Rc<Run>>>,
+    commands: RefCell<Vec<Rc<Run>>>,
 }
 
-/// A simple command that a line has run, on any machine.
+/// A command that a line has run, on any machine: a simple command of a shell, or one of `xargs` or `find`.
 pub struct Run {
     /// The words after all expansions; never empty.
     pub args: Vec<String>,
     pub cwd: String,
-    pub(crate) code: Cell<Option<i32>>,
+    /// The function, script or `xargs` that has run it; `None` for a command of the line itself, and for a helper.
+    pub caller: Option<Rc<Run>>,
+    /// Whether a program has run it for its own purposes, as `systemctl` does with the script of a unit.
+    pub is_helper: bool,
+    /// The script in which it is written; empty if it is in none.
+    pub file: String,
+    pub(crate) may_fail: Cell<bool>,
+    line: u64,
+    /// The position in `args` at which [`Run::words`] begin.
+    start: Cell<usize>,
+    code: Cell<Option<i32>>,
     kernel: Weak<Kernel>,
     facts: RefCell<Vec<Rc<dyn Any>>>,
     last_error: RefCell<Option<String>>,
+}
+
+/// What a process is running. Its children inherit this.
+#[derive(Clone, Default)]
+pub(crate) struct Activity {
+    pub run: Option<Rc<Run>>,
+    /// See [`Run::is_helper`].
+    pub is_helper: bool,
 }
 
 /// The fact that a command did not start, because one of its redirections failed.
@@ -149,10 +170,13 @@ impl Recorder {
         self.0.borrow().iter().rfind(|line| line.command == command && line.stage() == Stage::Running).cloned()
     }
 
-    /// The unfinished run whose words end with `args`. Those of `sudo` and `timeout` begin with more.
+    /// The unfinished run whose words end with `args`. Those of `sudo` and `timeout` begin with more. A pipeline has
+    /// several, so that of the running process comes first.
     fn current_run(&self, command: u64, args: &[String]) -> Option<Rc<Run>> {
         let line = self.running_line(command)?;
-        line.runs.borrow().iter().rfind(|run| run.code().is_none() && run.args.ends_with(args)).cloned()
+        let fits = |run: &Rc<Run>| run.line == line.id && run.code().is_none() && run.args.ends_with(args);
+        let own = crate::effects::current_activity().run.filter(fits);
+        own.or_else(|| line.runs.borrow().iter().rfind(|run| fits(run)).cloned())
     }
 
     /// The same, if it has room for a fact.
@@ -170,9 +194,21 @@ impl Line {
         self.stage.get()
     }
 
-    /// The simple commands in the order in which they started.
+    /// Its first and its latest runs, in the order in which they started.
     pub fn runs(&self) -> Vec<Rc<Run>> {
         self.runs.borrow().clone()
+    }
+
+    /// Its runs without the functions and scripts that have called others.
+    pub fn programs(&self) -> Vec<Rc<Run>> {
+        let all = self.runs.borrow();
+        let is_caller = |run: &Rc<Run>| all.iter().flat_map(|other| &other.caller).any(|it| Rc::ptr_eq(it, run));
+        all.iter().filter(|run| !is_caller(run)).cloned().collect()
+    }
+
+    /// The first simple commands of its shells, at most [`RUNS_MAX`]. This list only grows.
+    pub fn commands(&self) -> Vec<Rc<Run>> {
+        self.commands.borrow().clone()
     }
 
     /// The recorded lines before it, the oldest first; none once its machine is gone.
@@ -209,6 +245,21 @@ impl Line {
 }
 
 impl Run {
+    /// The program that has run, and its arguments: `args` without `sudo`, `env` and the like. Never empty.
+    pub fn words(&self) -> &[String] {
+        &self.args[self.start.get()..]
+    }
+
+    /// The last one in the chain of its callers, or else this run.
+    pub fn outermost(&self) -> &Run {
+        self.caller.as_deref().map_or(self, Run::outermost)
+    }
+
+    /// Whether its shell tests its exit code, or discards its errors.
+    pub fn may_fail(&self) -> bool {
+        self.may_fail.get()
+    }
+
     /// The exit code; `None` while it runs, or if its shell was interrupted.
     pub fn code(&self) -> Option<i32> {
         self.code.get()
@@ -314,6 +365,7 @@ impl Process {
             kernel: Rc::downgrade(&self.kernel),
             session: Rc::downgrade(session),
             runs: RefCell::default(),
+            commands: RefCell::default(),
         });
 
         // A line that goes on replaces its beginning.
@@ -331,27 +383,74 @@ impl Process {
 
         if stage == Stage::Running {
             self.record.origin.replace(Rc::downgrade(&line));
+            self.record.activity.take();
         }
         line
     }
 
-    /// Records a simple command that this shell is about to run.
-    pub(crate) fn record_run(&self, args: &[String], cwd: &str) -> Option<Rc<Run>> {
+    /// Records a simple command that this shell is about to run. `file` is the script that contains it.
+    pub(crate) fn begin_command(&self, args: &[String], cwd: &str, file: String) -> Option<Rc<Run>> {
         let line = self.recorder().running_line(self.command_id())?;
-        let mut runs = line.runs.borrow_mut();
-        if runs.len() == RUNS_MAX || args.is_empty() || args.iter().map(|arg| arg.len() + 1).sum::<usize>() > TEXT_MAX {
+        let run = self.begin_run(args, cwd, file)?;
+        let mut commands = line.commands.borrow_mut();
+        if commands.len() < RUNS_MAX {
+            commands.push(run.clone());
+        }
+        Some(run)
+    }
+
+    /// Records a command that this process is about to run. Until [`Self::end_run`], it is the caller of further ones.
+    pub(crate) fn begin_run(&self, args: &[String], cwd: &str, file: String) -> Option<Rc<Run>> {
+        let line = self.recorder().running_line(self.command_id())?;
+        if args.is_empty() || args.iter().map(|arg| arg.len() + 1).sum::<usize>() > TEXT_MAX {
             return None;
         }
 
-        runs.push(Rc::new(Run {
+        let mut runs = line.runs.borrow_mut();
+        if runs.len() == RUNS_MAX + LATEST_RUNS_MAX {
+            let oldest = runs[RUNS_MAX..].iter().position(|run| run.code().is_some())?;
+            runs.remove(RUNS_MAX + oldest);
+        }
+
+        let mut activity = self.record.activity.borrow_mut();
+        let run = Rc::new(Run {
             args: args.to_vec(),
             cwd: cwd.to_owned(),
+            caller: activity.run.clone().filter(|caller| caller.line == line.id && !activity.is_helper),
+            is_helper: activity.is_helper,
+            file,
+            may_fail: Cell::new(false),
+            line: line.id,
+            start: Cell::new(0),
             code: Cell::new(None),
             kernel: Rc::downgrade(&self.kernel),
             facts: RefCell::default(),
             last_error: RefCell::default(),
-        }));
-        runs.last().cloned()
+        });
+        activity.run = Some(run.clone());
+        runs.push(run.clone());
+        Some(run)
+    }
+
+    pub(crate) fn end_run(&self, run: &Run, code: i32) {
+        run.code.set(Some(code));
+        self.record.activity.borrow_mut().run.clone_from(&run.caller);
+    }
+
+    /// Records that this program only runs the command at the end of its arguments, as `sudo` does. Returns false if
+    /// they do not end with `args`.
+    pub fn record_wrapped(&self, args: &[String]) -> bool {
+        let activity = self.record.activity.borrow();
+        let Some(run) = activity.run.as_ref().filter(|run| !args.is_empty() && run.args.ends_with(args)) else {
+            return false;
+        };
+        run.start.set(run.args.len() - args.len());
+        true
+    }
+
+    /// Whether a child with these words is the command that this process has recorded, and so no helper.
+    pub(crate) fn has_recorded(&self, args: &[String]) -> bool {
+        self.record.activity.borrow().run.as_ref().is_some_and(|run| run.words() == args)
     }
 
     /// The record of its machine.

@@ -1,8 +1,9 @@
 //! One run of a program, as a rule sees it.
 
+use crate::callers::{self, Passed};
 use crate::finding::{Finding, is_among};
 use crate::search::Search;
-use crate::source::{Args, Source};
+use crate::source::{Args, Source, replaced};
 use json::Value;
 use shell::record::{Line, Run, Stage};
 use std::rc::Rc;
@@ -19,28 +20,53 @@ pub struct Case<'a> {
     pub run: Rc<Run>,
     /// Without `sudo` or `timeout` before the program; never empty.
     pub args: Args,
+    /// The line to correct. For a command that is only written in a script or a function, it is that command alone.
+    pub text: String,
+    /// The command in that text, or its caller if that has passed it arguments.
     pub source: Source,
+    passed: Option<Passed>,
 }
 
 impl<'a> Case<'a> {
-    /// `None` for a run that you have not typed.
+    /// `None` for a run that is not yours.
     pub fn new(search: &'a Search<'a>, line: &'a Line, run: Rc<Run>) -> Option<Self> {
-        let mut args = Args(run.args.clone());
-        loop {
-            args = match args.words()[..] {
-                ["sudo" | "env" | "nohup", next, ..] if !next.starts_with('-') => args.splice(0..1, &[]),
-                ["timeout", time, _, ..] if !time.starts_with('-') => args.splice(0..2, &[]),
-                [assignment, _, ..] if assignment.contains('=') && args.0.len() < run.args.len() => {
-                    args.splice(0..1, &[])
-                }
-                _ => break,
-            };
+        let args = Args(run.words().to_vec());
+        let case = |text: String, source, passed| Self {
+            search,
+            line,
+            run: run.clone(),
+            args: args.clone(),
+            text,
+            source,
+            passed,
+        };
+        if callers::is_of_exercise(search, &run) {
+            return None;
+        }
+        if run.is_helper {
+            return Some(case(line.text.clone(), callers::written_in(line, &args)?, None));
         }
 
-        let runs = line.runs();
-        let programs: Vec<&str> = runs.iter().map(|run| run.args[0].as_str()).collect();
-        let source = Source::find(&line.text, &args, &programs)?;
-        Some(Self { search, line, run, args, source })
+        let is_remote = callers::is_remote(&run);
+        if let Some(passed) = Passed::find(&run).filter(|_| !is_remote)
+            && let Some(source) = callers::written_in(line, &passed.typed)
+        {
+            return Some(case(line.text.clone(), source, Some(passed)));
+        }
+
+        // `xargs` and `find` replace `{}`, so the line only has the pattern of their command.
+        let is_pattern = |source: &Source| run.caller.is_some() && line.text[source.span.clone()].contains("{}");
+        if run.file.is_empty()
+            && let Some(source) = callers::written_in(line, &args).filter(|source| !is_pattern(source))
+        {
+            return Some(case(line.text.clone(), source, None));
+        }
+
+        // No line of this shell could repeat the command of another machine alone.
+        let rebuilt = || (!is_remote).then(|| callers::surroundings(search, line, &run) + &args.line());
+        let text = callers::as_written(search, line, &run).or_else(rebuilt)?;
+        let source = Source::find(&text, &args, &["cd", "env"])?;
+        Some(case(text, source, None))
     }
 
     /// The command after `--`, which this program has started.
@@ -49,8 +75,10 @@ impl<'a> Case<'a> {
         let args = self.args.splice(0..separator + 1, &[]);
         args.0.first()?;
 
-        let source = Source::find(&self.line.text, &args, &[self.program()])?;
-        Some(Self { search: self.search, line: self.line, run: self.run.clone(), args, source })
+        // A function can have added the separator.
+        let text = if self.passed.is_some() { self.alone(&self.args) } else { self.text.clone() };
+        let source = Source::find(&text, &args, &[self.program()])?;
+        Some(Self { search: self.search, line: self.line, run: self.run.clone(), args, text, source, passed: None })
     }
 
     pub fn program(&self) -> &str {
@@ -59,7 +87,7 @@ impl<'a> Case<'a> {
 
     /// Its part of the line.
     pub fn typed(&self) -> &str {
-        &self.line.text[self.source.span.clone()]
+        &self.text[self.source.span.clone()]
     }
 
     /// Whether it has ended with an error of its own, not by a signal or by `timeout`.
@@ -80,19 +108,56 @@ impl<'a> Case<'a> {
         self.run.code().is_none() && self.line.waits_for_input()
     }
 
-    /// Whether it is the only command of its line. Otherwise, the state that a fork shows may come from a later one.
+    /// Whether its line has only one command, which ends with this run. Otherwise, the state that a fork shows may come
+    /// from a later one.
     pub fn is_alone(&self) -> bool {
-        self.line.runs().len() == 1
+        let runs = self.line.runs();
+        runs.last().is_some_and(|last| Rc::ptr_eq(last, &self.run))
+            && runs.iter().all(|run| std::ptr::eq(run.outermost(), self.run.outermost()))
+            && !callers::is_remote(&self.run)
     }
 
-    /// The line with other arguments. It leaves out those that an alias adds again.
+    /// Whether [`Case::text`] is what you have typed.
+    pub fn is_in_line(&self) -> bool {
+        self.text == self.line.text
+    }
+
+    /// A line with only this command, in the surroundings of the run.
+    pub fn alone(&self, args: &Args) -> String {
+        callers::surroundings(self.search, self.line, &self.run) + &args.line()
+    }
+
+    /// The line with other arguments. It leaves out those that an alias or a caller adds again.
     pub fn rewrite(&self, args: &Args) -> String {
-        let (mut old, mut new) = (self.args.clone(), args.clone());
-        for flag in self.flags_of_alias() {
-            old = old.replace(flag, &[]);
-            new = new.replace(flag, &[]);
-        }
-        self.source.rewrite(&self.line.text, &old, &new)
+        self.rewrite_after("", args)
+    }
+
+    /// Like [`Case::rewrite`], with an assignment or `sudo` before the command. The prefix ends with a space.
+    pub fn rewrite_after(&self, prefix: &str, args: &Args) -> String {
+        let start = self.source.span.start;
+        let with_prefix = |line: &str| replaced(line, start..start, prefix);
+        let Some(passed) = &self.passed else {
+            if *args == self.args {
+                return with_prefix(&self.text);
+            }
+
+            let (mut old, mut new) = (self.args.clone(), args.clone());
+            for flag in self.flags_of_alias() {
+                old = old.replace(flag, &[]);
+                new = new.replace(flag, &[]);
+            }
+            return with_prefix(&self.source.rewrite(&self.text, &old, &new));
+        };
+
+        // Only a trial shows whether the caller passes on the new arguments too.
+        let arrives = |line: &String| {
+            self.search.trial(line).is_none_or(|trial| trial.runs().iter().any(|run| callers::has_words(run, args)))
+        };
+        // What the caller sets itself would override an assignment before it.
+        let surroundings = callers::surroundings(self.search, self.line, &self.run);
+        let typed = passed.retype(&self.args, args).filter(|_| prefix.is_empty() || surroundings.is_empty());
+        let line = typed.map(|typed| with_prefix(&self.source.rewrite(&self.text, &passed.typed, &typed)));
+        line.filter(arrives).unwrap_or_else(|| surroundings + prefix + &args.line())
     }
 
     /// The flags that you have not typed, because an alias with the name of the program has added them.
@@ -139,9 +204,11 @@ impl<'a> Case<'a> {
     /// The whole line counts, because a harmless command can feed `xargs kubectl delete`.
     fn is_destructive(&self) -> bool {
         let typed = self.line.text.split(|c: char| c.is_whitespace() || "|;&()`'\"".contains(c));
+        let runs = self.line.runs();
+        let called = runs.iter().flat_map(|run| run.words()).map(String::as_str);
         // etcdctl accepts the beginning of a subcommand.
         let path = crate::declared::command_path(self);
-        typed.chain(self.args.words()).chain(path).chain([self.program()]).any(|word| is_among(word, DESTRUCTIVE))
+        typed.chain(called).chain(path).chain([self.program()]).any(|word| is_among(word, DESTRUCTIVE))
     }
 
     /// The data that a command prints in a fork, as JSON.
@@ -169,9 +236,7 @@ impl<'a> Case<'a> {
 
     /// Whether a file came with an exercise, so that its name or its content may be the fault to find.
     pub fn is_part_of_exercise(&self, name: &str) -> bool {
-        let path = self.path(name);
-        let mut prepared = self.search.evidence.prepared.iter().flat_map(|prepared| &prepared.files);
-        !self.search.is_open() && prepared.any(|files| files.metadata(&path).is_ok())
+        self.search.is_part_of_exercise(&self.path(name))
     }
 
     /// Whether a tip may point at an object. In an exercise, you have to have created it yourself.

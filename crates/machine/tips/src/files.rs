@@ -37,13 +37,15 @@ pub fn missing(case: &Case<'_>, name: &str) -> Option<Finding> {
     }
     if case.typed().contains('\\')
         && case.source.words.iter().any(|word| {
-            word.value.as_deref() == Some(name) && case.exists(&case.line.text[word.span.clone()].replace('\\', "/"))
+            word.value.as_deref() == Some(name) && case.exists(&case.text[word.span.clone()].replace('\\', "/"))
         })
     {
-        return Some(case.search.offer(
-            say!("Linux separates directories with `/`, not with a backslash."),
-            case.line.text.replace('\\', "/"),
-        ));
+        return Some(
+            case.search.offer(
+                say!("Linux separates directories with `/`, not with a backslash."),
+                case.text.replace('\\', "/"),
+            ),
+        );
     }
 
     if let Some(path) = respelled(case, name).or_else(|| nearby(case, name, home)) {
@@ -98,12 +100,12 @@ pub fn unwritable(case: &Case<'_>, name: &str) -> Option<Finding> {
             .then(|| say!("The directory `{directory}` does not exist, but `{path}` does.").at(directory));
     }
     let finding = say!("The directory `{directory}` does not exist. Create it first.").at(directory);
-    Some(case.search.offer(finding, format!("mkdir -p {} && {}", crate::source::quote(directory), case.line.text)))
+    Some(case.search.offer(finding, format!("mkdir -p {} && {}", crate::source::quote(directory), case.text)))
 }
 
 pub fn failed_redirection(case: &Case<'_>) -> Option<Finding> {
     case.run.fact::<FailedRedirection>()?;
-    shell::tokens(&case.line.text).windows(2).find_map(|pair| match (&pair[0].kind, &pair[1].kind) {
+    shell::tokens(&case.text).windows(2).find_map(|pair| match (&pair[0].kind, &pair[1].kind) {
         (_, TokenKind::Word(Some(name))) if name.starts_with('~') => None,
         (TokenKind::Operator("<"), TokenKind::Word(Some(name))) if name == "EOF" => {
             Some(say!("A here-document begins with `<<`. A single `<` reads a file."))

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod callers;
 mod case;
 mod causes;
 mod declared;
@@ -33,7 +34,7 @@ mod variables;
 pub use etcd::ETCDCTL_ALIAS;
 pub use record::{line_effects, line_record, line_version};
 
-use machine_api::tips::{Inquiry, Refusal, Topic};
+use machine_api::tips::{ConnectionCause, FailedConnection, Inquiry, Refusal, Topic};
 use protocol::help::Tip;
 use shell::record::{Line, Recorder, Stage};
 use shell::{JobHandle, Session, Vfs};
@@ -101,7 +102,7 @@ pub fn may_have_tips(line: &Line) -> bool {
         run.code() != Some(0)
             || run.has_facts() && !is_plain_listing(line, run)
             || matches!(
-                run.args[0].as_str(),
+                run.words()[0].as_str(),
                 "alias" | "awk" | "base64" | "ctr" | "curl" | "docker" | "export" | "journalctl" | "scp" | "set"
             )
             || line.text.contains('>')
@@ -116,7 +117,7 @@ pub fn may_have_tips(line: &Line) -> bool {
 /// Whether a line is only a `kubectl get` without long flags, templates or shell syntax, and has only shown healthy
 /// objects. Most visits begin with one.
 fn is_plain_listing(line: &Line, run: &shell::record::Run) -> bool {
-    matches!(&run.args[..], [program, verb, ..] if program == "kubectl" && verb == "get")
+    matches!(run.words(), [program, verb, ..] if program == "kubectl" && verb == "get")
         && line.text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b" -".contains(&byte))
         && !line.text.contains("--")
         && run.fact::<kube_client::facts::NothingFound>().is_none()
@@ -134,6 +135,13 @@ pub fn last_refusal(line: &Line) -> Option<Refusal> {
         let code = status["code"].as_u64()?.try_into().ok()?;
         Some(Refusal::Api { code, message: status["message"].text().to_owned() })
     })
+}
+
+/// The connection that best explains why a run has reached no server: one that answers and fails the handshake says
+/// more than one that is not there.
+pub fn failed_connection(run: &shell::record::Run) -> Option<Rc<FailedConnection>> {
+    let is_absent = |cause| matches!(cause, ConnectionCause::Refused | ConnectionCause::NoSuchHost);
+    run.facts::<FailedConnection>().into_iter().max_by_key(|failure| !is_absent(failure.cause))
 }
 
 /// Applies the rules.

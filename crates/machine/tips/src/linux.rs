@@ -14,7 +14,7 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
     if case.waits_for_input()
         && case.is_alone()
         && is_among(program, "cat grep sort wc head tail base64 jq yq sed awk")
-        && !case.line.text.contains('>')
+        && !case.text.contains('>')
     {
         return Some(say!(
             "`{program}` has no file to read, so it waits for what you type. Press Ctrl-C, and name a file or put a \
@@ -299,7 +299,7 @@ fn connection(case: &Case<'_>) -> Option<Finding> {
         }
         ConnectionCause::ServerWithoutTls => Some(case.search.offer(
             say!("Port {port} has no TLS, so the address has to begin with `http://`."),
-            case.line.text.replace("https://", "http://"),
+            case.text.replace("https://", "http://"),
         )),
         ConnectionCause::UntrustedServer | ConnectionCause::WrongServerName
             if case.program() == "curl" && !case.args.has("--cacert") =>
@@ -346,11 +346,11 @@ fn grep(case: &Case<'_>) -> Option<Finding> {
 
     // The text may have appeared since.
     let finding = case.confirm(finding.at(pattern), case.args.splice(1..1, &[option]))?;
-    (!case.search.trial(&case.line.text)?.works()).then_some(finding)
+    (!case.search.trial(&case.text)?.works()).then_some(finding)
 }
 
 fn jq(case: &Case<'_>) -> Option<Finding> {
-    let text = &case.line.text;
+    let text = &case.text;
     let before = text[..case.source.span.start].trim_end().strip_suffix('|')?.trim_end();
     let flag = if before.contains("etcdctl") { "-w json" } else { "-o json" };
     let finding = say!("`jq` reads JSON, but the command before it prints another format. Add `{flag}`.");

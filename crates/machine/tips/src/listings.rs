@@ -159,7 +159,13 @@ fn has_same_origin(one: &Finding, other: &Finding) -> bool {
 
 /// Whether an object has reached the screen. A filter or a redirection may have taken it.
 fn is_visible(case: &Case<'_>, object: &Value) -> bool {
-    let text = &case.line.text;
+    // The record does not say where the output of a script's command has gone, unless that command is all there is.
+    let is_piped = !case.is_in_line() && case.line.text.contains(['|', '>', '$', '`']);
+    if is_piped || !case.is_in_line() && !case.is_alone() {
+        return false;
+    }
+
+    let text = &case.text;
     let after = text[case.source.span.end..].split([';', '\n', '&']).next().unwrap_or_default().trim();
     if after.is_empty() {
         return !case.source.words.is_empty();

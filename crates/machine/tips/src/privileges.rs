@@ -2,7 +2,7 @@
 
 use crate::case::Case;
 use crate::finding::{Finding, is_among, say};
-use crate::source::{quote, replaced};
+use crate::source::quote;
 use shell::record::FailedRedirection;
 
 pub fn explain(case: &Case<'_>) -> Option<Finding> {
@@ -10,8 +10,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
         return None;
     }
 
-    let text = &case.line.text;
-    let has_sudo = case.run.args[0] == "sudo";
+    let text = &case.text;
+    let has_sudo = case.run.args[0] == "sudo" || case.run.outermost().args[0] == "sudo";
     if case.run.fact::<FailedRedirection>().is_some() {
         let finding = say!(
             "Your own shell opens the file of a redirection, even after `sudo`, and you lack the permission. Run the \
@@ -27,13 +27,12 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
     }
 
     // Without `-E`, a wrong variable would disappear, too. The line itself may also work by now.
-    let start = case.source.span.start;
-    let works = |prefix| Some(case.search.trial(&replaced(text, start..start, prefix))?.works());
+    let works = |prefix| Some(case.search.trial(&case.rewrite_after(prefix, &case.args))?.works());
     if !works("sudo -E ")? || works("")? {
         return None;
     }
 
     let prefix = if works("sudo ") == Some(true) { "sudo " } else { "sudo -E " };
     let finding = say!("You are not root, and `{}` needs root's permissions here. Use `sudo`.", case.program());
-    case.search.confirm(finding, replaced(text, start..start, prefix))
+    case.search.confirm(finding, case.rewrite_after(prefix, &case.args))
 }

@@ -35,9 +35,7 @@ pub fn not_started(case: &Case<'_>) -> Option<Finding> {
     }
 
     let finding = match *error {
-        _ if crate::manifest::has_extension(name)
-            && case.line.text[..case.source.span.start].trim_end().ends_with('|') =>
-        {
+        _ if crate::manifest::has_extension(name) && case.text[..case.source.span.start].trim_end().ends_with('|') => {
             Some(say!("`|` passes output to a program. To write it to the file `{name}`, use `>`."))
         }
         _ if shell::path::parent(&case.path(name)) == machine_api::MANIFESTS && case.exists(name) => {
@@ -60,7 +58,7 @@ pub fn not_started(case: &Case<'_>) -> Option<Finding> {
         }
         SpawnError::Denied if case.exists(name) && !case.is_part_of_exercise(name) => {
             let finding = say!("`{name}` lacks the permission to be executed. For a script, add it with `chmod +x`.");
-            Some(case.search.offer(finding, format!("chmod +x {} && {}", crate::source::quote(name), case.line.text)))
+            Some(case.search.offer(finding, format!("chmod +x {} && {}", crate::source::quote(name), case.text)))
         }
         _ => None,
     };
@@ -208,8 +206,8 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
 fn without_program(case: &Case<'_>, name: &str) -> Option<Finding> {
     let tools: &[&str] = if case.search.evidence.nodes.is_empty() { &["etcdctl"] } else { &["kubectl", "etcdctl"] };
     tools.iter().find_map(|tool| {
-        let runs = case.search.trial(&format!("{tool} --help"))?.runs();
-        crate::declared::has_subcommand(runs.first()?, name).then_some(())?;
+        let run = case.search.trial(&format!("{tool} --help"))?.tool()?;
+        crate::declared::has_subcommand(&run, name).then_some(())?;
         let finding = say!("`{name}` is a subcommand, not a program. Write `{tool}` before it.");
         case.offer(finding, case.args.splice(0..0, &[tool]))
     })

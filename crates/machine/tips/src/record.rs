@@ -14,7 +14,7 @@ const CONTAINERS: [&str; 3] =
 /// How far a line has come. This is much cheaper than [`line_record`].
 pub fn line_version(line: &Line) -> LineVersion {
     let mut progress = usize::from(matches!(line.stage(), Stage::Ended(_))) + line.effects().version;
-    for run in line.runs() {
+    for run in line.commands() {
         let writes = run.fact::<Writes>().map_or(0, |writes| writes.0.borrow().len());
         progress += 1 + writes + usize::from(run.code().is_some());
     }
@@ -23,7 +23,7 @@ pub fn line_version(line: &Line) -> LineVersion {
 
 /// What a line of this terminal has run so far.
 pub fn line_record(line: &Line, terminal: TerminalId) -> LineRecord {
-    let runs: Vec<RunRecord> = line.runs().iter().map(|run| run_record(line, run)).collect();
+    let runs: Vec<RunRecord> = line.commands().iter().map(|run| run_record(line, run)).collect();
     LineRecord {
         version: line_version(line),
         terminal,

@@ -5,7 +5,7 @@ use crate::finding::{Finding, is_among};
 use crate::source::find_word;
 use crate::{Evidence, Reach, Trial, Verdict, declared, etcd, files, linux, programs, syntax, variables};
 use machine_api::tips::{Cause, FailedConnection, Tact, Topic};
-use protocol::help::Tip;
+use protocol::help::{Place, Tip};
 use shell::TokenKind;
 use shell::record::{Line, Run, Stage};
 use std::cell::{Cell, RefCell};
@@ -22,6 +22,7 @@ const TEXT_MAX: usize = 700;
 
 /// The rules for a run. The first finding counts, so a cause comes before its consequences.
 const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
+    syntax::in_caller,
     |case| Some(variables::spaced_assignment(case)?.see("the-shell")),
     syntax::broken_continuation,
     programs::not_started,
@@ -74,12 +75,23 @@ impl<'a> Search<'a> {
         self.evidence.inquiry.tact == Tact::Open
     }
 
+    /// See [`Case::is_part_of_exercise`]. The path is absolute.
+    pub fn is_part_of_exercise(&self, path: &str) -> bool {
+        let mut prepared = self.evidence.prepared.iter().flat_map(|prepared| &prepared.files);
+        !self.is_open() && prepared.any(|files| files.metadata(path).is_ok())
+    }
+
     /// The commands of a line that may need a tip.
     fn cases<'b>(&'b self, line: &'b Line) -> Vec<Case<'b>> {
-        if matches!(line.stage(), Stage::Ended(0) | Stage::Running) && expects_failures(&line.text) {
+        if matches!(line.stage(), Stage::Ended(0) | Stage::Running) && expects_failures(line) {
             return Vec::new();
         }
-        line.runs().into_iter().filter_map(|run| Case::new(self, line, run)).collect()
+
+        // A test in a script only matters if the script has failed, and no other command says why.
+        let mut runs = line.runs();
+        runs.retain(|run| !is_failed_test(run) || !matches!(run.outermost().code(), None | Some(0)));
+        runs.sort_by_key(|run| is_failed_test(run));
+        runs.into_iter().filter_map(|run| Case::new(self, line, run)).collect()
     }
 
     fn explain(&self, line: &Line) -> Option<Finding> {
@@ -89,6 +101,11 @@ impl<'a> Search<'a> {
 
         self.cases(line).iter().find_map(|case| {
             let finding = RULES.iter().find_map(|rule| rule(case))?;
+            if !case.is_in_line() {
+                let place = finding.place.clone().filter(|place| !matches!(place, Place::Word { .. }));
+                return Some(Finding { place, ..finding });
+            }
+
             let start = case.source.span.start;
             let span = finding.word.as_ref().and_then(|word| find_word(case.typed(), word));
             Some(match span {
@@ -160,14 +177,24 @@ impl<'a> Search<'a> {
 }
 
 /// Whether a line tests or hides the results of its commands.
-fn expects_failures(text: &str) -> bool {
+fn expects_failures(line: &Line) -> bool {
+    let text = &line.text;
+    // `while read` only tests for the end of its input.
+    let reads = line.runs().iter().any(|run| run.words()[0] == "read");
+    let keywords = if reads { "if until !" } else { "if until while !" };
+
     text.contains("/dev/null")
         || text.contains("$?")
         || text.contains("2>&1 | grep")
         || shell::tokens(text).iter().any(|token| match &token.kind {
             TokenKind::Operator(operator) => *operator == "||",
-            _ => is_among(&text[token.span.clone()], "if until while !"),
+            _ => is_among(&text[token.span.clone()], keywords),
         })
+}
+
+/// Whether a command of a script or a function has not succeeded, which that has reckoned with.
+fn is_failed_test(run: &Run) -> bool {
+    run.caller.is_some() && run.may_fail() && run.code() != Some(0)
 }
 
 impl Trial {
@@ -177,6 +204,11 @@ impl Trial {
 
     pub(crate) fn runs(&self) -> Vec<Rc<Run>> {
         self.line().map_or_else(Vec::new, |line| line.runs())
+    }
+
+    /// The run of the tool that it has tried. A function with the tool's name can run others around it.
+    pub(crate) fn tool(&self) -> Option<Rc<Run>> {
+        self.runs().into_iter().rfind(|run| run.has_facts())
     }
 
     /// Whether all its programs have succeeded, or are doing something that takes long.
@@ -190,7 +222,8 @@ impl Trial {
                 && run.args.iter().any(|arg| is_among(arg, lasting))
         };
 
-        let runs = self.runs();
+        let mut runs = self.runs();
+        runs.retain(|run| run.code().is_none() || run.has_facts() || !is_failed_test(run));
         runs.iter().all(|run| matches!(run.code(), None | Some(0 | SIGPIPE)) && !declared::lacks_subcommand(run))
             && self.job.code().map_or_else(|| runs.iter().any(is_lasting), |code| code == 0)
     }

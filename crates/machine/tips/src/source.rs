@@ -115,7 +115,7 @@ pub struct Source {
 }
 
 impl Source {
-    /// `None` if the arguments come from a script or a function. `programs` are the first words of all runs of the line.
+    /// `None` if the text does not have the command. `programs` are the first words of all runs of the line.
     pub fn find(text: &str, args: &Args, programs: &[&str]) -> Option<Self> {
         let mut best: Option<Vec<Word>> = None;
         for words in commands(text) {

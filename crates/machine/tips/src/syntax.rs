@@ -10,10 +10,12 @@ use shell::{Awaits, TokenKind};
 const DASHES: [char; 5] = ['–', '—', '−', '‐', '‑'];
 const CURLY_QUOTES: [char; 5] = ['“', '”', '„', '‘', '’'];
 const NO_BREAK_SPACE: char = '\u{a0}';
+const WIDE_SPACE: char = '\u{3000}';
+const ZERO_WIDTH_SPACE: char = '\u{200b}';
 
 pub fn explain(search: &Search<'_>, line: &Line) -> Option<Finding> {
     let text = line.text.as_str();
-    if let Some(finding) = typography(search, line) {
+    if let Some(finding) = typography(search, text, line.stage() == Stage::Ended(0)) {
         return Some(finding);
     }
     if matches!(line.stage(), Stage::Ended(0) | Stage::Running) {
@@ -23,6 +25,16 @@ pub fn explain(search: &Search<'_>, line: &Line) -> Option<Finding> {
         .or_else(|| placeholder(text))
         .or_else(|| syntax_error(search, line))
         .or_else(|| redirection_for_pipe(search, text))
+}
+
+/// What came along when you copied a command into a script or a function.
+pub fn in_caller(case: &Case<'_>) -> Option<Finding> {
+    if case.is_in_line() {
+        return None;
+    }
+
+    let prompt = || copied_prompt(case.search, &case.text).filter(|_| case.has_failed());
+    typography(case.search, &case.text, case.has_succeeded()).or_else(prompt)
 }
 
 fn copied_prompt(search: &Search<'_>, text: &str) -> Option<Finding> {
@@ -53,8 +65,7 @@ fn placeholder(text: &str) -> Option<Finding> {
     })
 }
 
-fn typography(search: &Search<'_>, line: &Line) -> Option<Finding> {
-    let text = line.text.as_str();
+fn typography(search: &Search<'_>, text: &str, has_succeeded: bool) -> Option<Finding> {
     let words = commands(text).concat();
     let unquoted = || {
         words.iter().map(|word| (word.span.clone(), &text[word.span.clone()])).filter(|(_, word)| {
@@ -78,13 +89,32 @@ fn typography(search: &Search<'_>, line: &Line) -> Option<Finding> {
         );
         return Some(search.offer(finding.at_span(span), text.replace(NO_BREAK_SPACE, " ")));
     }
+    // Between two Japanese words, it is a part of the text.
+    let is_separator = |word: &str| {
+        let is_letter = |c: char| !c.is_ascii();
+        word.match_indices(WIDE_SPACE)
+            .any(|(at, space)| !word[..at].ends_with(is_letter) || !word[at + space.len()..].starts_with(is_letter))
+    };
+    if let Some((span, _)) = unquoted().find(|(_, word)| is_separator(word)) {
+        let finding = say!(
+            "This line has a wide space, as an input method for Japanese or Chinese types it. Only an ordinary space \
+             separates words."
+        );
+        return Some(search.offer(finding.at_span(span), text.replace(WIDE_SPACE, " ")));
+    }
+    if let Some((span, _)) = unquoted().find(|(_, word)| word.contains(ZERO_WIDTH_SPACE)) {
+        let finding = say!(
+            "This line has a zero-width space, probably from a web page. You cannot see it, but it is a part of its word."
+        );
+        return Some(search.offer(finding.at_span(span), text.replace(ZERO_WIDTH_SPACE, "")));
+    }
 
     let mut corrected = text.to_owned();
     let mut first = None;
     for (span, word) in unquoted().rev().filter(|(_, word)| word.trim_start_matches('-').starts_with(DASHES)) {
         let word = word.replace(DASHES, "-");
         let option = word.trim_start_matches('-');
-        if option.is_empty() && line.stage() == Stage::Ended(0) {
+        if option.is_empty() && has_succeeded {
             continue;
         }
         let is_short = matches!(option.split('=').next()?.len(), 1 | 2) && option != "rm" && !option.starts_with("as");
@@ -237,7 +267,7 @@ pub fn missing_pipe(case: &Case<'_>) -> Option<Finding> {
         return None;
     }
 
-    let text = &case.line.text;
+    let text = &case.text;
     let word = case.source.words.iter().skip(2).find(|word| is_among(&text[word.span.clone()], FILTERS))?;
     let filter = &text[word.span.clone()];
     let finding = say!(
@@ -248,7 +278,7 @@ pub fn missing_pipe(case: &Case<'_>) -> Option<Finding> {
 }
 
 pub fn broken_continuation(case: &Case<'_>) -> Option<Finding> {
-    let text = &case.line.text;
+    let text = &case.text;
     let word = case.source.words.iter().find(|word| text[word.span.clone()].starts_with("\\ "))?;
     let finding = say!(
         "A backslash only continues a command if it is the last character of its line. Before a space, it makes that \

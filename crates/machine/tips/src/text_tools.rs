@@ -5,7 +5,7 @@ use crate::finding::{Finding, is_among, say};
 use crate::source::replaced;
 
 pub fn explain(case: &Case<'_>) -> Option<Finding> {
-    let text = &case.line.text;
+    let text = &case.text;
     let before = text[..case.source.span.start].trim();
     let target = text[case.source.span.end..]
         .split_once('>')
@@ -21,7 +21,9 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
     }
 
     match case.args.words()[..] {
-        ["base64"] if before.starts_with("echo ") && !before.starts_with("echo -") && case.line.runs().len() == 2 => {
+        ["base64"]
+            if before.starts_with("echo ") && !before.starts_with("echo -") && case.line.programs().len() == 2 =>
+        {
             let finding =
                 say!("`echo` adds a newline, which is now a part of the encoded value. `echo -n` leaves it out.");
             Some(case.search.offer(finding, text.replacen("echo", "echo -n", 1)))
@@ -51,7 +53,7 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
             )
         }
         _ if !case.has_failed() => None,
-        ["base64", "-d" | "--decode"] if before.contains("secret") && case.line.runs()[0].code() == Some(0) => {
+        ["base64", "-d" | "--decode"] if before.contains("secret") && case.line.programs()[0].code() == Some(0) => {
             Some(say!(
                 "`base64 -d` decodes a single value, but gets more than that here. Select one key with `-o \
                  jsonpath='{{.data.KEY}}'`."

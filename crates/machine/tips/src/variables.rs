@@ -11,7 +11,7 @@ pub fn spaced_assignment(case: &Case<'_>) -> Option<Finding> {
         return None;
     }
 
-    let text = &case.line.text;
+    let text = &case.text;
     let words = case.args.words();
     let typed = case.typed().trim_start_matches("export ");
     if let Some((name, _)) =
@@ -60,7 +60,7 @@ fn value_with_spaces(case: &Case<'_>, before: &str) -> Option<Finding> {
             "This sets `{name}` to the word `{first}`, and runs the rest as a command. To store the output of a \
              command, put it in `$( )`."
         );
-        return Some(case.search.offer(finding, format!("{name}=$({})", case.line.text.split_once('=')?.1)));
+        return Some(case.search.offer(finding, format!("{name}=$({})", case.text.split_once('=')?.1)));
     }
     if name.starts_with("ETCD")
         || name.starts_with("KUBE")
@@ -74,7 +74,7 @@ fn value_with_spaces(case: &Case<'_>, before: &str) -> Option<Finding> {
          spaces in quotes."
     );
     let value = quote(&format!("{first} {}", case.typed()));
-    Some(case.search.offer(finding, replaced(&case.line.text, 0..case.source.span.end, &format!("{name}={value}"))))
+    Some(case.search.offer(finding, replaced(&case.text, 0..case.source.span.end, &format!("{name}={value}"))))
 }
 
 /// The names after each `$` of a word.
@@ -91,7 +91,7 @@ pub fn unset(case: &Case<'_>) -> Option<Finding> {
         return None;
     }
 
-    let text = &case.line.text;
+    let text = &case.text;
     let session = case.search.evidence.session;
     let expanded = case.source.words.iter().filter(|word| word.value.is_none());
     expanded.filter(|word| !text[word.span.clone()].contains(['\'', '\\', '(', '`'])).find_map(|word| {
@@ -157,7 +157,7 @@ pub fn single_quoted(case: &Case<'_>) -> Option<Finding> {
         return None;
     }
 
-    let text = &case.line.text;
+    let text = &case.text;
     case.source.words.iter().filter(|word| text[word.span.clone()].contains('\'')).find_map(|word| {
         let name = references(word.value.as_ref()?).find(|name| case.search.evidence.session.get(name).is_some())?;
         let finding =
@@ -184,7 +184,7 @@ pub fn not_exported(case: &Case<'_>) -> Option<Finding> {
         names.split(' ').filter(|name| session.get(name).is_some() && !exported.contains_key(*name)).collect();
     let finding =
         say!("`{}` is set in your shell, but not exported, so `{}` does not see it.", hidden.last()?, case.program());
-    case.search.confirm(finding, format!("export {}; {}", hidden.join(" "), case.line.text))
+    case.search.confirm(finding, format!("export {}; {}", hidden.join(" "), case.text))
 }
 
 /// Whether `etcdctl` has used its default endpoint, although the shell's variable names others.
@@ -193,7 +193,7 @@ fn has_missed_endpoints(case: &Case<'_>) -> bool {
     let Some(wanted) = case.search.evidence.session.get("ETCDCTL_ENDPOINTS") else { return false };
 
     let has_own =
-        case.line.text.contains("ETCDCTL_ENDPOINTS") || case.args.0.iter().any(|arg| arg.starts_with("--endpoints"));
+        case.text.contains("ETCDCTL_ENDPOINTS") || case.args.0.iter().any(|arg| arg.starts_with("--endpoints"));
     let is_used = |address: &str| used.endpoints.iter().any(|endpoint| address.ends_with(endpoint));
     !has_own && !wanted.split(',').all(is_used)
 }

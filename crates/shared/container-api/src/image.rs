@@ -428,6 +428,11 @@ pub fn rest(image: &str, words: &[String], is_confined: bool) -> Option<Rest> {
     }
 }
 
+/// Whether a process that only [waits](rest) handles signals, as a server does, which ends normally on SIGTERM.
+pub fn handles_signals(words: &[String]) -> bool {
+    !matches!(words.first().map_or("", |word| base_name(word)), "sleep" | "tail")
+}
+
 /// Parses `1`, `0.5`, `2m`, `1h` or `infinity` to microseconds.
 fn span(text: &str) -> Option<u64> {
     if text == "infinity" {

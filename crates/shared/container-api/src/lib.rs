@@ -22,7 +22,7 @@ mod task;
 pub mod wire;
 
 pub use health::Health;
-pub use image::{Base, BuiltIn, Command, Image, Rest, base_name, find, flag, images, rest, short};
+pub use image::{Base, BuiltIn, Command, Image, Rest, base_name, find, flag, handles_signals, images, rest, short};
 pub use log::{HTTPD_RELEASE, error_line, first_lines, watch_failure};
 pub use net::dns::{Answer, Query, QueryKind, Record, ServiceRecord};
 pub use options::ignored_options;

@@ -60,15 +60,23 @@ impl Spec {
         }
     }
 
+    /// Whether its first process is process 1, for which the kernel drops the signals that it does not handle. In the
+    /// process namespace of a pod, of another container or of the node, it is an ordinary one (`pid_namespaces(7)`).
+    pub fn has_process_1(&self) -> bool {
+        self.neighbours.is_empty() && !self.profiles.has_host_processes
+    }
+
     /// The id of the first process on its node.
     pub fn host_pid(&self) -> u32 {
         11_000 + (self.started / 1_000 % 20_000) as u32
     }
 }
 
-/// Another container whose process 1 is visible in this container.
+/// Another container whose first process is visible in this container.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Neighbour {
+    /// Its name in the pod; `None` for the pause container, and for Podman's init.
+    pub name: Option<String>,
     pub image: String,
     pub args: Vec<String>,
 }
@@ -263,4 +271,9 @@ pub enum Event {
     Calls(Vec<net::Peer>),
     /// Its programs are slowed down, so that each of its packets stands for this many further ones; 0 ends that.
     Repeats(u64),
+    /// A program has sent a signal, such as `TERM`, to the first process of the [`Neighbour`] with this name.
+    Signaled {
+        neighbour: String,
+        signal: String,
+    },
 }

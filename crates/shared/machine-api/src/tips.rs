@@ -23,6 +23,8 @@ pub struct TypedLine {
     /// The id of its command; 0 if it did not run. Lines that you type after `ssh` have the id of that command.
     pub command: u64,
     pub text: String,
+    /// The words of each program that it has run, also in functions and scripts, and without `sudo` and the like.
+    pub programs: Vec<Vec<String>>,
     /// The world time in microseconds.
     pub started_at: u64,
     pub state: LineState,
@@ -54,6 +56,11 @@ pub enum Setback {
     },
     Compacted,
     NoKey(String),
+    /// The range with this `key` and `range_end` is empty.
+    NoKeys {
+        key: Vec<u8>,
+        end: Vec<u8>,
+    },
     /// It has waited for the lock or the election with this name, behind the key of another client.
     Queued {
         name: String,
@@ -74,13 +81,14 @@ pub enum LineState {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailedLine {
     pub line: TypedLine,
-    /// The words of its last command that has not succeeded.
+    /// The words of its last program that has not succeeded. One that has reported nothing, like `exit 1` or `grep` after
+    /// it, only counts if there is no other.
     pub words: Vec<String>,
     /// The last connection that it could not open.
     pub connection: Option<FailedConnection>,
     /// The last request that a server has refused.
     pub refusal: Option<Refusal>,
-    /// The last message of a command that has not succeeded.
+    /// The last message of that program.
     pub error: Option<String>,
 }
 

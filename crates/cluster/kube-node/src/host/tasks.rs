@@ -232,6 +232,14 @@ impl Host {
                 }
             }
             Event::Repeats(repeats) => container.measured.repeats = repeats,
+            Event::Signaled { neighbour, signal } => {
+                let (uid, now) = (container.spec.uid.clone(), self.now);
+                let is_it = |it: &&Running| it.spec.uid == uid && it.spec.name == neighbour && it.is_running(now);
+                let target = self.containers.values().find(is_it).map(|it| it.spec.id.clone());
+                if let Some(target) = target {
+                    self.task(&target, Task::Kill { id: FIRST, signal }, out);
+                }
+            }
             Event::Listens(ports) => container.listens = ports,
             Event::Binds { flow, port, is_local } => self.bind(&id, flow, (port, is_local), out),
             Event::Delayed { flow, answer, delay } => self.send_answer_after(Micros(delay), flow, answer),

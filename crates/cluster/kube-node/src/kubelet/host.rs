@@ -540,14 +540,20 @@ fn visible_processes(pod: &Object, spec: &Value) -> Vec<Neighbour> {
         let image = other["image"].text();
         let (command, args) = (string_list(other, "command"), string_list(other, "args"));
         let args = Command { image, command: &command, args: &args, env: &[] }.words();
-        Neighbour { image: image.to_owned(), args }
+        Neighbour { name: Some(other["name"].text().to_owned()), image: image.to_owned(), args }
     };
     let others = || pod.list("/spec/containers").iter().filter(|other| other["name"] != spec["name"]);
     if pod.flag("/spec/shareProcessNamespace") {
-        let pause = Neighbour { image: "registry.k8s.io/pause".to_owned(), args: vec!["/pause".to_owned()] };
+        let pause =
+            Neighbour { name: None, image: "registry.k8s.io/pause".to_owned(), args: vec!["/pause".to_owned()] };
         return std::iter::once(pause).chain(others().map(first)).collect();
     }
     others().filter(|other| other["name"] == spec["targetContainerName"]).map(first).collect()
+}
+
+/// See [`container_api::Spec::has_process_1`].
+pub(super) fn has_process_1(pod: &Object, spec: &Value) -> bool {
+    visible_processes(pod, spec).is_empty() && !pod.flag("/spec/hostPID")
 }
 
 /// The words in a container's `command` or `args`.

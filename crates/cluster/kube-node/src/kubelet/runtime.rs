@@ -34,8 +34,8 @@ pub(super) struct Container {
     pub(super) started: Time,
     /// Whether its first process only waits.
     pub(super) rest: Option<Rest>,
-    /// Whether it ends after SIGTERM. Most programs ignore it as process 1.
-    minds_term: bool,
+    /// The exit code of a waiting process after SIGTERM; `None` if it goes on, as process 1 does without a handler.
+    code_after_term: Option<i64>,
     end: Option<(Time, i64)>,
     /// The reason for its end, if the exit code does not determine it, and its termination message.
     pub(super) reason: Option<&'static str>,
@@ -95,9 +95,9 @@ impl Container {
             self.kill_at = Some(self.kill_at.map_or(until, |at| at.min(until)));
             return None;
         }
-        let (after, code) = match !self.minds_term || grace.0 == 0 {
-            true => (grace, 137),
-            false => (Micros(STOPPING.0.min(grace.0)), 0),
+        let (after, code) = match self.code_after_term.filter(|_| grace.0 > 0) {
+            None => (grace, 137),
+            Some(code) => (Micros(STOPPING.0.min(grace.0)), code),
         };
         if self.is_running(now) && self.end.is_none_or(|(at, _)| at > now + after) {
             self.end = Some((now + after, code));
@@ -114,8 +114,8 @@ impl Container {
 /// The program in a container.
 #[derive(Clone, Copy)]
 pub(super) enum Program<'a> {
-    /// A command in its image, and whether it is restricted: see [`container_api::rest`].
-    Command(Command<'a>, bool),
+    /// A command in its image. For `is_confined`, see [`container_api::rest`].
+    Command { command: Command<'a>, is_confined: bool, is_process_1: bool },
     /// A separate process.
     Process(NodeId),
 }
@@ -315,13 +315,14 @@ impl Runtime {
         let Some(sandbox) = self.sandboxes.get_mut(uid) else { return };
         let attempt = sandbox.last(name).map_or(0, |last| last.attempt + 1);
         let id: String = chance.iter().map(|part| format!("{part:016x}")).collect();
-        let (rest, minds_term, process) = match program {
-            Program::Command(command, is_confined) => {
+        let (rest, code_after_term, process) = match program {
+            Program::Command { command, is_confined, is_process_1 } => {
                 let words = command.words();
-                let first = words.first().map_or("", |word| container_api::base_name(word));
-                (container_api::rest(image, &words, is_confined), !matches!(first, "sleep" | "tail"), None)
+                let code =
+                    if container_api::handles_signals(&words) { Some(0) } else { (!is_process_1).then_some(143) };
+                (container_api::rest(image, &words, is_confined), code, None)
             }
-            Program::Process(process) => (Some(Rest::Forever), true, Some(process)),
+            Program::Process(process) => (Some(Rest::Forever), Some(0), Some(process)),
         };
         let end = match rest {
             Some(Rest::For(micros)) => Some((now + Micros(micros), 0)),
@@ -340,7 +341,7 @@ impl Runtime {
             attempt,
             started: now,
             rest,
-            minds_term,
+            code_after_term,
             end,
             reason: None,
             message: String::new(),

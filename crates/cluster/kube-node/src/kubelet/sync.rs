@@ -411,8 +411,9 @@ impl Kubelet {
         let (mut random, _) = out.make_up(&format!("container {}/{name}", place(&pod)));
         let chance = [(); 4].map(|()| random.bits());
         let process = self.process(uid, &argv);
-        let program =
-            process.map_or(Program::Command(command, super::security::is_confined(&pod, &spec)), Program::Process);
+        let is_confined = super::security::is_confined(&pod, &spec);
+        let is_process_1 = super::host::has_process_1(&pod, &spec);
+        let program = process.map_or(Program::Command { command, is_confined, is_process_1 }, Program::Process);
         self.runtime.start(now, uid, name, image, program, chance);
         self.wake_server(uid, name, &spec);
         if let Some(process) = process {

@@ -48,8 +48,8 @@ impl Symptom {
             (Verdict::NoApi | Verdict::NoConnection | Verdict::Object(_, State::Unreadable), _) => Self::Api,
             (Verdict::NoWrites | Verdict::Degraded, _) => Self::Etcd,
             (Verdict::ClusterEmpty, _) => Self::NoData,
-            (Verdict::CommandFailed(line), _) if last_command::may_be_fault_of_cluster(case) => {
-                Self::Line(line.clone())
+            (Verdict::CommandFailed(_), _) if last_command::may_be_fault_of_cluster(case) => {
+                Self::Line(last_command::to_repeat(case)?)
             }
             (Verdict::NoDns, _) => Self::Names,
             (Verdict::Down(it) | Verdict::Idle(it) | Verdict::Unready(it), _) => Self::Component(it.clone()),

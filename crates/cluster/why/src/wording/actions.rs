@@ -113,7 +113,7 @@ pub fn changed(change: &Change) -> String {
 }
 
 /// `the key a`, `the keys that begin with a`
-fn keys(key: &[u8], end: &[u8]) -> String {
+pub fn keys(key: &[u8], end: &[u8]) -> String {
     let [first, last] = [key, end].map(|key| short(&String::from_utf8_lossy(key), TEXT_MAX));
     match (key.split_last(), end.split_last()) {
         (_, None) => format!("the key {first}"),

@@ -37,6 +37,13 @@ impl Link for (Etcdctl, Cause) {
                 "A member has to listen at its peer URL, and the firewall of its machine has to accept that port.",
                 "iptables -S INPUT",
             ),
+            Cause::Moved { member, id, port, listed } => show(
+                format!(
+                    "The member {member} listens for its peers on port {port}, but the member list has {listed} for it. \
+                     Flags do not change that list: use etcdctl member update {id:x} with --peer-urls."
+                ),
+                format!("{etcdctl} member list -w table"),
+            ),
             Cause::Separate { clusters, endpoint, node } => {
                 let which = match clusters.iter().all(|names| names.len() == 1) {
                     true => format!(" of one member each: {}", listed(&clusters.concat())),

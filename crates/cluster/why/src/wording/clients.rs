@@ -1,7 +1,7 @@
 //! Clients of etcd.
 
-use super::actions::permitted;
-use super::words::{listed, quote};
+use super::actions::{keys, permitted};
+use super::words::{listed, quote, shell_word};
 use super::{notes, say, show};
 use crate::case::{Link, Purpose};
 use crate::clients::Cause;
@@ -10,7 +10,7 @@ use protocol::Step;
 impl Link for Cause {
     fn purpose(&self) -> Purpose {
         match self {
-            Self::Denied { .. } | Self::Queued { .. } | Self::Value { .. } => Purpose::Fact,
+            Self::Denied { .. } | Self::Queued { .. } | Self::Value { .. } | Self::EmptyRange { .. } => Purpose::Fact,
             _ => Purpose::Detail,
         }
     }
@@ -28,10 +28,11 @@ impl Link for Cause {
             Self::Compacted => {
                 say("It asks for a revision from before the last compaction, and etcd no longer has that.")
             }
-            Self::WrongPassword { user } => show(
-                format!("The user {user} exists, so the client has sent another password than etcd has."),
-                "etcdctl user list",
-            ),
+            Self::WrongPassword { user } => {
+                let text = format!("The user {user} exists, so the client has sent another password than etcd has.");
+                // The list of users needs the password of root.
+                if user == "root" { say(text) } else { show(text, "etcdctl user list") }
+            }
             Self::NoUser { user } => {
                 show(format!("It logs in as {user}, and etcd has no such user."), "etcdctl user list")
             }
@@ -52,6 +53,16 @@ impl Link for Cause {
                 format!("Its previous value was {}.", quote(&value.to_lossy())),
                 format!("etcdctl get {key} --rev {revision}"),
             ),
+            Self::EmptyRange { key, end } => say(format!("It asks for {}, and none exists.", keys(key, end))),
+            Self::History { key, end, revision: Some(revision) } => show(
+                format!(
+                    "etcd keeps earlier revisions until a compaction, so --rev {revision} still shows what was deleted."
+                ),
+                format!("etcdctl get {} --rev {revision}", range_arguments(key, end)),
+            ),
+            Self::History { revision: None, .. } => {
+                say("A compaction has since removed the earlier revisions, so only an older snapshot has the data.")
+            }
             Self::Lock { name, key } => show(
                 format!("The oldest key under the name of a lock holds it. For {name}, that is {key}."),
                 format!("etcdctl get --prefix {name}/ --sort-by CREATE"),
@@ -80,5 +91,18 @@ impl Link for Cause {
                 show("It has no lease, so it stays until you delete it.", format!("etcdctl get {key} -w fields"))
             }
         }
+    }
+}
+
+/// The arguments with which `etcdctl get` asks for a range.
+fn range_arguments(key: &[u8], end: &[u8]) -> String {
+    let [first, last] = [key, end].map(|key| shell_word(String::from_utf8_lossy(key).trim_end_matches('\0')));
+    match (key.split_last(), end.split_last()) {
+        (_, None) => first,
+        (_, Some((0, []))) => format!("{first} --from-key"),
+        (Some((low, start)), Some((high, same))) if start == same && low.checked_add(1) == Some(*high) => {
+            format!("{first} --prefix")
+        }
+        _ => format!("{first} {last}"),
     }
 }

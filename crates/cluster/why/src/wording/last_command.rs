@@ -3,13 +3,21 @@
 use super::overview::examined;
 use super::words::{clock, quote};
 use super::{say, show};
-use crate::case::Link;
-use crate::last_command::Cause;
+use crate::case::{Link, Purpose};
+use crate::last_command::{Cause, Lead};
 use kube_api::kubeadm::kubeconfig::ADMIN;
 use machine_api::tips::{ConnectionCause, FailedConnection};
 use protocol::Step;
 
 impl Link for Cause {
+    fn purpose(&self) -> Purpose {
+        match self {
+            Self::UnknownError { .. } | Self::GoOn(_) => Purpose::Unknown,
+            Self::NothingElse(_) => Purpose::Aside,
+            _ => Purpose::Fact,
+        }
+    }
+
     fn step(&self) -> Step {
         match self {
             Self::NoConnection { at, connection: FailedConnection { host, port, cause } } => {
@@ -36,6 +44,11 @@ impl Link for Cause {
                 "You started {tool} at {}, and it was interrupted. Kubarium does not know what it was waiting for.",
                 clock(*at)
             )),
+            Self::UnknownError { has_faults: false } => say("Kubarium does not know the cause of this error."),
+            Self::UnknownError { has_faults: true } => {
+                say("Kubarium does not know the cause of this error. It may come from a fault below.")
+            }
+            Self::GoOn(lead) => go_on(lead),
             Self::PastOutage { at, tool, process } => say(format!(
                 "You started {tool} at {}, while {process} was stopped. That may be the cause. It has been started \
                  since, so try the command again.",
@@ -55,6 +68,27 @@ impl Link for Cause {
                 format!("kubectl --kubeconfig {ADMIN} get nodes"),
             ),
         }
+    }
+}
+
+fn go_on(lead: &Lead) -> Step {
+    match lead {
+        Lead::Events => show(
+            "Look at the latest events, and use kubectl describe on the object that the error is about.",
+            "kubectl get events -A --sort-by=.lastTimestamp",
+        ),
+        Lead::Members(etcdctl) => show(
+            "Look at the leader, the size and the errors of each member.",
+            format!("{etcdctl} endpoint status --cluster -w table"),
+        ),
+        Lead::Journal => {
+            show("Read the latest messages of the services on that machine.", "journalctl -n 30 --no-pager")
+        }
+        Lead::Ports => show("On the machine of the server, check that it listens where you expect it.", "ss -ltnp"),
+        Lead::Help(program) => {
+            show(format!("Compare your line with the help of {program}."), format!("{program} --help"))
+        }
+        Lead::Trace => show("Let the shell print each command as it runs it, and repeat your line.", "set -x"),
     }
 }
 

@@ -44,6 +44,8 @@ mod verdict;
 mod words;
 mod workloads;
 
+pub use words::shell_word;
+
 use crate::case::{Answer, Purpose};
 use protocol::{Step, Why};
 

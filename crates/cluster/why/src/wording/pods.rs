@@ -20,6 +20,7 @@ impl Link for (Object, Cause) {
         match self.1 {
             Cause::ExplainedAbove => Purpose::Reference,
             Cause::GracePeriod | Cause::Starting => Purpose::Waiting,
+            Cause::ProcessOne => Purpose::Aside,
             Cause::SourceExists(_) => Purpose::Prediction,
             Cause::VolumeFull { .. } | Cause::SourceLacksKey(_) => Purpose::Detail,
             _ => Purpose::Fact,
@@ -61,6 +62,12 @@ impl Link for (Object, Cause) {
             Cause::GracePeriod => {
                 let seconds = pod.object_meta().deletion_grace_period_seconds().unwrap_or(0);
                 format!("Its containers have up to {seconds} seconds to end after SIGTERM, and are then killed.")
+            }
+            Cause::ProcessOne => {
+                return say(
+                    "Process 1 of a container ignores a signal that it does not handle, so sleep or a shell without a \
+                     trap uses all of that time. With shareProcessNamespace, your program is not process 1.",
+                );
             }
             Cause::NoNode => return show(format!("{it} is assigned to the node {node}, which does not exist."), wide),
             Cause::Unattended => return show(format!("{it} is on {node}, which cannot look after its pods."), wide),

@@ -2,8 +2,8 @@
 
 use super::notes;
 use super::processes::status;
-use super::show;
 use super::words::{listed, on_node, title, within};
+use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::routes::{Cause, Flaw};
 use kube_types::Typed;
@@ -20,13 +20,17 @@ impl Link for Cause {
 
     fn note(&self) -> Option<&'static str> {
         match self {
-            Self::Closed { .. } => None,
+            Self::Closed { .. } | Self::Forwarded { .. } => None,
             _ => Some(notes::KUBE_PROXY),
         }
     }
 
     fn step(&self) -> Step {
         match self {
+            Self::Forwarded { pod, port } => say(format!(
+                "kubectl port-forward has passed the connection to port {port} of {}, which refused it, and so has ended.",
+                title(pod)
+            )),
             Self::Closed { pod, port, open, is_local } => {
                 let (it, open) = (title(pod), open.iter().map(u16::to_string).collect::<Vec<_>>());
                 let text = match open.as_slice() {

@@ -22,6 +22,7 @@ impl Link for (Object, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Bound | Cause::Lost | Cause::Unused | Cause::Unbound | Cause::NoClaim(_) => Purpose::Fact,
+            Cause::Smaller { .. } => Purpose::Fact,
             Cause::Fits { waits_for_pod: false } => Purpose::Prediction,
             _ => Purpose::Detail,
         }
@@ -37,6 +38,18 @@ impl Link for (Object, Cause) {
         let bound = object.as_persistent_volume_claim().spec().volume_name();
         match cause {
             Cause::Bound => show(format!("Kubarium finds no fault: {it} is bound to the volume {bound}."), get(object)),
+            Cause::Smaller { has, wanted } => {
+                show(format!("{it} asks for {}, but still has {}.", plain(wanted), plain(has)), details)
+            }
+            Cause::NoResizer(None) => show(
+                "Nothing can resize its volume: that takes a CSI driver with a resizer, and this volume has no driver. \
+                 allowVolumeExpansion only lets you ask.",
+                format!("kubectl describe pv {bound}"),
+            ),
+            Cause::NoResizer(Some(driver)) => show(
+                format!("It waits for a resizer of the CSI driver {driver}, and none has expanded the volume."),
+                format!("kubectl describe pv {bound}"),
+            ),
             Cause::Lost => show(format!("{it} has lost its volume {bound}."), details),
             Cause::Unused => show(
                 format!("Kubarium finds no fault: {it} is pending until a pod uses it, as its StorageClass says."),

@@ -34,6 +34,7 @@ pub fn question(verdict: &Verdict) -> String {
         Verdict::CommandWaits(line) => format!("Why does `{}` have to wait?", short(line, COMMAND_MAX)),
         Verdict::CommandSurprises(line) => format!("What about `{}`?", short(line, COMMAND_MAX)),
         Verdict::NoKey(key) => format!("Why is there no key {}?", short(key, COMMAND_MAX)),
+        Verdict::NothingFound(line) => format!("Why did `{}` find no keys?", short(line, COMMAND_MAX)),
         Verdict::Undecodable(key) => format!("Why can the API server not read {}?", short(key, COMMAND_MAX)),
         Verdict::EtcdEnded => "Why did etcd end?".into(),
         Verdict::PeersRefused => "Why can the members of etcd not reach each other?".into(),
@@ -91,6 +92,7 @@ fn of_object(object: &Named, state: State) -> String {
         State::NotRouting => format!("Why do requests through {object} fail?"),
         State::NotIssued => format!("Why does {object} get no certificate?"),
         State::Unbound => format!("Why is {object} not bound?"),
+        State::NotGrowing => format!("Why does {object} not grow?"),
         State::Unusable => format!("Why can no claim use {object}?"),
     }
 }

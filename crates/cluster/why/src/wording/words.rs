@@ -127,6 +127,12 @@ pub fn on_node(node: &str, command: &str) -> String {
     if node == "controlplane" { command.to_owned() } else { format!("ssh {node} {command}") }
 }
 
+/// A word with the quotes that it needs in a shell.
+pub fn shell_word(word: &str) -> String {
+    let is_plain = !word.is_empty() && word.chars().all(|c| c.is_alphanumeric() || "_-./:=@%+,".contains(c));
+    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', r"'\''")) }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

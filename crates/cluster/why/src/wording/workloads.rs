@@ -21,6 +21,7 @@ impl Link for (Object, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::PodsFine => Purpose::Prediction,
+            Cause::PodsDeleted { .. } => Purpose::Detail,
             Cause::Partition(_) | Cause::Paused | Cause::NoController | Cause::LeavesOut { .. } => Purpose::Detail,
             _ => Purpose::Fact,
         }
@@ -83,6 +84,15 @@ impl Link for (Object, Cause) {
             }
             Cause::Suspended => show(format!("{it} is suspended."), details),
             Cause::Failed { message } => show(format!("{it} has failed: {}", quote(message)), details),
+            Cause::PodsDeleted { is_late: false } => show(
+                "With restartPolicy OnFailure, the pod was still active then, so the Job deleted it together with its \
+                 log. With Never, failed pods stay.",
+                details,
+            ),
+            Cause::PodsDeleted { is_late: true } => show(
+                "When activeDeadlineSeconds has passed, a Job deletes the pods that still run, together with their logs.",
+                details,
+            ),
             Cause::Incomplete => show(format!("{it} has not completed."), row),
             Cause::Serves { pod, port } => show(
                 format!(

@@ -51,4 +51,5 @@ mod why;
 mod why_clients;
 mod why_clues;
 mod why_damage;
+mod why_everyday;
 mod why_experiments;

@@ -43,6 +43,7 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
         ("timeout 1 kube-bench", "no program kube-bench"),
         ("ssh -L 8080:localhost:80 worker1 true", "forwards no ports"),
         ("HTTPS_PROXY=http://proxy:3128 kubectl get nodes", "the variable HTTPS_PROXY"),
+        ("https_proxy=http://proxy:3128 etcdctl --command-timeout 1s get a", "the variable https_proxy"),
         ("KUBECTL_APPLYSET=true kubectl apply --prune --applyset=a -f -", "no ApplySets"),
         (r"printf 'k8s\0' | jq .", "is Protobuf"),
         (

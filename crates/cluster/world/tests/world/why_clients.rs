@@ -7,11 +7,11 @@ use world::{Kubernetes, World, WorldSetup};
 
 const ETCDCTL: &str = "cd /etc/kubernetes/pki/etcd; etcdctl --cacert ca.crt";
 
-fn kubernetes() -> World {
+pub fn kubernetes() -> World {
     World::at_work(7, Nodes::FEW, &machine::maker(), Kubernetes::kubeadm()).expect("it starts")
 }
 
-fn etcd() -> World {
+pub fn etcd() -> World {
     let session = protocol::Session::fresh(7, protocol::Setup::default()).with_etcd_variables();
     let mut world = World::new(7, &WorldSetup::of_session(&session), &machine::maker());
     world.run_until(5 * SECOND);
@@ -20,7 +20,7 @@ fn etcd() -> World {
 
 /// Runs a line, asks `why`, and returns the answer.
 #[track_caller]
-fn check(world: &mut World, line: &str, expected: &str) -> String {
+pub fn check(world: &mut World, line: &str, expected: &str) -> String {
     let output = ask(world, line);
     let answer = ask(world, "why");
 
@@ -30,7 +30,7 @@ fn check(world: &mut World, line: &str, expected: &str) -> String {
 }
 
 /// The command for the server `m1`, `m2` and so on.
-fn server(number: u8, scheme: &str) -> String {
+pub fn server(number: u8, scheme: &str) -> String {
     let client = format!("http://127.0.0.1:500{number}");
     let peer = format!("{scheme}://127.0.0.1:600{number}");
     format!(

@@ -10,6 +10,7 @@ use calendar::micros::SECOND;
 use etcd::rpc::Status;
 use shell::Process;
 
+use machine_api::tips::FailedConnection;
 use program::transport::{CallError, Endpoint, LocalBoxFuture, Transport};
 
 /// gRPC's reconnection back-off in microseconds: it starts at one second and grows by a factor of 1.6 up to two
@@ -138,6 +139,10 @@ impl Balancer {
         .inspect(|picked| {
             self.state.borrow_mut().connected = Some(picked.clone());
             self.targets.borrow_mut()[picked.index].backoff = FIRST_BACKOFF;
+            // One endpoint is enough, so the failures of the others explain nothing.
+            if self.len() > 1 {
+                self.process.recorder().retract(self.process.command_id(), |_: &FailedConnection| true);
+            }
         })
     }
 

@@ -66,6 +66,7 @@ pub async fn login_settings(invocation: &Invocation) -> Result<ClientConfig, Exi
 
 /// The timeout and the limits, which apply to the clients of all clusters.
 pub fn call_settings(invocation: &Invocation) -> ClientConfig {
+    program::web::ignore_proxy(&invocation.process);
     let limit = |name: &str| u64::try_from(invocation.flags.int(name)).ok().filter(|bytes| *bytes > 0);
     ClientConfig {
         endpoints: Vec::new(),

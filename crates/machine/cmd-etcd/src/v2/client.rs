@@ -99,6 +99,7 @@ pub async fn connect(context: &Context) -> Result<Client, i32> {
 
 /// Creates a client with the given endpoints.
 pub async fn connect_without_sync(context: &Context) -> Result<Client, i32> {
+    program::web::ignore_proxy(&context.process);
     let endpoints = match endpoints(context) {
         Ok(endpoints) => endpoints,
         Err(words) => return Err(context.refuse(words)),

@@ -1,5 +1,6 @@
 //! `kubectl cp`: copies files with `tar` in the container (`k8s.io/kubectl/pkg/cmd/cp`).
 
+use kube_client::facts::NoTar;
 use shell::path;
 use tar::{Entry, pack, unpack};
 
@@ -69,6 +70,16 @@ async fn run(cli: &Cli, pod: &Info, command: &[&str], input: Option<&[u8]>, quie
     collect(open(cli, pod, &wanted).await?, input).await
 }
 
+/// Runs `tar` in the container, for this file there.
+async fn run_tar(cli: &Cli, pod: &Info, command: &[&str], input: Option<&[u8]>, file: &str) -> Result<Said, Failure> {
+    let said = run(cli, pod, command, input, false).await?;
+    if said.lacks_program() {
+        let container = container(cli, pod, cli.flags.text("container"), true)?;
+        cli.process.record_fact(|| NoTar { pod: pod.object.clone(), container, file: file.to_owned() });
+    }
+    Ok(said)
+}
+
 async fn to_pod(cli: &Cli, file: &str, to: &Spec) -> Result<(), Failure> {
     let local = cli.process.path(file);
     if !cli.process.fs().exists(&local) {
@@ -92,7 +103,7 @@ async fn to_pod(cli: &Cli, file: &str, to: &Spec) -> Result<(), Failure> {
     if !folder.is_empty() {
         command.extend(["-C", folder]);
     }
-    let said = run(cli, &pod, &command, Some(&pack(&entries)), false).await?;
+    let said = run_tar(cli, &pod, &command, Some(&pack(&entries)), &to.file).await?;
     cli.print(&said.out);
     cli.eprint(&said.errors);
     said.end(cli)
@@ -124,7 +135,7 @@ fn pack_below(cli: &Cli, path: &str, name: &str, entries: &mut Vec<Entry>) {
 
 async fn from_pod(cli: &Cli, from: &Spec, to: &str) -> Result<(), Failure> {
     let pod = pod_in(cli, &from.namespace, &from.pod).await?;
-    let said = run(cli, &pod, &["tar", "cf", "-", &from.file], None, false).await?;
+    let said = run_tar(cli, &pod, &["tar", "cf", "-", &from.file], None, &from.file).await?;
     // The messages of `tar` are printed to standard output.
     cli.print(&said.errors);
     // Upstream ends with the archive, before it knows how `tar` ended.

@@ -130,6 +130,11 @@ impl Said {
         self.status["status"] == "Success"
     }
 
+    /// Whether the runtime has not found the program in the container.
+    pub fn lacks_program(&self) -> bool {
+        self.status["message"].text().contains("executable file not found")
+    }
+
     /// Reports how the program ended, unless it was successful.
     ///
     /// # Errors

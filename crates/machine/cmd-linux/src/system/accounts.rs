@@ -199,6 +199,7 @@ pub async fn run_as(mut process: Process) -> i32 {
     let is_shell = ["bash", "sh", "su"].contains(&shell::path::file_name(&words[0]));
     let program = words[0].clone();
     process.set_user(identity);
+    process.record_wrapped(&words);
     match process.spawn(words, env, process.stdin.clone(), process.stdout.clone(), process.stderr.clone()) {
         // Ctrl-C is for the command in the shell, and must not end the login.
         Ok(child) if is_shell => loop {

@@ -37,6 +37,7 @@ impl Container {
         if memory != self.reported.0.memory || self.written() != self.reported.1 {
             events.push(self.measure());
         }
+        events.extend(self.mirrors.take_events());
         let mut ended = Vec::new();
         for (id, running) in &self.programs {
             for (stream, bytes) in running.pty.take() {

@@ -12,6 +12,7 @@ mod events;
 mod files;
 mod guard;
 mod input;
+mod neighbours;
 pub(crate) mod podman;
 mod scripts;
 mod stand_in;
@@ -116,6 +117,7 @@ struct Container {
     net: PodNet,
     host: ContainerHost,
     programs: SortedMap<u64, Running>,
+    mirrors: neighbours::Mirrors,
     /// The programs that only its image contains.
     tools: Vec<&'static str>,
     server: Box<dyn Server>,
@@ -380,20 +382,15 @@ impl Container {
         if spec.read_only {
             files.with(Vfs::set_read_only);
         }
-        for (one, root) in spec.neighbours.iter().zip(neighbours) {
-            for title in (images::behaviour(&one.image).titles)(&one.args) {
-                if let Ok(child) = os.start_resting(title, &[]) {
-                    let _ = files.mount(&format!("/proc/{}/root", child.pid()), root, "/", false);
-                }
-            }
-        }
+        let mirrors = neighbours::Mirrors::start(&os, &spec.neighbours);
+        mirrors.mount_roots(&files, neighbours);
         // The runtime itself also writes a little.
         let (base, reported) = (files.with(|files| files.used()) + 200, Default::default());
         let (programs, mut server) = (SortedMap::new(), (images::behaviour(&spec.image).server)());
         if spec.rests {
             server.begin(&spec, &files, &net);
         }
-        Self { spec, os, net, host, programs, tools, server, volumes: filled, own, base, reported, repeats: 0 }
+        Self { spec, os, net, host, programs, mirrors, tools, server, volumes: filled, own, base, reported, repeats: 0 }
     }
 
     /// Its machine as that of a new image. The programs of its own image are connected to its network, so they are left
@@ -432,7 +429,9 @@ impl Container {
         let (programs, base, reported) = (SortedMap::new(), self.base, self.reported.clone());
         let tools = self.tools.clone();
         let repeats = self.repeats;
-        let mut copy = Self { spec, os, net, host, programs, tools, server, volumes, own, base, reported, repeats };
+        let mirrors = neighbours::Mirrors::default();
+        let mut copy =
+            Self { spec, os, net, host, programs, mirrors, tools, server, volumes, own, base, reported, repeats };
         copy.resume(self);
         copy
     }
@@ -442,15 +441,13 @@ impl Container {
         self.choose_program();
         let args = self.spec.args.clone();
         if self.spec.rests {
-            // A server ends normally after SIGTERM.
-            let is_server = !matches!(args.first().map_or("", |word| container_api::base_name(word)), "sleep" | "tail");
-            let ends_with: &[Signal] = if is_server { &[Signal::Term, Signal::Quit, Signal::Int] } else { &[] };
+            let (is_server, is_init) = (container_api::handles_signals(&args), self.spec.has_process_1());
             let (pty, _) = Pty::streams(false);
             let mut titles = (images::behaviour(&self.spec.image).titles)(&args).into_iter();
-            if let Ok(child) = self.os.start_resting(titles.next().unwrap_or(args), ends_with) {
+            if let Ok(child) = self.os.start_resting(titles.next().unwrap_or(args), is_server, is_init) {
                 self.programs.insert(FIRST, Running { pty, child });
             }
-            titles.for_each(|worker| drop(self.os.start_resting(worker, ends_with)));
+            titles.for_each(|worker| drop(self.os.start_resting(worker, is_server, false)));
             return Vec::new();
         }
         self.start(FIRST, args, self.spec.terminal, self.spec.stdin)
@@ -460,6 +457,7 @@ impl Container {
     fn resume(&mut self, original: &Self) {
         let Some(Running { child, .. }) = original.programs.get(&FIRST) else { return };
         if self.spec.rests {
+            self.mirrors = neighbours::Mirrors::start(&self.os, &self.spec.neighbours);
             self.start_first();
             return;
         }
@@ -487,7 +485,7 @@ impl Container {
         let session = self.session();
         files::control_group(&self.os, &self.spec.image);
         let started = match id {
-            FIRST => self.os.start_init(args, &session, stdio),
+            FIRST if self.spec.has_process_1() => self.os.start_init(args, &session, stdio),
             _ => self.os.start(args, &session, stdio, 0),
         };
         match started {

@@ -1,7 +1,7 @@
 //! The machine's part in tips: it gives the record of a line to the rules, and starts the trials that they ask for.
 
 use super::Local;
-use machine_api::tips::{Advice, FailedConnection, FailedLine, Inquiry, LineState, TypedLine};
+use machine_api::tips::{Advice, FailedLine, Inquiry, LineState, TypedLine};
 use protocol::TerminalId;
 use shell::record::{Line, Stage};
 use shell::{JobHandle, Reader, Session, User};
@@ -37,6 +37,7 @@ impl Local {
             terminal: self.terminal_of(line),
             command: line.command,
             text: line.text.clone(),
+            programs: line.programs().iter().map(|run| run.words().to_vec()).collect(),
             started_at: line.started,
             state: match line.stage() {
                 Stage::Incomplete => LineState::Incomplete,
@@ -55,14 +56,16 @@ impl Local {
         let line = lines.iter().rfind(|line| has_failed(line) && !self.describe(line).is_question())?;
         let mut failed = line.runs();
         failed.retain(|run| run.code() != Some(0));
+        let culprit = failed.iter().max_by_key(|run| run.has_facts() || run.last_error().is_some());
 
         Some(FailedLine {
             line: self.describe(line),
-            words: failed.last().map(|run| run.args.clone()).unwrap_or_default(),
-            connection: failed.iter().rev().find_map(|run| run.fact::<FailedConnection>()).as_deref().cloned(),
+            words: culprit.map(|run| run.words().to_vec()).unwrap_or_default(),
+            connection: failed.iter().rev().find_map(|run| tips::failed_connection(run)).as_deref().cloned(),
             refusal: tips::last_refusal(line),
-            error: failed.last().and_then(|run| {
-                run.last_error().or_else(|| Some(format!("{}: {}", run.args[0], run.fact::<shell::SpawnError>()?)))
+            error: culprit.and_then(|run| {
+                let not_started = || Some(format!("{}: {}", run.words()[0], run.fact::<shell::SpawnError>()?));
+                run.last_error().or_else(not_started)
             }),
         })
     }

@@ -26,7 +26,11 @@ impl Shell {
             None => self.expanded_simple(simple, redirects, io, last, &mut run).await,
         };
         if let Some(run) = run {
-            run.code.set(Some(ran.unwrap_or(0)));
+            let code = match ran {
+                Ok(code) | Err(Flow::Exit(code) | Flow::Abort(code) | Flow::Return(code)) => code,
+                Err(_) => 0,
+            };
+            self.process.end_run(&run, code);
         }
         if self.process_files.borrow().len() > outer {
             self.close_process_files(outer, io).await?;
@@ -55,7 +59,7 @@ impl Shell {
             None if declares => self.declaration_words(&simple.words, io).await?,
             None => self.words(&simple.words, io).await?,
         };
-        *run = self.process.record_run(&argv, self.session.borrow().cwd());
+        *run = self.process.begin_command(&argv, self.session.borrow().cwd(), self.source_file());
         if argv.first().is_some_and(|name| self.builtin(name).is_none()) {
             self.catch_up_for(argv.iter().map(String::as_str)).await;
         }
@@ -78,6 +82,9 @@ impl Shell {
                 }
             }
         };
+        if let Some(run) = run {
+            run.may_fail.set(self.tested.get() > 0 || io.stderr().is_null());
+        }
         argv.last().map_or("", String::as_str).clone_into(&mut self.session.borrow_mut().last_word);
         let Some(name) = argv.first() else {
             for assignment in &simple.assignments {

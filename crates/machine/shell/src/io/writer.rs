@@ -51,6 +51,10 @@ impl Writer {
         self.tty().is_some()
     }
 
+    pub(crate) fn is_null(&self) -> bool {
+        matches!(*self.sink, Sink::Null)
+    }
+
     pub(super) fn file(&self) -> Option<&FileSink> {
         if let Sink::File(file) = &*self.sink { Some(file) } else { None }
     }

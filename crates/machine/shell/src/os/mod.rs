@@ -321,7 +321,7 @@ impl Os {
         process::start(self.kernel(), program, Spec { args, env, cwd, stdio, group: None, command, parent: 1 })
     }
 
-    /// Starts a container's first process. It ignores all signals that it does not catch, except SIGKILL.
+    /// Starts a container's process 1. It ignores all signals that it does not catch, except SIGKILL.
     ///
     /// # Errors
     /// As [`Os::start`].
@@ -351,7 +351,7 @@ impl Os {
         let next = self.kernel().next_pid.replace(first.pid());
         let child = self.start(args, session, stdio, 0)?;
         self.kernel().next_pid.set(next);
-        child.record.is_init.set(true);
+        child.record.is_init.set(first.record.is_init.get());
         Ok(child)
     }
 
@@ -362,22 +362,43 @@ impl Os {
         }
     }
 
-    /// Starts a first process that only waits until it gets one of these signals.
+    /// Starts a process that only waits. If it `is_server`, it ends normally on SIGTERM, SIGQUIT or SIGINT, and goes on
+    /// after other signals. Otherwise it handles none. With `is_init`, it is like that of [`Os::start_init`].
     ///
     /// # Errors
     /// The process table is full.
-    pub fn start_resting(&self, args: Vec<String>, ends_with: &'static [Signal]) -> Result<Child, SpawnError> {
+    pub fn start_resting(&self, args: Vec<String>, is_server: bool, is_init: bool) -> Result<Child, SpawnError> {
+        let ends_with: &[Signal] = if is_server { &[Signal::Term, Signal::Quit, Signal::Int] } else { &[] };
+        let child = self.start_waiting(args, ends_with)?;
+        child.record.is_init.set(is_init);
+        if is_server {
+            Signal::ALL.into_iter().for_each(|signal| child.record.handle(signal));
+        }
+        Ok(child)
+    }
+
+    /// Starts a process that stands for one of another machine. It keeps its signals for [`Child::take_signal`], and
+    /// only ends on SIGKILL.
+    ///
+    /// # Errors
+    /// The process table is full.
+    pub fn start_mirror(&self, args: Vec<String>) -> Result<Child, SpawnError> {
+        let child = self.start_waiting(args, &[])?;
+        child.record.is_init.set(child.pid() == 1);
+        Signal::ALL.into_iter().for_each(|signal| child.record.handle(signal));
+        Ok(child)
+    }
+
+    fn start_waiting(&self, args: Vec<String>, ends_with: &'static [Signal]) -> Result<Child, SpawnError> {
         self.begin_numbers();
         let stdio = Stdio { stdin: Reader::null(), stdout: Writer::null(), stderr: Writer::null() };
         let spec = Spec { args, env: SortedMap::new(), cwd: "/".into(), stdio, group: None, command: 0, parent: 0 };
-        let child = process::start_with(self.kernel(), spec, move |process| {
+        process::start_with(self.kernel(), spec, move |process| {
             Box::pin(async move {
                 process.catch(ends_with).await;
                 0
             })
-        })?;
-        child.record.is_init.set(true);
-        Ok(child)
+        })
     }
 
     /// Runs tasks at the time `now` in microseconds until all of them wait or `budget` polls are used up. An earlier

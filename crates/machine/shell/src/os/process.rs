@@ -30,6 +30,7 @@ pub(crate) struct Proc {
     pub command: Cell<u64>,
     /// The line that gets its effects.
     pub origin: RefCell<std::rc::Weak<crate::record::Line>>,
+    pub activity: RefCell<crate::record::Activity>,
     /// The user; `None` is root.
     pub user: RefCell<Option<Rc<User>>>,
     /// Its network namespace; empty for the default one.
@@ -41,7 +42,7 @@ pub(crate) struct Proc {
     pub disowned: Cell<bool>,
     /// Whether a shell has started it with `&`.
     pub is_background: Cell<bool>,
-    /// Whether it is the first process of a container, which ignores signals that it does not catch.
+    /// Whether it is process 1 of a container, which ignores signals that it does not catch.
     pub is_init: Cell<bool>,
     /// The time of the machine at which it started, in microseconds.
     pub started: u64,
@@ -336,6 +337,7 @@ impl Process {
         stderr: Writer,
     ) -> Result<Child, SpawnError> {
         let program = self.find(&argv, &env)?;
+        let is_helper = !self.has_recorded(&argv);
         let spec = Spec {
             args: argv,
             env,
@@ -345,7 +347,7 @@ impl Process {
             command: self.record.command.get(),
             parent: self.record.pid,
         };
-        start(&self.kernel, program, spec)
+        start(&self.kernel, program, spec).inspect(|child| child.record.activity.borrow_mut().is_helper |= is_helper)
     }
 
     fn find(&self, argv: &[String], env: &SortedMap<String, String>) -> Result<Rc<dyn Program>, SpawnError> {
@@ -365,7 +367,7 @@ impl Process {
     /// Sends a signal to another process; `false` if there is none with this id.
     pub fn kill(&self, pid: u32, signal: Signal) -> bool {
         let record = self.kernel.processes.borrow().get(&pid).cloned();
-        // A container's first process cannot be killed from inside the container.
+        // A container's process 1 cannot be killed from inside the container.
         let is_immune = |record: &Rc<Proc>| record.is_init.get() && signal == Signal::Kill;
         record.filter(|record| !is_immune(record)).inspect(|record| self.kernel.kill(record, signal)).is_some()
     }
@@ -385,7 +387,7 @@ impl Process {
         let stdio = Stdio { stdin: Reader::null(), stdout, stderr };
         let cwd = self.cwd.clone();
         let spec = Spec { args: argv, env, cwd, stdio, group: None, command: self.record.command.get(), parent: 1 };
-        start(&self.kernel, program, spec)
+        start(&self.kernel, program, spec).inspect(|child| child.record.activity.borrow_mut().is_helper = true)
     }
 
     /// Completes at the next SIGINT, which does not end this process from now on.
@@ -442,6 +444,11 @@ impl Child {
         self.kernel.signal(&self.record, signal);
     }
 
+    /// The next signal that a process of [`Os::start_mirror`](crate::Os::start_mirror) has got.
+    pub fn take_signal(&self) -> Option<Signal> {
+        self.record.pending(&Signal::ALL)
+    }
+
     /// Sends a signal to its process group, as a terminal does with Ctrl-C.
     pub fn kill_group(&self, signal: Signal) {
         self.kernel.signal_group(self.record.group.get(), signal);
@@ -492,6 +499,7 @@ pub(crate) fn start_with(
         line: RefCell::new(spec.args.join(" ")),
         command: Cell::new(spec.command),
         origin: RefCell::new(crate::effects::current_line()),
+        activity: RefCell::new(crate::effects::current_activity()),
         user: RefCell::new(user),
         network: RefCell::new(network),
         status: Cell::new(None),

@@ -260,6 +260,7 @@ pub fn nohup(process: Process) -> Running {
         if !does.is_empty() {
             process.eprint(format!("nohup: {does}\n"));
         }
+        process.record_wrapped(&argv);
         match process.spawn(argv.clone(), process.env.clone(), stdin, stdout, stderr) {
             Ok(child) => child.wait().await.code,
             Err(error) => {

@@ -108,7 +108,10 @@ pub(super) async fn run_command(
     stdin: Reader,
 ) -> i32 {
     let name = argv[0].clone();
-    match process.spawn(argv, env, stdin, process.stdout.clone(), process.stderr.clone()) {
+    // `xargs` and `find` add words, so each of their commands is a run of its own.
+    let run = if process.record_wrapped(&argv) { None } else { process.begin_run(&argv, &process.cwd, String::new()) };
+
+    let code = match process.spawn(argv, env, stdin, process.stdout.clone(), process.stderr.clone()) {
         Ok(child) => child.wait().await.code,
         Err(error) => {
             let text = if error.code() == 127 { "No such file or directory".to_owned() } else { error.to_string() };
@@ -116,7 +119,11 @@ pub(super) async fn run_command(
             process.eprint(format!("{tool}: {quoted}: {text}\n"));
             error.code()
         }
+    };
+    if let Some(run) = run {
+        process.end_run(&run, code);
     }
+    code
 }
 
 /// Splits a text into arguments, with quotes and backslashes.

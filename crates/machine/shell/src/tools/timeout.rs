@@ -43,6 +43,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             process.eprint("timeout: missing operand\nTry 'timeout --help' for more information.\n");
             return 125;
         }
+        process.record_wrapped(command);
         let streams = (process.stdin.clone(), process.stdout.clone(), process.stderr.clone());
         let child = match process.spawn(command.to_vec(), process.env.clone(), streams.0, streams.1, streams.2) {
             Ok(child) => child,

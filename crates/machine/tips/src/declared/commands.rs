@@ -168,8 +168,8 @@ fn other_tool(call: &Call<'_>, word: &str, positionals: &[&str], children: &[&st
         _ => return None,
     };
 
-    let runs = call.search.trial(&format!("{other} --help"))?.runs();
-    super::has_subcommand(runs.first()?, word).then_some(())?;
+    let run = call.search.trial(&format!("{other} --help"))?.tool()?;
+    super::has_subcommand(&run, word).then_some(())?;
     call.offer(say!("`{word}` is a command of `{other}`, not of `{}`.", call.tool), call.args.splice(0..1, &[other]))
 }
 

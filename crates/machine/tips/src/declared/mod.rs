@@ -74,8 +74,8 @@ pub fn in_container(case: &Case<'_>) -> Option<Finding> {
     }
 
     let inner = case.after_separator().filter(|inner| matches!(inner.program(), "etcdctl" | "etcdutl"))?;
-    let runs = case.search.trial(&format!("{} --help", inner.program()))?.runs();
-    let tool = runs.first()?.fact::<cmd_etcd::facts::Declaration>()?;
+    let run = case.search.trial(&format!("{} --help", inner.program()))?.tool()?;
+    let tool = run.fact::<cmd_etcd::facts::Declaration>()?;
 
     let call = Call::read(&inner, tool.root, Lookup { version: tool.version, prefixes: true });
     if call.flags.wants_help() || call.word.as_deref() == Some("help") || !case.has_failed() && !call.is_group {
@@ -87,12 +87,12 @@ pub fn in_container(case: &Case<'_>) -> Option<Finding> {
 /// Whether Helm or one of etcd's tools has only printed the help of a group, for which its exit code is 0.
 pub fn lacks_subcommand(run: &Run) -> bool {
     if let Some(tool) = run.fact::<kube_client::facts::Declaration>().filter(|tool| tool.0.name == "helm") {
-        let found = kube_client::cmdline::find(tool.0, &run.args[1..]);
+        let found = kube_client::cmdline::find(tool.0, &run.words()[1..]);
         return found.chain.len() > 1 && found.command().run.is_none() && found.word().is_some();
     }
 
     run.fact::<cmd_etcd::facts::Declaration>().is_some_and(|tool| {
-        let found = Lookup { version: tool.version, prefixes: true }.find(tool.root, &run.args[1..]);
+        let found = Lookup { version: tool.version, prefixes: true }.find(tool.root, &run.words()[1..]);
         found.chain.len() > 1 && found.command().run.is_none() && !found.flags().is_ok_and(|flags| flags.wants_help())
     })
 }

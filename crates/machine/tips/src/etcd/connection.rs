@@ -46,11 +46,8 @@ fn with_settings(call: &Call<'_>, settings: &[(&str, &str)]) -> String {
         .iter()
         .rev()
         .fold(call.without(&names), |args, (flag, value)| args.splice(1..1, &[&format!("--{flag}={value}")]));
-    let mut line = call.rewrite(&args);
-    for (flag, value) in variables {
-        line.insert_str(call.source.span.start, &format!("{}={} ", variable_name(flag), quote(value)));
-    }
-    line
+    let assignments = variables.iter().map(|(flag, value)| format!("{}={} ", variable_name(flag), quote(value)));
+    call.rewrite_after(&assignments.collect::<String>(), &args)
 }
 
 pub fn offer_setting(call: &Call<'_>, finding: Finding, flag: &str, value: &str) -> Option<Finding> {
@@ -59,7 +56,7 @@ pub fn offer_setting(call: &Call<'_>, finding: Finding, flag: &str, value: &str)
 
 /// A variable and a flag set the same thing.
 pub fn conflict(call: &Call<'_>, variable: &str) -> Finding {
-    let line = &call.line.text;
+    let line = &call.text;
     let mut of_alias = call.flags_of_alias().into_iter().filter_map(|flag| flag.strip_prefix("--")?.split('=').next());
     if let Some(flag) = of_alias.find(|flag| variable_name(flag) == variable) {
         let finding = say!(
@@ -87,7 +84,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         return None;
     }
 
-    let failure = call.run.fact::<FailedConnection>();
+    let failure = crate::failed_connection(&call.run);
     let is_refused = call
         .run
         .fact::<Status>()
@@ -372,13 +369,7 @@ fn refused(call: &Call<'_>, host: &str, port: u16) -> Option<Finding> {
     let working: Vec<String> = members.iter().filter(is_working).filter_map(endpoint_of).collect();
     let finding = match members.iter().find(|member| member.clients.contains(&(host.clone(), port))) {
         Some(member) if member.view.power != Power::Stopped => return None,
-        Some(member) if call.verb() == "endpoint" || working.is_empty() => {
-            return Some(say!("`{}`, the member at `{host}:{port}`, is not running.", member.view.name));
-        }
-        Some(member) => say!(
-            "`{}`, the member at `{host}:{port}`, is not running, and etcdctl only asks the members in `--endpoints`.",
-            member.view.name
-        ),
+        Some(member) => return Some(stopped(call, &member.view.name, &format!("{host}:{port}"), &working)),
         None if working.is_empty() => {
             return Some(say!("Nothing listens at `{host}:{port}`: no etcd member is running."));
         }
@@ -388,35 +379,66 @@ fn refused(call: &Call<'_>, host: &str, port: u16) -> Option<Finding> {
     offer_setting(call, finding, "endpoints", working.first()?)
 }
 
+/// No endpoint was reached, and this member is one of them. `working` has the endpoints of those that run.
+fn stopped(call: &Call<'_>, name: &str, address: &str, working: &[String]) -> Finding {
+    let fact = format!("`{name}`, the member at `{address}`, is not running");
+    let finding = match working.first().filter(|_| call.verb() != "endpoint") {
+        Some(other) => {
+            let finding = say!("{fact}, and etcdctl only asks the members in `--endpoints`.");
+            call.search.offer(finding, with_settings(call, &[("endpoints", other)]))
+        }
+        None => say!("{fact}."),
+    };
+
+    // Some requests need no quorum, so another member may still answer this one.
+    match lost_quorum(call).filter(|_| finding.command.is_none()) {
+        Some(quorum) => say!("{} {fact}.", quorum.text).see("quorum-and-raft"),
+        None => finding,
+    }
+}
+
+fn lost_quorum(call: &Call<'_>) -> Option<Finding> {
+    let members = &call.search.evidence.inquiry.members;
+    let working = members.iter().filter(is_working).count();
+    let has_leader = members.iter().filter(is_working).any(|member| member.view.leader.is_some());
+
+    (working * 2 <= members.len() && members.len() > 1 && !has_leader).then(|| {
+        say!(
+            "etcd has no quorum: of its {} members, {} cannot be reached. It needs a majority to answer.",
+            members.len(),
+            members.len() - working
+        )
+    })
+}
+
 /// The connection has not failed, but no answer has come.
 fn silence(call: &Call<'_>) -> Option<Finding> {
-    let is_short = is_among(call.verb(), "get put del txn lease member user role compaction");
+    let is_short = is_among(call.verb(), "get put del txn lease member user role compaction alarm auth")
+        || call.path == ["endpoint", "health"];
     if !call.search.is_open() || !is_short || call.run.code() == Some(super::BAD_ARGUMENTS) {
         return None;
     }
 
     let members = &call.search.evidence.inquiry.members;
-    let endpoints = setting(call, "endpoints");
-    let asked =
-        members.iter().find(|member| endpoint_of(member).is_some_and(|endpoint| endpoints.ends_with(&endpoint)))?;
-    let working = members.iter().filter(is_working).count();
-    if working * 2 <= members.len()
-        && members.len() > 1
-        && members.iter().filter(is_working).all(|member| member.view.leader.is_none())
+    let endpoints = setting(call, "endpoints").replace("localhost", "127.0.0.1");
+    let is_listed = |member: &&Member| {
+        endpoint_of(member).is_some_and(|own| endpoints.split(',').any(|endpoint| endpoint.ends_with(&own)))
+    };
+    let listed: Vec<&Member> = members.iter().filter(is_listed).collect();
+    if !listed.is_empty()
+        && let Some(finding) = lost_quorum(call)
     {
-        return Some(say!(
-            "etcd has no quorum: of its {} members, {} cannot be reached. It needs a majority to answer.",
-            members.len(),
-            members.len() - working
-        ));
+        return Some(finding);
     }
 
-    let state = match asked.view.power {
-        Power::Paused => "paused",
-        _ if asked.view.cut_off => "cut off from the network",
-        _ => return None,
+    let silent = listed.iter().find(|member| member.view.power != Power::Stopped && !is_working(member))?;
+    let name = &silent.view.name;
+    let state = if silent.view.power == Power::Paused { "paused" } else { "cut off from the network" };
+    let finding = match listed.iter().any(is_working) {
+        _ if call.verb() == "endpoint" => return Some(say!("`{name}` is {state}.")),
+        true => say!("`{name}` is {state}. etcdctl sends a request to one of its endpoints, and waits for that one."),
+        false => say!("`{name}` is {state}, and etcdctl only asks the members in `--endpoints`."),
     };
-    let finding = say!("`{}` is {state}, and etcdctl only asks the members in `--endpoints`.", asked.view.name);
     offer_setting(call, finding, "endpoints", &endpoint_of(members.iter().find(is_working)?)?)
 }
 

@@ -18,7 +18,7 @@ pub fn needless_api(case: &Case<'_>) -> Option<Finding> {
         return None;
     }
 
-    let version = case.search.trial("etcdctl version")?.runs().first()?.fact::<Declaration>()?.version;
+    let version = case.search.trial("etcdctl version")?.tool()?.fact::<Declaration>()?.version;
     let finding = if version >= ONLY_VERSION_3 {
         let finding = say!(
             "Version 3 of the API has been the default since etcd 3.4. This etcdctl only warns about the variable, so \

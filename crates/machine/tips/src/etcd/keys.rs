@@ -46,8 +46,8 @@ pub fn put(call: &Call<'_>) -> Option<Finding> {
             say!("This stored `=` as the value. Write only a space between key and value.").at("="),
             call.with_operands(&[key, &operands[2..].join(" ")]),
         ),
-        [key, ..] if call.source.words.iter().any(|word| is_unquoted_json(&call.line.text[word.span.clone()])) => {
-            let text = &call.line.text;
+        [key, ..] if call.source.words.iter().any(|word| is_unquoted_json(&call.text[word.span.clone()])) => {
+            let text = &call.text;
             let span = text.find("{\"")?..text.rfind('}')? + 1;
             let finding = say!(
                 "The shell has removed the double quotes, so `{key}` does not hold valid JSON. Put single quotes \
@@ -85,10 +85,10 @@ fn is_unquoted_json(word: &str) -> bool {
 fn without_value(call: &Call<'_>, key: &str) -> Option<Finding> {
     let waiting =
         if call.waits_for_input() { " It now waits for the value on standard input: press Ctrl-C." } else { "" };
-    let rest = call.line.text[call.source.span.end..].trim();
+    let rest = call.text[call.source.span.end..].trim();
     if rest.starts_with('#') {
         let finding = say!("`#` begins a comment, so `put` gets no value unless you put it in quotes.{waiting}");
-        return Some(call.search.offer(finding, call.line.text.replace(rest, &crate::source::quote(rest))));
+        return Some(call.search.offer(finding, call.text.replace(rest, &crate::source::quote(rest))));
     }
 
     match key.split_once(['=', ' ', ':']) {

@@ -57,7 +57,7 @@ fn is_refused(call: &Call<'_>, error: Status) -> bool {
 /// The reply to another command for the same cluster, in a fork.
 fn query(call: &Call<'_>, words: &[&str]) -> Option<Rc<Reply>> {
     let args = call.sibling(words, &["endpoints", "cacert", "cert", "key", "user", "password"]);
-    call.search.trial(&args.line())?.runs().last()?.fact()
+    call.search.trial(&call.alone(&args))?.tool()?.fact()
 }
 
 pub fn server_for_client(case: &Case<'_>) -> Option<Finding> {

@@ -15,7 +15,7 @@ const DIRECTORY_NOT_EMPTY: u64 = 108;
 pub fn explain(case: &Case<'_>) -> Option<Finding> {
     let api = case.run.fact::<OtherApi>()?;
     let value = &api.value;
-    let text = &case.line.text;
+    let text = &case.text;
     let assignment = format!("ETCDCTL_API={value}");
     let with_version_3 = if text.contains(&assignment) {
         text.replace(&assignment, "ETCDCTL_API=3")

@@ -12,7 +12,7 @@ pub fn not_installed(case: &Case<'_>, name: &str) -> Option<Finding> {
     let unpacked = case.list(".").into_iter().find(|folder| case.exists(&format!("{folder}/{name}")));
     if let Some(folder) = unpacked {
         let finding = say!("`{name}` is in `{folder}`, but the shell only looks in the directories of `PATH`.");
-        return Some(case.search.offer(finding, format!("cp {folder}/etcd* /usr/local/bin && {}", case.line.text)));
+        return Some(case.search.offer(finding, format!("cp {folder}/etcd* /usr/local/bin && {}", case.text)));
     }
 
     let version = protocol::release::ETCD_VERSION;
@@ -88,7 +88,7 @@ fn foreign_address(case: &Case<'_>, host: &str) -> Finding {
 fn is_taken(case: &Case<'_>, port: u16) -> bool {
     let mut running = case.search.evidence.inquiry.members.iter().filter(|member| member.view.power != Power::Stopped);
     (case.search.is_open()
-        || case.earlier_lines().iter().any(|line| line.runs().iter().any(|run| run.args[0] == "etcd")))
+        || case.earlier_lines().iter().any(|line| line.runs().iter().any(|run| run.words()[0] == "etcd")))
         && running.any(|member| member.peer_port == port || member.clients.iter().any(|(_, own)| *own == port))
 }
 

@@ -251,7 +251,7 @@ fn taint(call: &Call<'_>) -> Option<Finding> {
 }
 
 fn patch(call: &Call<'_>) -> Option<Finding> {
-    let text = &call.line.text;
+    let text = &call.text;
     let patch = call.flags.text("patch");
     let is_stripped =
         |typed: &str| ["{\"", "\"{\"", "[{\""].iter().any(|start| typed.trim_start_matches("-p=").starts_with(start));
@@ -507,11 +507,8 @@ pub fn misunderstood(call: &Call<'_>) -> Option<Finding> {
             )
         }
         (["run" | "create" | "expose", ..], _) if !call.flags.changed("output") && call.is_alone() => {
-            let file = call.line.text[call.source.span.end..]
-                .trim()
-                .strip_prefix('>')
-                .filter(|file| has_extension(file))?
-                .trim();
+            let file =
+                call.text[call.source.span.end..].trim().strip_prefix('>').filter(|file| has_extension(file))?.trim();
             let finding = say!(
                 "`{file}` now holds kubectl's message, not a manifest. For that, you need `--dry-run=client -o yaml`."
             );

@@ -5,6 +5,7 @@ use crate::declared::Call;
 use crate::finding::{Finding, closest, is_among, listed, only, say};
 use crate::source::Args;
 use json::Value;
+use kube_client::facts::NoTar;
 
 /// Words on the wrong side of `--`.
 pub fn separator(call: &Call<'_>) -> Option<Finding> {
@@ -223,6 +224,37 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
         }
         _ => None,
     }
+}
+
+/// `cp` with a container that has no `tar`.
+pub fn without_tar(call: &Call<'_>) -> Option<Finding> {
+    const CAUSE: &str = "`kubectl cp` runs `tar` in the container, and this image has no `tar`.";
+    let NoTar { pod, container, file } = &*call.run.fact()?;
+    let node = pod["spec"]["nodeName"].text();
+
+    Some(match path_on_node(pod, container, file) {
+        Some(path) => {
+            say!("{CAUSE} You do not need it here: `{file}` is in a hostPath volume, at `{path}` on `{node}`.")
+        }
+        None => say!(
+            "{CAUSE} Use a volume that another container mounts too, or add one with tools by using `kubectl debug`."
+        ),
+    })
+}
+
+/// The path of a container's file on its node, if it is in a `hostPath` volume.
+fn path_on_node(pod: &Value, container: &str, file: &str) -> Option<String> {
+    let container = pod["spec"]["containers"].items().iter().find(|other| other["name"] == container)?;
+    let inside = |mount: &Value| {
+        let rest = file.strip_prefix(mount["mountPath"].text().trim_end_matches('/'))?;
+        (rest.is_empty() || rest.starts_with('/')).then_some(rest)
+    };
+    let mounts = container["volumeMounts"].items().iter().filter_map(|mount| Some((mount, inside(mount)?)));
+    let (mount, rest) = mounts.min_by_key(|(_, rest)| rest.len())?;
+
+    let volume = pod["spec"]["volumes"].items().iter().find(|volume| volume["name"] == mount["name"])?;
+    let root = shell::path::resolve(volume["hostPath"]["path"].as_str()?, mount["subPath"].text());
+    Some(shell::path::resolve(&root, rest.trim_start_matches('/')))
 }
 
 /// Whether `sh` cannot start, although the pod runs and its kubelet answers.

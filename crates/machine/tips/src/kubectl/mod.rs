@@ -31,6 +31,7 @@ const AFTER_FAILURE: &[Rule] = &[
     arguments::explain,
     |call| Some(names::unknown_type(call)?.or_see("finding-things")),
     |call| Some(names::not_found(call)?.or_see("finding-things")),
+    containers::without_tar,
     containers::explain,
     states::after_failure,
     |call| Some(containers::command(call)?.or_see("debugging-a-pod")),
@@ -64,7 +65,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
 }
 
 fn waiting(call: &Call<'_>) -> Option<Finding> {
-    let has_editor = call.line.text.contains("EDITOR=")
+    let has_editor = call.text.contains("EDITOR=")
         || ["KUBE_EDITOR", "EDITOR"].iter().any(|name| call.search.evidence.session.get(name).is_some());
     if call.verb() == "edit" && call.line.is_full_screen() && !has_editor {
         return Some(say!(
@@ -82,7 +83,7 @@ fn waiting(call: &Call<'_>) -> Option<Finding> {
 
 /// `describe` leaves out the events of several objects, and a filter looks for them.
 fn missing_events(call: &Call<'_>) -> Option<Finding> {
-    let is_wanted = call.line.text[call.source.span.end..].to_lowercase().contains("event");
+    let is_wanted = call.text[call.source.span.end..].to_lowercase().contains("event");
     let is_several = call.run.fact::<Shown>().is_some_and(|shown| shown.objects.len() > 1);
     if call.verb() != "describe" || !is_wanted || !is_several || call.flags.changed("show-events") {
         return None;
@@ -118,7 +119,7 @@ pub fn status(call: &Call<'_>) -> Option<Value> {
 
 /// The resources of the server.
 pub fn resources(call: &Call<'_>) -> Vec<Rc<Resource>> {
-    let asked = || call.search.trial(&query(call, "namespaces").line())?.runs().last()?.fact();
+    let asked = || call.search.trial(&query(call, "namespaces").line())?.tool()?.fact();
     call.run.fact::<Resources>().or_else(asked).map_or_else(Vec::new, |resources| resources.0.clone())
 }
 
@@ -178,8 +179,7 @@ pub fn configuration(call: &Call<'_>) -> Option<Finding> {
             say!("Nothing listens at `{host}:{port}`: the API server is not running, or this is not its address.");
         let is_refused = *cause == ConnectionCause::Refused && call.search.is_open();
         // `why` can ask for this tip after the server has come back.
-        let lasts =
-            || call.search.trial(&call.line.text).is_none_or(|trial| trial.runs().iter().any(|run| lacks_api(run)));
+        let lasts = || call.search.trial(&call.text).is_none_or(|trial| trial.runs().iter().any(|run| lacks_api(run)));
         return api_fault(call).or_else(|| (is_refused && lasts()).then(|| finding.see("api-server-does-not-answer")));
     }
 
@@ -197,7 +197,7 @@ pub fn configuration(call: &Call<'_>) -> Option<Finding> {
                 "`KUBECONFIG` points to `{path}`, where there is no kubeconfig, so {} falls back to `localhost:8080`.",
                 call.tool
             );
-            Some(call.search.offer(finding, format!("unset KUBECONFIG; {}", call.line.text)))
+            Some(call.search.offer(finding, format!("unset KUBECONFIG; {}", call.text)))
         }
         None => {
             let finding = say!(

@@ -269,7 +269,7 @@ pub fn absent_namespace(call: &Call<'_>, typed: &str) -> Option<Finding> {
         }
         None if is_among(call.verb(), "create run apply") => Some(call.search.offer(
             say!("{lacks}. Create it first."),
-            format!("kubectl create namespace {} && {}", crate::source::quote(typed), call.line.text),
+            format!("kubectl create namespace {} && {}", crate::source::quote(typed), call.text),
         )),
         None => Some(say!("{lacks}. The cluster has {}.", listed(&names, "and"))),
     };

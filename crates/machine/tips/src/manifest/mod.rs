@@ -21,7 +21,7 @@ pub fn has_extension(name: &str) -> bool {
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let is_of_exercise = |manifest: &Manifest| match &manifest.path {
         Some(path) => call.is_part_of_exercise(path),
-        None => !call.search.is_open() && !call.line.text.contains("<<") && reads_exercise(call),
+        None => !call.search.is_open() && !call.text.contains("<<") && reads_exercise(call),
     };
     call.run
         .facts::<Manifest>()
@@ -32,7 +32,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
 
 /// Whether another part of the line reads a file that came with the exercise, or an object of its cluster.
 fn reads_exercise(call: &Call<'_>) -> bool {
-    let mut words = call.line.text.split(|c: char| c.is_whitespace() || "<|;&()'\"".contains(c));
+    let mut words = call.text.split(|c: char| c.is_whitespace() || "<|;&()'\"".contains(c));
     let is_given = |word: &str| !call.is_directory(word) && call.exists(word) && call.is_part_of_exercise(word);
     words.any(|word| is_given(word) || word.contains(['$', '*']) || matches!(word, "get" | "kustomize" | "helm"))
 }

@@ -30,11 +30,11 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
 }
 
 pub fn query(call: &Call<'_>, words: &[&str]) -> Option<Rc<Reply>> {
-    call.search.trial(&call.sibling(words, CONNECTION).line())?.runs().last()?.fact()
+    call.search.trial(&call.alone(&call.sibling(words, CONNECTION)))?.tool()?.fact()
 }
 
 fn line_break(call: &Call<'_>, key: &str) -> Option<Finding> {
-    let before = call.line.text[..call.source.span.start].trim();
+    let before = call.text[..call.source.span.start].trim();
     let is_one_word = call
         .line
         .runs()
@@ -46,7 +46,7 @@ fn line_break(call: &Call<'_>, key: &str) -> Option<Finding> {
 
     let finding =
         say!("`echo` adds a line break, which is now a part of the value of `{key}`. `echo -n` leaves it out.");
-    Some(call.search.offer(finding.see("key-value-store"), call.line.text.replacen("echo", "echo -n", 1)))
+    Some(call.search.offer(finding.see("key-value-store"), call.text.replacen("echo", "echo -n", 1)))
 }
 
 /// The ID of the lease that a command has attached a key to.
@@ -146,7 +146,7 @@ fn range(call: &Call<'_>, first: &str, end: &str) -> Option<Finding> {
 
 /// A comparison of a value with a number that has another length.
 fn numbers_as_text(call: &Call<'_>) -> Option<Finding> {
-    let (_, comparison) = call.line.text.split_once("value(\"")?;
+    let (_, comparison) = call.text.split_once("value(\"")?;
     let (key, rest) = comparison.split_once("\")")?;
     let number = rest.trim_start().strip_prefix(['<', '>'])?.split('"').nth(1).filter(|it| is_number(it))?;
 

@@ -3,7 +3,7 @@
 use super::change::{self, Change};
 use crate::case::Case;
 use crate::finding::is_among;
-use shell::record::Run;
+use shell::record::{Line, Run};
 use std::rc::Rc;
 
 /// How many lines can lie between a change and a listing that looks for its effect.
@@ -22,7 +22,7 @@ pub struct Earlier {
 impl Earlier {
     /// Its words, without `sudo`.
     pub fn words(&self) -> Vec<&str> {
-        self.run.args.iter().map(String::as_str).skip_while(|word| *word == "sudo").collect()
+        self.run.words().iter().map(String::as_str).collect()
     }
 
     /// Whether it has all of these words.
@@ -43,7 +43,9 @@ pub fn runs(case: &Case<'_>) -> Vec<Earlier> {
 
     let all = lines.flat_map(|line| line.runs().into_iter().map(move |run| (line, run)));
     let mut before: Vec<_> = all.take_while(|(_, run)| !Rc::ptr_eq(run, &case.run)).collect();
-    before.retain(|(_, run)| run.code() == Some(0) && !only_waits(run));
+    // A function or a script only counts through the commands that it has called.
+    let is_program = |line: &Line, run: &Rc<Run>| line.programs().iter().any(|other| Rc::ptr_eq(other, run));
+    before.retain(|(line, run)| run.code() == Some(0) && !only_waits(run) && is_program(line, run));
 
     let numbered = before.into_iter().rev().enumerate();
     numbered
@@ -76,7 +78,7 @@ pub fn changes(case: &Case<'_>) -> Vec<Change> {
 
 /// The absolute paths of the files that a command may have changed.
 pub fn written_files(line: &str, run: &Run) -> Vec<String> {
-    let words: Vec<&str> = run.args.iter().map(String::as_str).skip_while(|word| *word == "sudo").collect();
+    let words: Vec<&str> = run.words().iter().map(String::as_str).collect();
     let mut names: Vec<&str> = match words[..] {
         ["vi" | "vim" | "nano" | "tee" | "cp" | "mv" | "install", .., last] => vec![last],
         ["sed" | "yq", .., last] if words.iter().any(|word| word.starts_with("-i")) => vec![last],

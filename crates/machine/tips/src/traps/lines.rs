@@ -16,12 +16,12 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
 }
 
 /// The rest of the line after the words of a command.
-fn rest<'a>(case: &Case<'a>) -> &'a str {
-    case.line.text[case.source.span.end..].trim_start()
+fn rest<'a>(case: &'a Case<'_>) -> &'a str {
+    case.text[case.source.span.end..].trim_start()
 }
 
 fn here_document(case: &Case<'_>) -> Option<Finding> {
-    let (first, body) = case.line.text.split_once('\n')?;
+    let (first, body) = case.text.split_once('\n')?;
     let (_, after) = first.split_once("<<")?;
     let delimiter =
         after.trim_start_matches(['-', ' ']).split([' ', '>', '|']).next().filter(|it| shell::is_name(it))?;
@@ -68,7 +68,7 @@ fn on_other_machine(case: &Case<'_>) -> Option<Finding> {
     }
 
     let expanded = case.source.words.iter().filter(|word| word.value.is_none());
-    let typed: Vec<&str> = expanded.map(|word| &case.line.text[word.span.clone()]).collect();
+    let typed: Vec<&str> = expanded.map(|word| &case.text[word.span.clone()]).collect();
     let name = ["$HOSTNAME", "$HOME", "$PATH", "$USER", "$(hostname)"]
         .into_iter()
         .find(|name| typed.iter().any(|word| word.contains(name) && !word.contains(['\'', '\\'])))?;
@@ -138,7 +138,7 @@ fn comparison(case: &Case<'_>) -> Option<Finding> {
             "Without spaces around `=`, `{word}` is one word, and `[` only tests that it is not empty, which is always \
              true."
         )),
-        ["read", .., name] if case.line.text[..case.source.span.start].trim_end().ends_with('|') => Some(say!(
+        ["read", .., name] if case.text[..case.source.span.start].trim_end().ends_with('|') => Some(say!(
             "Each command of a pipeline runs in a shell of its own, so `{name}` is gone after this one. Use \
              `{name}=$(COMMAND)`."
         )),
@@ -175,14 +175,14 @@ fn sed(case: &Case<'_>) -> Option<Finding> {
 }
 
 fn counted_heading(case: &Case<'_>) -> Option<Finding> {
-    let [listing, _] = &case.line.runs()[..] else { return None };
+    let [listing, _] = &case.line.programs()[..] else { return None };
     let has = |start: &str| listing.args.iter().any(|word| word.starts_with(start));
     let is_table = has("kubectl") && has("get") && !["--no-headers", "-o", "--output", "--raw"].into_iter().any(has);
     if case.args.words() != ["wc", "-l"] || !is_table || listing.fact::<kube_client::facts::NothingFound>().is_some() {
         return None;
     }
 
-    let text = &case.line.text;
+    let text = &case.text;
     let end = text[..case.source.span.start].trim_end().strip_suffix('|')?.trim_end().len();
     let finding = say!("This also counts the line with the column names. `--no-headers` leaves it out.");
     Some(case.search.offer(finding.see("text-tools"), replaced(text, end..end, " --no-headers")))

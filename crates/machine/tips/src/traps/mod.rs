@@ -71,9 +71,7 @@ pub fn may_apply(line: &Line) -> bool {
             || line.text.contains("\\n")
             || line.text.contains('>')
             || line.runs().iter().any(|run| {
-                run.fact::<Writes>().is_some()
-                    || run.args[0].ends_with(".sh")
-                    || run.args.iter().take(2).any(|word| is_among(word, WATCHED))
+                run.fact::<Writes>().is_some() || run.words()[0].ends_with(".sh") || is_among(&run.words()[0], WATCHED)
             })
     };
     is_watched(line) || line.earlier().iter().rev().take(history::LOOK_LINES).any(|earlier| is_watched(earlier))

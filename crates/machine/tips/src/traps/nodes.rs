@@ -25,7 +25,7 @@ fn manifest(case: &Case<'_>, path: &str) -> Option<Value> {
 }
 
 fn static_pods(case: &Case<'_>) -> Option<Finding> {
-    let mut written = history::written_files(&case.line.text, &case.run);
+    let mut written = history::written_files(&case.text, &case.run);
     // `sed -i.bak` also writes a copy.
     let suffix = case.args.words().into_iter().find_map(|word| word.strip_prefix("-i")).filter(|it| !it.is_empty());
     if let Some(suffix) = suffix.filter(|_| case.program() == "sed") {
@@ -100,7 +100,7 @@ fn without_reload(case: &Case<'_>) -> Option<Finding> {
     let finding = say!(
         "systemd has restarted `{unit}` with its old unit, because it only reads changed files after `daemon-reload`."
     );
-    Some(case.search.offer(finding.see("kubelet"), format!("systemctl daemon-reload && {}", case.line.text)))
+    Some(case.search.offer(finding.see("kubelet"), format!("systemctl daemon-reload && {}", case.text)))
 }
 
 /// You look at a service or its node, which still runs with the files from before your change.

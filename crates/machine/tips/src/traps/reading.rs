@@ -43,7 +43,7 @@ fn unused_restore(call: &Call<'_>) -> Option<Finding> {
 
 fn encoded(call: &Call<'_>) -> Option<Finding> {
     let Reply::Keys { count: 1.., .. } = *call.run.fact()? else { return None };
-    let rest = &call.line.text[call.source.span.end..];
+    let rest = &call.text[call.source.span.end..];
     let picks_text = (rest.contains(".value") || rest.contains(".key")) && !rest.contains("base64");
 
     let finding = say!("In JSON, etcdctl encodes keys and values as base64. `base64 -d` decodes one.");
@@ -69,7 +69,7 @@ fn prolonged(call: &Call<'_>, id: &str) -> Option<Finding> {
     let Reply::TimeToLive(left @ 1..) = *call.run.fact()? else { return None };
     let wanted = i64::from_str_radix(id, 16).ok()?;
     let earlier = call.earlier_lines();
-    let (started, granted) = earlier.iter().find_map(|line| match *line.runs().first()?.fact()? {
+    let (started, granted) = earlier.iter().find_map(|line| match *line.programs().first()?.fact()? {
         Reply::Granted { id, seconds } if id == wanted => Some((line.started, seconds)),
         _ => None,
     })?;
@@ -128,7 +128,7 @@ fn excluded_end(call: &Call<'_>, first: &str, end: &str) -> Option<Finding> {
 
 /// A comparison in a transaction that cannot hold as you mean it.
 fn comparison(call: &Call<'_>) -> Option<Finding> {
-    let text = call.line.text.replace("\\\"", "\"");
+    let text = call.text.replace("\\\"", "\"");
     let (before, rest) = text.split_once("(\"")?;
     let target = ["version", "ver", "mod", "value", "val"].into_iter().find(|target| before.ends_with(target))?;
     let (key, rest) = rest.split_once("\")")?;

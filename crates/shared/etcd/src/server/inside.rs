@@ -42,6 +42,11 @@ pub struct WatchStream<'a> {
 }
 
 impl Server {
+    /// The peer URLs of a member in the list of this one; `None` if it is not running, or knows no such member.
+    pub fn listed_peer_urls(&self, member: MemberId) -> Option<&[String]> {
+        Some(&self.process.as_ref()?.members.get(member)?.peer_urls)
+    }
+
     /// The internals of the process; `None` if it is not running.
     pub fn inside(&self) -> Option<Inside<'_>> {
         let process = self.process.as_ref()?;

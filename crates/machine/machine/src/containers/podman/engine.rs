@@ -431,6 +431,7 @@ impl Engine {
                 }
                 Event::Used { .. }
                 | Event::Repeats(_)
+                | Event::Signaled { .. }
                 | Event::Checked(_)
                 | Event::Read(_)
                 | Event::Resolved(..)

@@ -53,11 +53,11 @@ pub(crate) const COMMANDS: [(&[&str], Spec); 19] = [
         Spec::new(
             "--name NAME, -d --detach, -t --tty, -i --interactive, --network --net NAME, --rm, --env-file FILE, \
              -e --env PAIR, --entrypoint COMMAND, -v --volume MOUNT, -m --memory SIZE, --cpus N, -u --user USER, \
-             -w --workdir PATH, -h --hostname NAME, --read-only, -p --publish PORTS, -P --publish-all",
+             -w --workdir PATH, -h --hostname NAME, --read-only, --init, -p --publish PORTS, -P --publish-all",
         )
         .inert(
             "-a --attach STREAM, --platform NAME, --pull POLICY, --cgroupns MODE, --cpu-shares N, \
-             --log-opt PAIR, --expose PORT, --init",
+             --log-opt PAIR, --expose PORT",
         )
         .unsupported(
             "--add-host PAIR, --annotation PAIR, --cap-add NAME, --cap-drop NAME, --device PATH, --dns ADDRESS, \

@@ -159,7 +159,13 @@ fn parse_options(
         wiring: container_api::Wiring { ports: config.ports.clone(), peers: Vec::new() },
         ..Default::default()
     };
+    let mut neighbours = Vec::new();
+    if options.has("--init") {
+        let (image, args) = ("registry.k8s.io/pause".to_owned(), vec!["/run/podman-init".to_owned()]);
+        neighbours.push(container_api::Neighbour { name: None, image, args });
+    }
     let spec = container_api::Spec {
+        neighbours,
         args,
         stand_in: Some(stand_in.into()),
         env: env.into(),

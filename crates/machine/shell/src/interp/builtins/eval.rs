@@ -126,6 +126,7 @@ pub fn exec<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
         let argv = args[1..].to_vec();
         // `exec &` and `command exec` have nothing to run.
         let Some(name) = argv.first() else { return Ok(0) };
+        shell.process.record_wrapped(&argv);
         if !name.contains('/') && shell.program_path(name).is_none() {
             crate::os::loader::explain(shell.kernel(), shell.process.command_id(), name, &crate::SpawnError::NotFound);
             shell.complain(io, &format!("exec: {name}: not found"));
@@ -163,6 +164,7 @@ pub fn command<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a
                 if argv.is_empty() {
                     return Ok(0);
                 }
+                shell.process.record_wrapped(&argv);
                 match shell.builtin(&argv[0]) {
                     Some(Builtin::Shell(body)) => super::run(body, shell, argv, io).await,
                     Some(Builtin::Tool(body)) => Ok(body(shell.as_process(argv, io)).await),
