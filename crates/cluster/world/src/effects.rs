@@ -2,8 +2,11 @@
 
 use crate::World;
 use etcd::server::{Receipt, Server};
+use etcd::store::{KeyRange, RangeOptions};
+use kube_api::Object;
 use machine_api::{Arrival, LEARNER};
 use protocol::record::Effect;
+use protocol::store::{ObjectWrite, WriteVerb};
 use sim::NodeId;
 use sorted::SortedMap;
 
@@ -11,6 +14,11 @@ use sorted::SortedMap;
 const OPEN_MAX: usize = 256;
 /// The most keys of one call. This is more than a line has room for, so its record says that it is cut.
 const KEYS_MAX: usize = 100;
+/// The kinds whose objects the components write again by themselves.
+const RENEWED_KINDS: [&str; 3] = ["Endpoints", "Event", "Lease"];
+/// The same for single objects, by their kind and name.
+const RENEWED_OBJECTS: [(&str, &str); 3] =
+    [("ConfigMap", "kube-root-ca.crt"), ("Service", "kubernetes"), ("ServiceAccount", "default")];
 
 /// The calls of commands that have no response yet, by their ids.
 #[derive(Default)]
@@ -54,9 +62,34 @@ impl World {
         let components = cluster.components().iter().filter_map(|it| cluster.sim.actor(it.node)?.component());
         let writes = components.flat_map(|component| component.object_writes());
 
-        let own = writes.filter(|write| write.command == call.command && write.at >= call.sent_at);
-        own.map(|write| Effect::Object { key: write.key.clone(), verb: write.verb }).collect()
+        let mut effects = Vec::new();
+        for write in writes.filter(|write| write.command == call.command && write.at >= call.sent_at) {
+            effects.push(Effect::Object { key: write.key.clone(), verb: write.verb });
+            if let Some(object) = self.deleted_object(write).filter(|object| !comes_back(object)) {
+                effects.push(Effect::LostObject { key: write.key.clone(), kind: object.kind().to_owned() });
+            }
+        }
+        effects
     }
+
+    /// The object as it was before a write has deleted it; `None` for other writes, and if it is encrypted or was
+    /// terminating already.
+    fn deleted_object(&self, write: &ObjectWrite) -> Option<Object> {
+        if write.verb != WriteVerb::Delete {
+            return None;
+        }
+
+        let store = crate::kubernetes::store(&self.cluster)?;
+        let earlier = RangeOptions { revision: write.revision - 1, ..RangeOptions::default() };
+        let stored = store.range(&KeyRange::single(&write.key.clone().into()), earlier).ok()?.kvs.pop()?;
+        let object = Object::from(kube_api::stored::read(&stored.value)?);
+        (!object.is_terminating()).then_some(object)
+    }
+}
+
+fn comes_back(object: &Object) -> bool {
+    let kind = object.kind();
+    object.controller().is_some() || RENEWED_KINDS.contains(&kind) || RENEWED_OBJECTS.contains(&(kind, object.name()))
 }
 
 fn changes_in_etcd(member: &Server, call: u64) -> Vec<Effect> {

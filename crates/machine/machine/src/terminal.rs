@@ -1,7 +1,8 @@
 //! A terminal of the console: the shell's terminal with the commands that the page shows.
 
 use protocol::{
-    Candidate, CommandState, CommandView, ConsoleChunk, PromptState, PromptView, Quirk, Revision, Stream, TerminalId,
+    Candidate, CommandState, CommandView, ConsoleChunk, Elsewhere, PromptState, PromptView, Quirk, Revision, Stream,
+    TerminalId,
 };
 use shell::{Os, Running, Session, Signal, State, Terminal};
 use std::collections::VecDeque;
@@ -132,6 +133,11 @@ impl ConsoleTerminal {
     pub fn prompt(&self) -> PromptView {
         let nested = self.terminal.nested_prompt();
         let is_nested = nested.is_some();
+        let elsewhere = match self.terminal.other_host() {
+            Some(host) if host.is_container => Some(Elsewhere::Container(host.name)),
+            Some(host) => Some(Elsewhere::Machine(host.name)),
+            None => None,
+        };
         let (state, text) = match nested.unwrap_or_else(|| (self.terminal.state(), self.terminal.prompt())) {
             (State::Prompt, text) => (PromptState::Ready, text),
             (State::Continuation, text) => (PromptState::Continuation, text),
@@ -143,7 +149,18 @@ impl ConsoleTerminal {
         let stored_ends = self.terminal.ended_outermost();
         let is_read = state == PromptState::Running && self.terminal.wants_input();
         let takes_keys = self.terminal.takes_keys();
-        PromptView { terminal: self.id, state, text, is_nested, ended, ended_at, stored_ends, takes_keys, is_read }
+        PromptView {
+            terminal: self.id,
+            state,
+            text,
+            is_nested,
+            elsewhere,
+            ended,
+            ended_at,
+            stored_ends,
+            takes_keys,
+            is_read,
+        }
     }
 
     /// The latest commands, in the order in which they started.

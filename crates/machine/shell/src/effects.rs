@@ -26,7 +26,9 @@ pub struct ChangedFile {
     pub path: String,
     /// The program that changed it first.
     pub program: String,
-    is_new: bool,
+    /// Its bytes before the line and now; `None` if it does not exist. Only a regular file has any.
+    pub before: Option<u64>,
+    pub after: Option<u64>,
 }
 
 /// The effect that a job or a daemon was started, or that a process was signaled.
@@ -36,13 +38,6 @@ pub struct ChangedProcess;
 /// The effect that an interactive shell has another environment, directory or alias.
 #[derive(PartialEq, Eq)]
 pub struct ChangedShell;
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum FileChange {
-    Created,
-    Modified,
-    Removed,
-}
 
 /// The effects of a line, each once.
 #[derive(Default)]
@@ -78,22 +73,24 @@ impl Line {
         }
     }
 
-    fn note_file(&self, file: &str, change: FileChange, process: &Proc) {
+    fn note_file(&self, file: &str, before: Option<u64>, after: Option<u64>, process: &Proc) {
         let mut effects = self.effects.borrow_mut();
         match effects.files.iter().rposition(|known| known.path == file) {
             // A temporary file leaves nothing behind.
-            Some(index) if change == FileChange::Removed && effects.files[index].is_new => {
+            Some(index) if after.is_none() && effects.files[index].before.is_none() => {
                 effects.files.remove(index);
             }
-            Some(_) => return,
+            Some(index) => {
+                effects.files[index].after = after;
+                return;
+            }
             None if effects.files.len() == EFFECTS_MAX => {
                 effects.is_cut = true;
                 return;
             }
             None => {
                 let program = path::file_name(process.line.borrow().split(' ').next().unwrap_or_default()).to_owned();
-                let is_new = change == FileChange::Created;
-                effects.files.push(ChangedFile { path: file.to_owned(), program, is_new });
+                effects.files.push(ChangedFile { path: file.to_owned(), program, before, after });
             }
         }
         effects.version += usize::from(self.stage() == Stage::Running);
@@ -107,12 +104,13 @@ pub fn note<T: Any + PartialEq>(effect: T) {
     }
 }
 
-pub(crate) fn note_file(file: &str, change: FileChange) {
+/// See [`ChangedFile`] for the sizes.
+pub(crate) fn note_file(file: &str, before: Option<u64>, after: Option<u64>) {
     if IS_OWN_ACCESS.get()
         && let Some(process) = RUNNING.with_borrow(Clone::clone)
         && let Some(line) = current_line().upgrade()
     {
-        line.note_file(file, change, &process);
+        line.note_file(file, before, after, &process);
     }
 }
 

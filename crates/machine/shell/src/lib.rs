@@ -37,7 +37,7 @@ pub use os::listing::Listed;
 pub use os::process::{Child, ExitStatus, Process, Signal, SpawnError, Stdio};
 pub use os::usage::{Busy, Limits, Memory, Used};
 pub use os::{Candidate, Costs, Os, Outside, Program, Progress};
-pub use terminal::{Finished, Running, State, Terminal};
+pub use terminal::{Finished, Host, Running, State, Terminal};
 pub use tools::gzip_format::{gunzip, gzip};
 pub use tools::owners::Account;
 pub use tools::regex::Regex;

@@ -29,6 +29,7 @@ pub fn line_record(line: &Line, terminal: TerminalId) -> LineRecord {
         terminal,
         submission: line.submission,
         started_at: line.started,
+        exit_code: exit_code(line),
         is_cut: runs.len() == RUNS_MAX,
         runs,
         effects: line_effects(line),
@@ -42,6 +43,9 @@ pub fn line_effects(line: &Line) -> Vec<Effect> {
 
     for file in &noted.files {
         effects.push(Effect::File { path: file.path.clone(), program: file.program.clone() });
+        if file.before != file.after {
+            effects.push(Effect::Size { path: file.path.clone(), before: file.before, after: file.after });
+        }
     }
     effects.extend(noted.of_type::<ChangedProcess>().map(|_| Effect::Process));
     effects.extend(noted.of_type::<ChangedShell>().map(|_| Effect::Shell));
@@ -51,13 +55,16 @@ pub fn line_effects(line: &Line) -> Vec<Effect> {
     effects
 }
 
+fn exit_code(line: &Line) -> Option<i32> {
+    if let Stage::Ended(code) = line.stage() { Some(code) } else { None }
+}
+
 fn run_record(line: &Line, run: &Run) -> RunRecord {
     // A command that was interrupted, or is in the background, has no exit code of its own.
-    let line_code = if let Stage::Ended(code) = line.stage() { Some(code) } else { None };
     let mut record = RunRecord {
         words: run.args.clone(),
         host: run.hostname().unwrap_or_default(),
-        exit_code: run.code().or(line_code),
+        exit_code: run.code().or(exit_code(line)),
         ..RunRecord::default()
     };
 

@@ -54,8 +54,8 @@ pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION
 pub use store::{KeysQuery, KeysView};
 pub use story::{Leg, LegKind, STEPS_MAX, StepWrite, Story, StoryStep};
 pub use view::{
-    CommandState, CommandView, ConsoleChunk, Details, Fact, Frame, Gist, LogEntry, MemberView, PeerView, Power,
-    PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage,
+    CommandState, CommandView, ConsoleChunk, Details, Elsewhere, Fact, Frame, Gist, LogEntry, MemberView, PeerView,
+    Power, PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage,
 };
 pub use waterfall::{Waterfall, WaterfallSpan};
 pub use why::{Progress, Step, Subject, Why};

@@ -13,6 +13,8 @@ pub struct LineRecord {
     pub submission: usize,
     /// The world time in microseconds.
     pub started_at: u64,
+    /// `None` while it runs. A line that the shell has rejected has one, but no commands.
+    pub exit_code: Option<i32>,
     /// Its first simple commands, in the order in which they started.
     pub runs: Vec<RunRecord>,
     /// Whether it may have run more commands.
@@ -34,12 +36,16 @@ pub enum Author {
 pub enum Effect {
     /// An object of Kubernetes, by its key in etcd.
     Object { key: String, verb: WriteVerb },
+    /// An object that was deleted, and that nothing in the cluster brings back.
+    LostObject { key: String, kind: String },
     /// A key of etcd, with invalid UTF-8 replaced.
     Key { key: String, is_deleted: bool },
     /// Anything else in etcd: its members, leader, leases, users, roles, alarms or history.
     Etcd,
     /// A file or a folder, by its real path on its machine or in its volume, with the program that changed it first.
     File { path: String, program: String },
+    /// The bytes in such a file before and after the line, if they differ. A folder has 0, and a missing file none.
+    Size { path: String, before: Option<u64>, after: Option<u64> },
     /// A new container of Podman, with the ports that it publishes on the machine.
     NewContainer { name: String, ports: Vec<u16> },
     /// A container or a sandbox that was started, stopped or removed, by its name or ID.

@@ -186,6 +186,8 @@ pub struct PromptView {
     pub text: String,
     /// Whether it is the prompt of a shell that a command runs, such as `ssh`, `sudo -i` or `kubectl exec -it`.
     pub is_nested: bool,
+    /// Where that shell runs, unless it is on the terminal's own machine.
+    pub elsewhere: Option<Elsewhere>,
     /// The number of commands that have ended here, and when the last one did.
     pub ended: u32,
     pub ended_at: u64,
@@ -195,6 +197,13 @@ pub struct PromptView {
     pub takes_keys: bool,
     /// Whether the running program waits for input.
     pub is_read: bool,
+}
+
+/// The place of a shell, by its host name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Elsewhere {
+    Machine(String),
+    Container(String),
 }
 
 impl PromptView {

@@ -55,6 +55,12 @@ pub struct Running {
     pub container: Option<String>,
 }
 
+/// A machine or a container on which a shell runs.
+pub struct Host {
+    pub name: String,
+    pub is_container: bool,
+}
+
 /// An interactive shell. The owner passes in lines and keys, runs the [`Os`] and takes the output.
 pub struct Terminal {
     os: Os,
@@ -186,6 +192,14 @@ impl Terminal {
     pub fn nested_prompt(&self) -> Option<(State, String)> {
         let is_settled = !self.tty.has_input() && self.tty.outbound().is_none_or(|link| link.is_settled());
         self.tty.foreground().prompt.clone().filter(|_| is_settled && self.state() == State::Running)
+    }
+
+    /// The host of the shell that gets the next line, if that is not the terminal's own.
+    pub fn other_host(&self) -> Option<Host> {
+        let kernel = self.tty.innermost()?.kernel.clone();
+        let name = kernel.hostname();
+        let is_container = kernel.processes.borrow().values().any(|process| process.is_init.get());
+        (is_container || name != self.os.kernel().hostname()).then_some(Host { name, is_container })
     }
 
     /// Like [`Self::ended`], without the commands of nested shells.

@@ -73,6 +73,13 @@ enum Body {
     Device(Device),
 }
 
+impl Body {
+    /// The bytes of a regular file; 0 for anything else.
+    fn length(&self) -> u64 {
+        if let Self::File(data) = self { data.len() as u64 } else { 0 }
+    }
+}
+
 /// The devices under `/dev`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Device {

@@ -2,7 +2,7 @@
 
 use super::access::{READ, SEARCH, WRITE};
 use super::{Body, Device, FsError, Kind, Metadata, Node, Vfs, path};
-use crate::effects::{FileChange, current_writer, note_file};
+use crate::effects::{current_writer, note_file};
 use sorted::SortedMap;
 use std::rc::Rc;
 
@@ -105,9 +105,10 @@ impl Vfs {
         self.changes += 1;
         self.used += NODE_COST + size_of(&body);
         let (owner, mode) = self.belongings(name, mode, &body);
+        let length = body.length();
         let node = Node { id, owner, mode, modified: self.clock as i64, body, reserved: 0, writer: current_writer() };
         let old = Rc::make_mut(&mut self.nodes).insert(name.to_owned(), Rc::new(node));
-        note_file(name, if old.is_some() { FileChange::Modified } else { FileChange::Created });
+        note_file(name, old.as_ref().map(|old| old.body.length()), Some(length));
         if let Some(old) = old {
             self.used -= NODE_COST + size_of(&old.body);
         }
@@ -118,7 +119,7 @@ impl Vfs {
     pub(super) fn take(&mut self, name: &str) {
         self.changes += 1;
         if let Some(old) = Rc::make_mut(&mut self.nodes).remove(name) {
-            note_file(name, FileChange::Removed);
+            note_file(name, Some(old.body.length()), None);
             self.used -= NODE_COST + size_of(&old.body);
             self.share.hold(self.used);
         }
@@ -133,7 +134,7 @@ impl Vfs {
     pub(super) fn node_mut(&mut self, name: &str) -> Option<&mut Node> {
         self.changes += 1;
         let node = Rc::make_mut(Rc::make_mut(&mut self.nodes).get_mut(name)?);
-        note_file(name, FileChange::Modified);
+        note_file(name, Some(node.body.length()), Some(node.body.length()));
         node.writer = current_writer().or(node.writer);
         Some(node)
     }
@@ -222,6 +223,7 @@ impl Vfs {
                         if let Some(node) = self.node_mut(&place) {
                             (node.body, node.reserved) = (Body::File(Rc::default()), 0);
                             node.modified = clock as i64;
+                            note_file(&place, Some(size), Some(0));
                             self.used -= size;
                             self.share.hold(self.used);
                         }
@@ -311,6 +313,7 @@ impl Vfs {
             }
             content[at..end].copy_from_slice(data);
         }
+        note_file(name, Some(size), Some(size + growth));
         self.used += growth;
         self.share.hold(self.used);
         Ok(())
@@ -471,8 +474,8 @@ impl Vfs {
         let taken: Vec<_> = moved.iter().rev().filter_map(|old| nodes.remove_entry(old)).collect();
         for (old, mut node) in taken.into_iter().rev() {
             let new = format!("{to}{}", &old[from.len()..]);
-            note_file(&old, FileChange::Removed);
-            note_file(&new, FileChange::Created);
+            note_file(&old, Some(node.body.length()), None);
+            note_file(&new, None, Some(node.body.length()));
             Rc::make_mut(&mut node).writer = current_writer().or(node.writer);
             nodes.insert(new, node);
         }

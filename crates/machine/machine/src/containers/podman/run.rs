@@ -393,15 +393,15 @@ pub(super) async fn change_state(
     }
     let mut code = 0;
     for name in &all {
-        let found = engine.with(name, |record| (record.id.clone(), record.is_running()));
+        let found = engine.with(name, |record| (record.id.clone(), record.name.clone(), record.is_running()));
         if found.is_none() && command == "rm" && options.has("-f --force") {
             continue;
         }
-        let Some((id, is_running)) = found else { return missing(name) };
+        let Some((id, own_name, is_running)) = found else { return missing(name) };
         let kill = |signal: &str| {
             engine.perform(&id, Task::Kill { id: FIRST, signal: signal.trim_start_matches("SIG").to_owned() })
         };
-        let note_change = || shell::effects::note(Effect::Container(name.clone()));
+        let note_change = || shell::effects::note(Effect::Container(own_name.clone()));
         match command {
             "start" => {
                 let is_attached = options.has("-a --attach");
