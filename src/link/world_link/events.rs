@@ -175,10 +175,6 @@ impl WorldLink {
         }
     }
 
-    pub fn latest_deed(self) -> Option<Deed> {
-        self.core().latest_deed()
-    }
-
     pub fn latest_change(self) -> Option<Deed> {
         self.core().latest_change()
     }

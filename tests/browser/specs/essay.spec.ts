@@ -111,7 +111,7 @@ test('the whole essay can be done from the prompt', async ({ site, page }) => {
     }).toPass({ timeout: 60_000, intervals: [0] });
     await expect(step).toBeVisible();
     await expect(bar).toBeInViewport({ ratio: 1 });
-    if (await bar.getByText('Predict:').isVisible()) await enter('1');
+    if (await bar.getByText('Predict:').isVisible()) await enter('a');
     await expect(taskButton(page, 'Do it for me')).toBeVisible();
 
     // Up to the answer, each `hint` opens one more stage.

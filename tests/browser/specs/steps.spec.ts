@@ -48,7 +48,9 @@ The subcommand writes.
 test('a closing task has help in stages, and is done alone with other values', async ({ site, page }) => {
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(TASK).toString('base64url')}`);
   const task = taskBar(page);
-  await expect(task).toContainText('There is no fig yet.', { timeout: 60_000 });
+  await expect(taskButton(page, 'Hint')).toBeVisible({ timeout: 60_000 });
+  await site.outputOf('etcdctl put fgi ripe');
+  await expect(task).toContainText('fgi');
 
   await site.run('hint');
   await expect(task).toContainText('The subcommand writes.');
@@ -118,12 +120,12 @@ test('an author’s step ticks itself, and its prediction is only judged after a
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(NOTE).toString('base64url')}`);
   const put = page.getByRole('group', { name: 'Store a key' });
   const get = page.getByRole('group', { name: 'Read it' });
-  await expect(taskBar(page)).toContainText('There is no color yet.', { timeout: 60_000 });
+  await expect(taskButton(page, 'Do it for me')).toBeVisible({ timeout: 60_000 });
   await site.outputOf('printf blue | etcdctl put color');
   await expect(put).toHaveAttribute('data-state', 'done');
 
-  await taskButton(page, 'Next').click();
   await site.outputOf('etcdctl del color');
+  await taskButton(page, 'Next').click();
   await expect(get.getByText('What happens')).toBeHidden();
   await taskBar(page).getByRole('button', { name: 'only the value' }).click();
   await taskButton(page, 'Do it for me').click();

@@ -76,6 +76,8 @@ pub struct Task {
     pub check: Option<String>,
     /// Pieces of lines that the output has to contain.
     pub expected: Vec<String>,
+    /// Other such lists, for commands that show the same fact in other words. Each can replace it.
+    pub other_outputs: Vec<Vec<String>>,
     /// Whether they have to come in this order.
     pub is_ordered: bool,
     /// Pieces of lines that it must not contain.
@@ -101,7 +103,8 @@ impl Task {
 
         let moves = task.solution.iter_mut().map(|(Move::Commands(text) | Move::Press { component: text, .. })| text);
         let lists = [&mut task.expected, &mut task.forbidden, &mut task.wrong, &mut task.also_right];
-        for text in moves.chain(&mut task.check).chain([&mut task.wording]).chain(lists.into_iter().flatten()) {
+        let lists = lists.into_iter().chain(&mut task.other_outputs);
+        for text in moves.chain(&mut task.check).chain([&mut task.wording]).chain(lists.flatten()) {
             *text = values.fill(text);
         }
         task
@@ -140,6 +143,14 @@ impl Task {
 
         let piece = self.forbidden.iter().find(|piece| lines.iter().any(|line| contains(line, piece)))?;
         Some(format!("The output should not contain “{piece}”."))
+    }
+
+    /// Whether an output fits one of the [others](Self::other_outputs).
+    pub fn fits_other_output(&self, output: &str) -> bool {
+        self.other_outputs.iter().any(|pieces| {
+            let other = Self { expected: pieces.clone(), forbidden: self.forbidden.clone(), ..Self::default() };
+            other.mismatch(output).is_none()
+        })
     }
 
     /// Whether a line has a piece of the expected output.
@@ -250,6 +261,7 @@ mod tests {
             ("```step a\nT\n--- do\n```", 8, "is empty"),
             ("```step a\nT\n--- press\nKill leader\n```", 7, "needs a check"),
             ("```step a\nT\n--- do\nls\n--- wrong\npwd\n```", 7, "need a section `solution`"),
+            ("```step a\nT\n--- do\nls\n--- other output\na\n```", 10, "after a section `output`"),
             ("> ```step a\n> T\n> ```", 7, "on its own"),
             ("```step a\nT\n--- values a=1|2\n--- do\nls {{b}}\n```", 8, "does not declare"),
             ("```step a\nT\n--- values a=2..1\n--- do\nls\n```", 8, "write a value"),

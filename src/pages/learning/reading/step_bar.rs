@@ -9,7 +9,7 @@ use crate::views::hooks::{Overridable, closest};
 use crate::views::lending::Lender;
 use crate::views::task_bar::{TaskBar, TaskPlace};
 use leptos::prelude::*;
-use page::reading::{HelpStage, Offer, Steps};
+use page::reading::{HelpStage, Offer, Steps, choice_letter, choice_position};
 use page::task_bar::TaskState;
 use web_sys::MouseEvent;
 
@@ -52,12 +52,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
     let is_done = Memo::new(move |_| situation.read().bar(String::new(), false).state == TaskState::Done);
     let has_typed_on = Overridable::<bool>::until(move || is_done.get());
 
-    // A look at the cluster after the mistake is not what Undo takes back.
-    let mistake = Memo::new(move |_| {
-        let bar = situation.read().bar(String::new(), false);
-        (bar.state == TaskState::Wrong).then_some(bar.reply)
-    });
-    let to_undo = Memo::new(move |_| mistake.get().and_then(|_| untrack(|| world.latest_deed())));
+    let to_undo = Memo::new(move |_| reading.status().read().to_undo.clone());
     let bar = Signal::derive(move || situation.read().bar(step.title.get(), to_undo.read().is_some()));
 
     let on_press = Callback::new(move |offer: Offer| {
@@ -90,8 +85,8 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
     let on_line = Callback::new(move |line: String| {
         let situation = situation.get_untracked();
         has_typed_on.set(is_done.get_untracked());
-        match line.parse::<usize>() {
-            Ok(number) if situation.is_predicting() => step.choose_by_number(number),
+        match choice_position(&line) {
+            Some(position) if situation.is_predicting() => step.choose(position),
             _ if line == "hint" && situation.is_readers_turn() => {
                 step.open_help(reading);
                 true
@@ -144,7 +139,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
     }
 }
 
-/// The question of a prediction, with a button for each choice. Its number at the prompt does the same.
+/// The question of a prediction, with a button for each choice. Its letter at the prompt does the same.
 #[component]
 fn Guess(step: StepHandle, is_done: Memo<bool>) -> impl IntoView {
     let question = step.question.get_value()?;
@@ -152,7 +147,7 @@ fn Guess(step: StepHandle, is_done: Memo<bool>) -> impl IntoView {
         let is_chosen = move || step.chosen.read().contains(&index).to_string();
         view! {
             <button type="button" class="button" aria-pressed=is_chosen on:click=move |_| step.chosen.set(vec![index])>
-                <kbd>{position + 1}</kbd>
+                <kbd>{choice_letter(position).to_string()}</kbd>
                 <span inner_html=question.choices[index].text.clone() use:decorate></span>
             </button>
         }
@@ -166,7 +161,7 @@ fn Guess(step: StepHandle, is_done: Memo<bool>) -> impl IntoView {
                 <span inner_html=question.text use:decorate></span>
             </p>
             <div class="step-choices" role="group" aria-labelledby="step-guess" hidden=is_done>{choices}</div>
-            <p class="step-aside">"Choose one, or type its number and press Enter."</p>
+            <p class="step-aside">"Choose one, or type its letter and press Enter."</p>
         </div>
     })
 }

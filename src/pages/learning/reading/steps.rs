@@ -280,9 +280,9 @@ impl StepHandle {
         reading.ask(if stage == HelpStage::Hint { Request::Help(self.index) } else { Request::LookedUp(self.index) });
     }
 
-    /// Selects the choice that is shown with this number; `false` if there is none.
-    pub fn choose_by_number(self, number: usize) -> bool {
-        let choice = number.checked_sub(1).and_then(|position| self.order.read_value().get(position).copied());
+    /// Selects the choice that is shown at this position; `false` if there is none.
+    pub fn choose(self, position: usize) -> bool {
+        let choice = self.order.read_value().get(position).copied();
         choice.map(|choice| self.chosen.set(vec![choice])).is_some()
     }
 }

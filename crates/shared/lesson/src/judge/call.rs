@@ -34,8 +34,6 @@ pub(super) struct Call {
     pub host: String,
     /// Whether some of its words cannot be read, so that it may mean anything.
     pub is_unclear: bool,
-    /// The options that its command does not declare, with their hyphens.
-    pub unknown_options: Vec<String>,
 }
 
 impl Call {
@@ -105,7 +103,6 @@ impl Call {
             Some(flag) => flag.name,
             None => {
                 self.is_unclear |= spelling == word;
-                self.unknown_options.push(spelling.to_owned());
                 spelling.trim_start_matches('-')
             }
         };
@@ -117,10 +114,8 @@ impl Call {
     fn read_letters(&mut self, word: &str, flags: &Flags) -> Option<&'static str> {
         let mut letters = word.chars();
         while let Some(letter) = letters.next() {
-            let spelling = format!("-{letter}");
-            let Some(flag) = flags.find(&spelling) else {
+            let Some(flag) = flags.find(&format!("-{letter}")) else {
                 self.is_unclear = true;
-                self.unknown_options.push(spelling);
                 return None;
             };
 

@@ -2,7 +2,6 @@
 
 use super::call::{Call, file_name, is_among, is_variable};
 use super::fit::{Brief, Deed, Fit, code};
-use super::purpose::other_command;
 
 const GROUPS: &str = "alarm auth check endpoint lease member role snapshot user";
 /// The last words of the verbs that change nothing.
@@ -11,7 +10,6 @@ const DEFAULT_ENDPOINT: &str = "127.0.0.1:2379";
 const KEY_VERBS: &str = "del get put watch";
 /// The words with which a task says whom to ask.
 const MEMBER_WORDS: [&str; 5] = ["etcd-", "follower", "leader", "member", "server"];
-const ALL_MEMBERS: [&str; 4] = ["--cluster", "all members", "each member", "every member"];
 
 pub(super) fn read(mut call: Call) -> Call {
     call.operands.append(&mut call.inner);
@@ -33,15 +31,9 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         let is_abbreviated = model.verb.starts_with(&own.verb);
         let is_other_way = own.verb == "txn" && is_about_keys
             || matches!((own.verb.as_str(), model.verb.as_str()), ("watch", "get") | ("user passwd", "user add"));
-        return match own.verb.as_str() {
-            "" => Fit::Unrelated,
-            _ if is_abbreviated || is_other_way => Fit::Possible,
-            _ if brief.is_about_requests => Fit::Contradicts(other_command(own, model)),
-            _ => Fit::Unrelated,
-        };
+        return if !own.verb.is_empty() && (is_abbreviated || is_other_way) { Fit::Possible } else { Fit::Unrelated };
     }
-    let is_rejected = !own.unknown_options.is_empty() && deed.has_failed() && deed.run.endpoints.is_empty();
-    if own.is_unclear || model.is_unclear || is_rejected {
+    if own.is_unclear || model.is_unclear {
         return Fit::Possible;
     }
 
@@ -57,7 +49,7 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         compare_values(own, model, brief),
         compare_certificates(own, model, brief),
         compare_formats(deed, model, brief),
-        compare_reach(deed, model, brief),
+        compare_reach(deed, model),
         compare_consistency(own, model, brief),
         compare_options(own, model, brief),
         subject,
@@ -75,10 +67,6 @@ fn compare_keys(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
     let (key, wanted) = (own.subject.as_str(), model.subject.as_str());
     match (own.has("prefix"), model.has("prefix")) {
         (false, false) if key == wanted => None,
-        (true, false) if model.verb == "del" && key != wanted && wanted.starts_with(key) => {
-            let sentence = format!("You deleted all keys that begin with {}, not only one.", code(key));
-            Some(Fit::differing(sentence, brief.names(wanted)))
-        }
         (true, _) if wanted.starts_with(key) => None,
         (true, true) if key.starts_with(wanted) => Some(Fit::Possible),
         (false, true) if key.starts_with(wanted.trim_end_matches('/')) => Some(match model.is_look() {
@@ -185,16 +173,14 @@ fn compare_formats(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> 
 }
 
 /// Compares a call with one that asks all members.
-fn compare_reach(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> {
+fn compare_reach(deed: &Deed<'_>, model: &Call) -> Option<Fit> {
     if !model.has("cluster") || deed.call.has("cluster") {
         return None;
     }
     if deed.run.endpoints.len() > 1 {
         return Some(Fit::Possible);
     }
-
-    let is_named = ALL_MEMBERS.iter().any(|words| brief.mentions(words));
-    Some(Fit::differing("You did not ask all members of the cluster.".to_owned(), is_named && brief.is_about_requests))
+    Some(Fit::Differs("That command only goes to one member of the cluster.".to_owned()))
 }
 
 fn compare_consistency(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {

@@ -54,8 +54,14 @@ impl Deed<'_> {
     }
 }
 
+/// Whether a command has ended with an error. It is none if `grep` finds nothing.
 pub(super) fn has_failed(run: &RunRecord) -> bool {
-    run.exit_code.is_some_and(|code| code != 0 && !CUT_SHORT.contains(&code))
+    let has_found_nothing = run.exit_code == Some(1) && run.words.first().is_some_and(|program| program == "grep");
+    run.exit_code.is_some_and(is_failure) && !has_found_nothing
+}
+
+pub(super) fn is_failure(exit_code: i32) -> bool {
+    exit_code != 0 && !CUT_SHORT.contains(&exit_code)
 }
 
 /// What a task says, as far as that decides which differences matter.

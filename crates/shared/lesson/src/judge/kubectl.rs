@@ -45,6 +45,11 @@ fn normal_kind(word: &str) -> String {
     common_kind(word).unwrap_or(word.trim_end_matches('s')).to_lowercase()
 }
 
+/// Whether a call may be about objects of a kind, which is spelled as in a manifest.
+pub(super) fn may_have_kind(call: &Call, kind: &str) -> bool {
+    common_kind(&call.kind).is_none() || call.kind == normal_kind(&kind.to_lowercase())
+}
+
 /// A kind as a sentence has it.
 pub(super) fn kind_name(kind: &str) -> &str {
     match kind {
@@ -174,7 +179,8 @@ fn compare_reads(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         return if model.verb == "get" && own.kind == "event" { Fit::Unrelated } else { Fit::Possible };
     }
     if own.kind != model.kind && !(own.kind == "all" && is_in_all) {
-        return compare_kinds(own, model).map_or(Fit::Possible, |it| Fit::differing(it, brief.is_about_requests));
+        let is_certain = brief.is_about_requests && brief.mentions(&model.kind);
+        return compare_kinds(own, model).map_or(Fit::Possible, |it| Fit::differing(it, is_certain));
     }
 
     // `describe` takes the beginning of a name.
@@ -406,7 +412,7 @@ pub(super) struct Write<'a> {
 }
 
 /// Compares the object of a call of the solution with the states in which the learner's requests have left it, oldest
-/// first. `None` if they say nothing about that call.
+/// first. `None` if they say nothing about that call. Another number of replicas may be half of an answer.
 pub(super) fn compare_states(writes: &[Write<'_>], model: &Call, solution: &[Call], brief: &Brief) -> Option<Fit> {
     if model.program != "kubectl" || model.is_look() {
         return None;
@@ -444,7 +450,7 @@ pub(super) fn compare_states(writes: &[Write<'_>], model: &Call, solution: &[Cal
     if let Some(wanted) = replicas.filter(|wanted| !states.iter().any(|(object, _)| has_count(object, *wanted))) {
         let own = unplanned.find_map(|object| object.replicas)?;
         let noun = if own == 1 { "replica" } else { "replicas" };
-        return Some(Fit::Contradicts(format!("{lead} {own} {noun}, not {wanted}.")));
+        return Some(Fit::Differs(format!("{lead} {own} {noun}, not {wanted}.")));
     }
 
     let is_compared = |name: &str| name == "image" && image.is_some() || name == "replicas" && replicas.is_some();

@@ -1,10 +1,9 @@
-//! The judge of steps and drills. It compares what a learner's commands have requested, and the resulting state, with
-//! the solution and with what the task names.
+//! The judge of steps and drills.
 //!
 //! A drill has the results of its model answer, so it gets a [`Ruling`] by comparing states. A step gets a [`Judgment`]:
-//! its check and its output decide whether the goal is reached, and the judge refuses an answer that contradicts the
-//! task, and accepts the solution's request in another format. Both say how a try differs by the same comparison of calls.
-//! Refusing a right answer is the worse error, so whatever the judge cannot read counts as a possible way.
+//! its check and its output decide whether the goal is reached, and the judge refuses an answer that has caused a
+//! [`Loss`], or that contradicts what the task names. It only speaks about commands that have run: a failed one is left
+//! to the console. Refusing a right answer is the worse error, so whatever it cannot read counts as a possible way.
 
 mod call;
 mod effects;
@@ -12,6 +11,7 @@ mod etcdctl;
 mod fit;
 mod flags;
 mod kubectl;
+mod losses;
 mod obstacles;
 mod outcome;
 mod parts;
@@ -25,6 +25,7 @@ mod tests;
 mod work;
 
 pub(crate) use effects::check_of;
+pub use losses::{Loss, Origin};
 pub use obstacles::is_in_the_way;
 pub(crate) use outcome::gives_away;
 pub use ruling::{AnswerKind, Ruling};
@@ -52,30 +53,43 @@ pub struct Entry<'a> {
 /// What the judge has found. Without any entries, it is the default.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Judgment {
-    /// Whether the answer contradicts the task, whatever the check and the output say.
+    /// Whether the answer is not right, whatever the check and the output say.
     pub is_refused: bool,
-    /// Whether the solution's requests have printed their result in another format, which counts as its output.
+    /// Whether it has printed the expected result in another format, which counts as its output.
     pub has_other_format: bool,
+    /// Whether any command was meant as an answer.
+    pub has_try: bool,
+    /// Whether the latest line has failed, although the step does not ask for that.
+    pub has_failed: bool,
+    pub loss: Option<Loss>,
     latest: Try,
     /// Whether the cluster may reach the goal some time after a right answer.
     takes_time: bool,
 }
 
-/// The latest command that was meant as an answer. Looking around is none.
+/// The latest command that was meant as an answer, and has run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 enum Try {
     #[default]
     None,
-    /// The task is to ask, and there is only a command about something else, with a sentence about that.
-    Aside(String),
     /// All requests of the solution are made.
     Complete,
-    /// It is right as far as it goes, with a sentence about that.
-    Part(String),
-    /// It may be another way. What it `lacks` is true in any case, while its `difference` only explains a missed goal.
-    Unclear { lacks: Option<String>, difference: Option<String> },
-    /// With a sentence about the difference.
-    Different(String),
+    /// It may be a part of the work, or another way. With a difference that explains a goal that time will not reach.
+    Other(Option<String>),
+    /// It does not do the step, but a right answer can begin like that. The sentence may be empty.
+    Short(String),
+    /// It has made a change that contradicts the task, as the sentence says.
+    Wrong(String),
+}
+
+impl Try {
+    /// The try of a deed with this fit; `None` if it does not differ.
+    fn differing(deed: &Deed<'_>, fit: &Fit) -> Option<Self> {
+        match fit {
+            Fit::Contradicts(sentence) if !deed.call.is_look() => Some(Self::Wrong(sentence.clone())),
+            _ => Some(Self::Short(fit.difference()?.to_owned())),
+        }
+    }
 }
 
 /// What to tell a learner whose step is not done. Each has sentences, with code between backticks.
@@ -98,54 +112,57 @@ impl Reply {
 
 impl Judgment {
     /// Judges the entries since a step began. `has_output` is whether they have printed what it expects, if anything.
-    pub fn of(task: &Task, entries: &[Entry<'_>], has_output: bool) -> Self {
+    pub fn of(task: &Task, entries: &[Entry<'_>], has_output: bool, loss: Option<Loss>) -> Self {
+        let latest_line = entries.iter().flat_map(|entry| entry.lines).next_back();
+        let has_failed = latest_line.is_some_and(work::has_line_failed);
+        let has_other_output = entries.iter().filter_map(|entry| entry.output).any(|it| task.fits_other_output(it));
+        let mut judgment = Self { is_refused: loss.is_some(), has_failed, loss, ..Self::default() };
+
         let mut entries = entries.to_vec();
         for entry in entries.iter_mut().filter(|entry| !is_wanted_source(task, entry.lines)) {
             entry.output = entry.output.and(Some(""));
         }
-        let Some(work) = Work::new(task, &entries) else { return Self::default() };
+        let Some(work) = Work::new(task, &entries) else { return judgment };
 
-        let has_other_format = !has_output && work.has_other_format();
-        let has_output = has_output || has_other_format;
-        let objection = if task.is_asked { work.objection(has_output) } else { None };
+        judgment.has_other_format = !has_output && (has_other_output || work.has_other_format());
+        let has_output = has_output || judgment.has_other_format;
+        let objection = if task.is_asked && !has_other_output { work.objection(has_output) } else { None };
 
-        let is_refused = objection.is_some();
-        let latest = match (work.latest_try(has_output), objection) {
-            (latest @ Try::Different(_), _) | (latest, None) => latest,
-            (latest, Some(Try::Different(_))) if work.is_on_course() => latest,
+        judgment.is_refused |= objection.is_some();
+        judgment.has_failed &= !work.is_failure_wanted();
+        judgment.has_try = work.has_try();
+        judgment.takes_time = work.takes_time();
+        judgment.latest = match (work.latest_try(has_output), objection) {
+            (latest @ Try::Wrong(_), _) | (latest @ Try::Short(_), Some(Try::Short(_))) | (latest, None) => latest,
             (_, Some(objection)) => objection,
         };
-        Self { is_refused, has_other_format, latest, takes_time: work.takes_time() }
-    }
-
-    /// Whether any command was meant as an answer.
-    pub fn has_try(&self) -> bool {
-        !matches!(self.latest, Try::None | Try::Aside(_))
+        judgment
     }
 
     /// The reply while the step is not done. `missing` is what its check says about the present, if it has run, and
-    /// `is_late` whether the step's time has passed since the latest command.
+    /// `is_late` whether time can no longer change that.
     pub fn reply(&self, missing: &str, is_late: bool) -> Reply {
-        let with_missing = |sentence: &str| format!("{sentence} {missing}").trim_end().to_owned();
-        let may_come = self.takes_time && !is_late;
-        // For when time will not fix it.
-        let lasting = missing.replace(" yet.", ".").replace(" yet,", ",").replace(" not yet ", " not ");
+        match &self.loss {
+            Some(loss) if loss.is_moved => return Reply::Open(loss.sentence.clone()),
+            Some(loss) => return Reply::Wrong(loss.sentence.clone()),
+            None if self.has_failed => return Reply::Open(String::new()),
+            None => {}
+        }
 
+        let may_come = self.takes_time && !is_late;
+        let lasting = missing.replace(" yet.", ".").replace(" yet,", ",").replace(" not yet ", " not ");
         match &self.latest {
-            Try::Aside(sentence) if missing.is_empty() => Reply::Open(sentence.clone()),
-            Try::None | Try::Aside(_) => Reply::Open(missing.to_owned()),
-            Try::Different(sentence) => Reply::Wrong(sentence.clone()),
-            Try::Part(sentence) if is_late => Reply::Open(format!("{sentence} {lasting}").trim_end().to_owned()),
-            Try::Part(sentence) => Reply::Open(with_missing(sentence)),
+            Try::None => Reply::Open(String::new()),
+            Try::Short(sentence) => Reply::Open(sentence.clone()),
+            Try::Wrong(sentence) => Reply::Wrong(sentence.clone()),
+            Try::Other(Some(difference)) if !may_come => {
+                Reply::Open(format!("{difference} {lasting}").trim_end().to_owned())
+            }
+            Try::Other(_) if is_late => Reply::Open(lasting),
+            Try::Other(_) => Reply::Open(missing.to_owned()),
             Try::Complete if may_come => Reply::Waiting(missing.to_owned()),
-            Try::Unclear { lacks, .. } if may_come => {
-                Reply::Open(with_missing(lacks.as_deref().unwrap_or("Your command has run.")))
-            }
-            Try::Unclear { difference: Some(sentence), .. } => {
-                Reply::Wrong(format!("{sentence} {lasting}").trim_end().to_owned())
-            }
-            _ if missing.is_empty() => Reply::Wrong("That does not complete the step.".to_owned()),
-            _ => Reply::Wrong(lasting),
+            Try::Complete if missing.is_empty() => Reply::Wrong("That does not complete the step.".to_owned()),
+            Try::Complete => Reply::Wrong(lasting),
         }
     }
 }
@@ -166,6 +183,10 @@ fn difference(own: &[LineRecord], model: &[LineRecord], wording: &str) -> Option
     let wanted = model.iter().flat_map(|line| &line.runs).flat_map(call::of_run).rfind(Call::is_of_tool)?;
 
     let deeds: Vec<Deed<'_>> = own.iter().flat_map(work::deeds).collect();
+    if let Some(failed) = deeds.iter().rfind(|deed| deed.has_failed()) {
+        return parts::unpaired_key(&failed.call);
+    }
+
     let fits: Vec<Fit> = deeds.iter().map(|deed| compare(deed, &wanted, &brief)).collect();
     let is_made = fits.iter().any(|fit| matches!(fit, Fit::Same | Fit::Possible));
     if let Some(sentence) = fits.iter().rev().find_map(Fit::difference).filter(|_| !is_made) {
@@ -185,12 +206,8 @@ fn other_purpose(own: &[LineRecord], model: &[LineRecord]) -> Option<String> {
 /// How a deed that has missed the goal differs from a call of the solution.
 fn explain(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
     let own = &deed.call;
-    let is_unknown = deed.has_failed() && own.program == model.program && purpose::of_call(own).is_none();
-
     if purpose::is_same_command(own, model) {
         parts::difference(deed, model, brief)
-    } else if is_unknown && !kubectl::can_change_anything(own) {
-        Some(format!("The task needs a command that {}.", purpose::of_model(model)?))
     } else {
         purpose::contrast(own, model).filter(|_| !kubectl::can_change_anything(own) || model.is_look())
     }

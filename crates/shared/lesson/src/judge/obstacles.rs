@@ -44,7 +44,7 @@ fn takes_container(model: &Call, name: &str, ports: &[u16]) -> bool {
     model.program == "docker" && (model.option("name") == Some(name) || published.any(|port| ports.contains(&port)))
 }
 
-fn may_delete(model: &Call, key: &str) -> bool {
+pub(super) fn may_delete(model: &Call, key: &str) -> bool {
     let first = model.subject.as_str();
     match model.operands.first() {
         _ if is_variable(first) => true,

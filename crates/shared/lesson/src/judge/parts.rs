@@ -1,6 +1,6 @@
 //! Finds the part in which a call differs from the solution's: its object, an argument or an option.
 //!
-//! Such a difference only explains a try that has failed or has missed the goal. It never refuses one.
+//! Such a difference only explains a try that has run, and has missed the goal. It never refuses one.
 
 use super::call::{Call, file_name, is_among, is_same_word, is_variable};
 use super::fit::{Brief, Deed, code};
@@ -12,26 +12,19 @@ const COMPARED: &str = "all-namespaces as endpoints namespace selector user";
 /// A sentence on the first difference between two calls of the [same command](purpose::is_same_command).
 pub(super) fn difference(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
     let own = &deed.call;
-    if let Some(option) = own.unknown_options.first().filter(|_| deed.has_failed() && model.unknown_options.is_empty())
-    {
-        return Some(format!("Your command has the option {}, which the task does not need.", code(option)));
-    }
     if own.is_unclear || model.is_unclear {
         return None;
     }
 
-    stray_value(deed, model)
-        .or_else(|| unpaired_key(deed))
-        .or_else(|| other_kind(deed, model))
-        .or_else(|| missing_inner_command(own, model))
+    other_kind(own, model)
         .or_else(|| other_argument(deed, model, brief))
-        .or_else(|| other_value(deed, model, brief))
+        .or_else(|| other_value(own, model, brief))
         .or_else(|| missing_option(own, model, brief))
         .or_else(|| other_inner_command(own, model, brief))
 }
 
-/// A sentence on an option that only the solution has. It is true even if the goal is reached without that option.
-pub(super) fn missing_option(own: &Call, model: &Call, brief: &Brief) -> Option<String> {
+/// A sentence on an option that only the solution has.
+fn missing_option(own: &Call, model: &Call, brief: &Brief) -> Option<String> {
     let is_missing = |(name, _): &&(String, String)| own.option(name).is_none() && !is_among(name, COMPARED);
     // A manifest may have anything that an option sets.
     let may_have_it = own.is_unclear || own.has("filename") && !model.has("filename") && !model.has("kustomize");
@@ -58,29 +51,22 @@ fn has_argument(call: &Call, word: &str) -> bool {
     arguments(call).any(|own| is_same_word(own, word))
 }
 
-/// An argument that the solution has as the value of an option.
-fn stray_value(deed: &Deed<'_>, model: &Call) -> Option<String> {
-    let is_value = |word: &&str| model.options.iter().any(|(_, value)| is_same_word(value, word));
-    let stray = arguments(&deed.call).filter(|word| !has_argument(model, word)).find(is_value)?;
-    deed.has_failed().then(|| format!("{} is a plain argument in your command, but it needs an option.", code(stray)))
-}
-
-fn unpaired_key(deed: &Deed<'_>) -> Option<String> {
-    let (certificate, key) = (file_name(deed.call.option("cert")?), file_name(deed.call.option("key")?));
-    let is_unpaired = deed.has_failed() && certificate.strip_suffix(".crt")? != key.strip_suffix(".key")?;
+/// A sentence on a certificate and a key whose names do not belong together.
+pub(super) fn unpaired_key(call: &Call) -> Option<String> {
+    let (certificate, key) = (file_name(call.option("cert")?), file_name(call.option("key")?));
+    let is_unpaired = certificate.strip_suffix(".crt")? != key.strip_suffix(".key")?;
     is_unpaired.then(|| format!("You combined the certificate {} with the key {}.", code(certificate), code(key)))
 }
 
-fn other_kind(deed: &Deed<'_>, model: &Call) -> Option<String> {
-    let own = &deed.call;
+fn other_kind(own: &Call, model: &Call) -> Option<String> {
     // These reach the same pods through several kinds.
-    let may_differ = is_among(&own.verb, "exec expose logs") && !deed.has_failed();
+    let may_differ = is_among(&own.verb, "exec expose logs");
     if own.kind == model.kind || may_differ || own.has("filename") { None } else { kubectl::compare_kinds(own, model) }
 }
 
 fn other_argument(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
     let own = &deed.call;
-    if kubectl::is_read(own) && own.subject.is_empty() || own.has("filename") && !deed.has_failed() {
+    if kubectl::is_read(own) && own.subject.is_empty() || own.has("filename") {
         return None;
     }
 
@@ -95,33 +81,20 @@ fn other_argument(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String
             let (extra, missing) = differing_halves(extra, missing);
             // In a change, the task may leave a name to the learner, but hardly a place outside of their home.
             let is_fixed = brief.names(missing) || missing.starts_with("/etc/") || brief.is_about_requests;
-            let matters = is_fixed || deed.has_failed() || model.is_look();
+            let matters = is_fixed || model.is_look();
             matters.then(|| brief.contrast(&format!("You ran {} with", code(&own.title())), extra, missing))
         }
         (None, Some(missing)) if brief.names(missing) => Some(format!("Your command lacks {}.", code(missing))),
-        _ if !deed.has_failed() => None,
-        (None, Some(_)) => Some("Your command lacks an argument.".to_owned()),
-        (Some(extra), None) if arguments(model).any(is_variable) => not_looked_up(extra, brief),
-        (Some(extra), None) => Some(format!("Your command has the argument {}, which it does not need.", code(extra))),
-        (None, None) => {
-            let is_reordered = arguments(own).zip(arguments(model)).any(|(own, wanted)| !is_same_word(own, wanted));
-            let is_certain = is_reordered && !arguments(model).any(is_variable) && !deed.is_filtered;
-            is_certain.then(|| "Your command has the right arguments, but in another order.".to_owned())
-        }
+        _ => None,
     }
 }
 
-fn other_value(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
-    let own = &deed.call;
+fn other_value(own: &Call, model: &Call, brief: &Brief) -> Option<String> {
     model.options.iter().filter(|(name, _)| !is_among(name, COMPARED)).find_map(|(name, wanted)| {
         let value = own.option(name).filter(|value| !value.is_empty() && !own.has_value(name, wanted))?;
-        if is_variable(wanted) {
-            return not_looked_up(value, brief).filter(|_| deed.has_failed());
-        }
-
         let (value, wanted) = differing_halves(value, wanted);
         let lead = match name.as_str() {
-            _ if wanted.is_empty() || wanted == "-" || value == "-" => return None,
+            _ if wanted.is_empty() || is_variable(wanted) || wanted == "-" || value == "-" => return None,
             "filename" if !brief.names(file_name(wanted)) => return None,
             "filename" => "You named the file".to_owned(),
             "output" | "write-out" => "You asked for the format".to_owned(),
@@ -135,11 +108,6 @@ fn other_value(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
     })
 }
 
-/// For a word of the task in a place where the solution has the result of another command.
-fn not_looked_up(word: &str, brief: &Brief) -> Option<String> {
-    brief.names(word).then(|| format!("In the place of {}, it needs a value that you have to look up.", code(word)))
-}
-
 /// Two settings without the side of the equals sign on which they agree.
 fn differing_halves<'a>(own: &'a str, wanted: &'a str) -> (&'a str, &'a str) {
     match own.rsplit_once('=').zip(wanted.rsplit_once('=')) {
@@ -147,11 +115,6 @@ fn differing_halves<'a>(own: &'a str, wanted: &'a str) -> (&'a str, &'a str) {
         Some(((key, value), (wanted_key, wanted_value))) if value == wanted_value => (key, wanted_key),
         _ => (own, wanted),
     }
-}
-
-fn missing_inner_command(own: &Call, model: &Call) -> Option<String> {
-    let is_missing = own.inner.is_empty() && !model.inner.is_empty();
-    is_missing.then(|| "Your command lacks `--`, and after it what runs in the container.".to_owned())
 }
 
 fn other_inner_command(own: &Call, model: &Call, brief: &Brief) -> Option<String> {

@@ -1,5 +1,5 @@
-//! Output only counts if it comes from the kind of request that the task asks for. The description of a pod may well
-//! have a word of its log.
+//! Decides whose output counts. Any look may show the fact that a step is about, unless the task names the command. A
+//! single word is no such fact: the description of a pod may well have a word of its log.
 
 use super::call::{self, Call, is_among};
 use super::fit::{Brief, Deed, Fit};
@@ -22,7 +22,24 @@ pub fn is_wanted_source(task: &Task, lines: &[LineRecord]) -> bool {
     if wanted.is_empty() || deeds.is_empty() || wanted.iter().any(is_script) || lines.iter().any(|line| line.is_cut) {
         return true;
     }
-    deeds.iter().any(|deed| wanted.iter().any(|model| may_ask_the_same(deed, model)))
+    if deeds.iter().any(|deed| wanted.iter().any(|model| may_ask_the_same(deed, model))) {
+        return true;
+    }
+
+    let brief = Brief::new(&task.wording, false);
+    let is_fact = task.expected.iter().any(|piece| work::words(piece).count() > 1);
+    let is_free = task.is_asked && is_fact && !wanted.iter().any(|model| names_command(&brief, model));
+
+    let wrong: Vec<Call> = task.wrong.iter().flat_map(|script| call::of_script(script)).collect();
+    let is_wrong = |deed: &Deed<'_>| wrong.iter().any(|call| compare(deed, call, &brief) == Fit::Same);
+    is_free && deeds.iter().any(|deed| deed.call.is_look() && !deed.call.has("help") && !is_wrong(deed))
+}
+
+/// Whether a task names the program of a call, or its subcommand, as "the log" does for `logs`.
+fn names_command(brief: &Brief, model: &Call) -> bool {
+    let subcommand = model.verb.rsplit(' ').next().unwrap_or_default();
+    let words = [&model.program, subcommand, subcommand.trim_end_matches('s')];
+    words.into_iter().chain(model.inner.first().map(String::as_str)).any(|word| brief.names(word))
 }
 
 fn may_ask_the_same(deed: &Deed<'_>, model: &Call) -> bool {

@@ -1,5 +1,7 @@
 //! The replies to one line. The tests of `page` and the attacks play whole steps on the simulator.
 
+mod losses;
+
 use super::{Entry, Judgment, Reply, call, is_in_the_way, is_wanted_source};
 use crate::Move;
 use crate::spotlight::script;
@@ -30,23 +32,33 @@ fn record(line: &str, exit_code: i32, effects: Vec<Effect>) -> LineRecord {
     };
     let runs = script::commands(line).into_iter().map(run).collect();
     let version = LineVersion { line: 1, progress: 1 };
-    LineRecord { version, terminal: TerminalId(0), submission: 1, started_at: 0, runs, is_cut: false, effects }
+    let exit_code = Some(exit_code);
+    LineRecord {
+        version,
+        terminal: TerminalId(0),
+        submission: 1,
+        started_at: 0,
+        exit_code,
+        runs,
+        is_cut: false,
+        effects,
+    }
 }
 
 fn judge(task: &Task, line: &str, exit_code: i32, output: &str) -> Judgment {
     let lines = [record(line, exit_code, Vec::new())];
-    Judgment::of(task, &[Entry { lines: &lines, output: Some(output) }], task.mismatch(output).is_none())
+    Judgment::of(task, &[Entry { lines: &lines, output: Some(output) }], task.mismatch(output).is_none(), None)
 }
 
 #[test]
-fn a_file_of_the_same_name_in_another_folder_is_a_mistake() {
+fn a_file_of_the_same_name_in_another_folder_is_pointed_out() {
     let remove = task("Delete `/etc/a.yaml`.", "rm /etc/a.yaml", "");
     let reply = |path: &str| {
         let lines = [record("rm a.yaml", 0, vec![Effect::File { path: path.to_owned(), program: "rm".to_owned() }])];
-        Judgment::of(&remove, &[Entry { lines: &lines, output: Some("") }], true).reply("", false)
+        Judgment::of(&remove, &[Entry { lines: &lines, output: Some("") }], true, None).reply("", false)
     };
 
-    assert_eq!(reply("/root/a.yaml"), Reply::Wrong("You changed the file `/root/a.yaml`, not `/etc/a.yaml`.".into()));
+    assert_eq!(reply("/root/a.yaml"), Reply::Open("You changed the file `/root/a.yaml`, not `/etc/a.yaml`.".into()));
     assert!(matches!(reply("/etc/a.yaml"), Reply::Waiting(_)));
 }
 
@@ -59,22 +71,40 @@ fn a_help_text_is_not_another_format() {
     assert!(!accepts("USAGE:\n\tetcdctl snapshot <subcommand> [flags]"));
 }
 
+/// Each line of each solution fails, as it is and with an unknown option: at once, and after the whole solution.
 #[test]
-fn a_failed_command_hears_which_part_differs() {
-    let send = task("Send `a.yaml`.", "kubectl apply -f a.yaml", "");
-    let update = task("Give the container `app` of `web` `nginx:2`.", "kubectl set image deploy/web app=nginx:2", "");
-    let delete = task("Delete the pod `web`.", "kubectl delete pod web", "");
+fn after_a_line_that_fails_no_step_has_a_sentence_or_waits() {
+    let content = crate::folder::read("../../../content".as_ref()).unwrap();
+    let steps = content.notes.iter().flat_map(|(_, note)| note.steps());
+    let tasks: Vec<Task> = steps.filter(|step| step.task.is_asked).map(|step| step.task.drawn(0)).collect();
+    assert!(tasks.len() > 300);
 
-    for (task, line, expected) in [
-        (&send, "kubectl create a.yaml", "`a.yaml` is a plain argument in your command, but it needs an option."),
-        (&send, "kubectl apply --file a.yaml", "Your command has the option `--file`, which the task does not need."),
-        (&update, "kubectl set image deploy/web web=nginx:2", "You ran `kubectl set image` with `web`, not `app`."),
-        (&delete, "kubectl delete web", "Your command has the name `web`, but no kind."),
-        (&delete, "kubectl remove pod web", "The task needs a command that deletes objects."),
-    ] {
-        let reply = judge(task, line, 1, "error").reply("", false);
-        assert!(matches!(&reply, Reply::Wrong(text) if text.ends_with(expected)), "{line}: {reply:?}");
+    for task in &tasks {
+        let script = task.scripts().collect::<Vec<_>>().join("\n");
+        let solved = [record(&script, 0, Vec::new())];
+
+        for command in script::commands(&script) {
+            let line = command.words.join(" ");
+            for failed in [record(&line, 2, Vec::new()), record(&format!("{line} --nothing"), 2, Vec::new())] {
+                let failed = [failed];
+                let entries = [&solved, &failed].map(|lines| Entry { lines, output: Some("") });
+
+                for entries in [&entries[1..], &entries] {
+                    let reply = Judgment::of(task, entries, !task.reads_output(), None).reply("Not yet.", false);
+                    assert_eq!(reply, Reply::Open(String::new()), "{}: {line}", task.id);
+                }
+            }
+        }
     }
+}
+
+#[test]
+fn the_error_that_a_step_asks_for_is_judged_like_any_output() {
+    let task = task("List the pods as `mia`.", "kubectl get pods --as=mia", "Forbidden");
+    let reply = |output| judge(&task, "kubectl get pods --as=ben", 1, output).reply("", false);
+
+    assert_eq!(reply("Error (Forbidden)").text(), "You made the request as the user `ben`, not `mia`.");
+    assert_eq!(reply("Error: refused").text(), "");
 }
 
 #[test]
@@ -83,12 +113,12 @@ fn a_look_at_the_wrong_thing_gets_a_reply_that_keeps_the_answer_secret() {
     let reply = |line| judge(&task, line, 0, "web").reply("", false);
     let wanted = "but the task needs a command that lists objects of the kind `Pod`.";
 
-    assert_eq!(reply("kubectl get po web"), Reply::Wrong("Your command lacks the option that adds columns.".into()));
+    assert_eq!(reply("kubectl get po web"), Reply::Open("Your command lacks the option that adds columns.".into()));
     assert_eq!(
         reply("kubectl logs web"),
-        Reply::Wrong(format!("`kubectl logs` prints the log of a container, {wanted}"))
+        Reply::Open(format!("`kubectl logs` prints the log of a container, {wanted}"))
     );
-    assert_eq!(reply("ls"), Reply::Open(format!("`ls` lists files, {wanted}")));
+    assert_eq!(reply("ls"), Reply::Open(String::new()));
     assert_eq!(reply("kubectl logs --help"), Reply::Open(String::new()));
 }
 
@@ -98,7 +128,7 @@ fn another_value_only_explains_a_goal_that_is_missed() {
     let judgment = judge(&task, "kubectl set resources deploy web --requests=cpu=0.1", 0, "");
 
     assert!(!judgment.is_refused);
-    assert_eq!(judgment.reply("Not ready yet.", false), Reply::Open("Your command has run. Not ready yet.".into()));
+    assert_eq!(judgment.reply("Not ready yet.", false), Reply::Open("Not ready yet.".into()));
     assert!(judgment.reply("Not ready yet.", true).text().ends_with("`0.1`, not `100m`. Not ready."));
 }
 
@@ -110,7 +140,6 @@ fn an_answer_that_contradicts_the_task_is_refused_and_its_twin_is_not() {
         (task("Send `a.yaml`.", "kubectl apply -f a.yaml", ""), ("kubectl run a --image=b", 0), "kubectl create -f -"),
         (task("Search `a.txt`.", "grep H a.txt", "Hello"), ("grep H b.txt", 0), "cat ~/a.txt | grep -v b.txt"),
         (task("Search `a.txt`.", "grep Hello a.txt", "Hello"), ("grep a.txt Hello", 2), "grep -i hello a.txt"),
-        (task("Delete `a/b`.", "etcdctl del a/b", ""), ("etcdctl del a/ --prefix", 0), "etcdctl del a/b --prefix"),
         (
             task("Add `mia` with the password `rye`.", "etcdctl user add mia:rye", ""),
             ("etcdctl user add mia:oat", 0),
@@ -157,12 +186,12 @@ fn any_program_that_changes_the_file_of_the_task_is_a_try() {
     let task = task("Change `a.yaml`.", "sed -i s/1/2/ a.yaml", "");
     let reply = |effects| {
         let lines = [record("yq -i .a=3 a.yaml", 0, effects)];
-        Judgment::of(&task, &[Entry { lines: &lines, output: Some("") }], true).reply("It is not 2.", true)
+        Judgment::of(&task, &[Entry { lines: &lines, output: Some("") }], true, None).reply("It is not 2.", true)
     };
 
     let edit = Effect::File { path: "/root/a.yaml".into(), program: "yq".into() };
-    assert!(matches!(reply(vec![edit]), Reply::Wrong(_)));
-    assert!(matches!(reply(Vec::new()), Reply::Open(_)));
+    assert_eq!(reply(vec![edit]).text(), "It is not 2.");
+    assert_eq!(reply(Vec::new()).text(), "");
 }
 
 #[test]
@@ -203,12 +232,33 @@ fn output_only_counts_from_the_kind_of_request_that_the_task_asks_for() {
 }
 
 #[test]
+fn any_look_can_show_a_fact_unless_the_task_names_the_command() {
+    let lines = [record("kubectl describe pod web", 0, Vec::new())];
+    let counts = |wording, expected| is_wanted_source(&task(wording, "kubectl logs web", expected), &lines);
+
+    assert!(counts("Find out what `web` lacks.", "no config"));
+    assert!(!counts("Read the log of `web`.", "no config"));
+    assert!(!counts("Find out what `web` lacks.", "config"));
+}
+
+#[test]
+fn an_author_can_name_the_output_of_another_command() {
+    let mut task = task("List the endpoints.", "kubectl get endpointslices", "web-… <unset>");
+    task.other_outputs.push(vec!["web <none>".to_owned()]);
+    let passes = |output| judge(&task, "kubectl get endpoints", 0, output).has_other_format;
+    assert_eq!(["web   <none>", "web   10.244.1.2:80"].map(passes), [true, false]);
+}
+
+#[test]
 fn a_look_or_a_part_of_the_work_leaves_a_step_open() {
     for (solution, expected, line) in [
         ("kubectl get pods", "", "kubectl get nodes"),
         ("kubectl delete pod web", "", "kubectl exec web -- ls"),
         ("etcdctl role add reader\netcdctl user add mia:rye", "", "etcdctl role add r"),
         ("kubectl get nodes\nkubectl get pods", "web", "kubectl get nodes"),
+        ("etcdctl endpoint health --cluster", "is healthy", "etcdctl member list"),
+        ("etcdctl defrag --cluster", "", "etcdctl --endpoints=127.0.0.1:22379 defrag"),
+        ("systemctl start etcd", "", "systemctl enable etcd"),
     ] {
         let reply = judge(&task("", solution, expected), line, 0, "").reply("Not yet.", true);
         assert!(matches!(reply, Reply::Open(_)), "{line}: {reply:?}");
@@ -247,25 +297,15 @@ fn a_redirection_is_neither_an_argument_nor_a_command() {
 }
 
 #[test]
-fn a_line_that_is_meant_to_fail_is_a_part_in_any_spelling() {
-    let task = task("Ask for the pods, and visit `web`.", "kubectl get pods --request-timeout=3s\ncurl web", "Hello");
-    let reply = |line| judge(&task, line, 1, "error").reply("", true);
-
-    assert!(matches!(reply("k get po --request-timeout 3s"), Reply::Open(text) if text.starts_with("That is a part")));
-    assert!(matches!(reply("kubectl get pods --request-timeout=soon"), Reply::Wrong(_)));
-    assert!(matches!(reply("curl web"), Reply::Wrong(_)));
-}
-
-#[test]
-fn a_write_to_the_wrong_server_is_no_part_but_its_correction_is() {
+fn a_write_to_the_wrong_server_is_pointed_out_until_it_is_corrected() {
     let solution = "etcdctl --endpoints=$ALL put a 1\netcdctl --endpoints=$ALL put b 2";
     let task = task("With `--endpoints=$ALL`, store `1` under `a`, and `2` under `b`.", solution, "");
     let write = |line| [record(line, 0, vec![Effect::Key { key: "a".into(), is_deleted: false }])];
     let lines = ["etcdctl put a 1", "etcdctl --endpoints=etcd-a:2379 put a 1"].map(write);
     let entries = lines.each_ref().map(|lines| Entry { lines, output: Some("OK") });
-    let reply = |count: usize| Judgment::of(&task, &entries[..count], true).reply("", false);
+    let reply = |count: usize| Judgment::of(&task, &entries[..count], true, None).reply("There is no b yet.", false);
 
     let elsewhere = "Without `--endpoints`, your request went to `127.0.0.1:2379`, not `$ALL`.";
-    assert_eq!(reply(1), Reply::Wrong(elsewhere.into()));
-    assert_eq!(reply(2), Reply::Open("That is a part of it.".into()));
+    assert_eq!(reply(1), Reply::Open(elsewhere.into()));
+    assert_eq!(reply(2), Reply::Open("There is no b yet.".into()));
 }

@@ -1,12 +1,9 @@
 //! All that a learner has done for a step, beside the calls of its solution.
 
-mod course;
-
 use super::call::{self, Call, is_among};
-use super::fit::{Brief, Deed, Fit, code, has_failed};
+use super::fit::{Brief, Deed, Fit, has_failed, is_failure};
 use super::ruling::NOT_FOUND;
-use super::{Entry, Try, compare, etcdctl, explain, kubectl, parts, programs, purpose};
-use crate::search::is_slip;
+use super::{Entry, Try, compare, etcdctl, explain, kubectl, programs, purpose};
 use crate::step::Task;
 use protocol::record::{Effect, LineRecord, RunRecord};
 use protocol::store::WriteVerb;
@@ -24,6 +21,14 @@ pub(super) fn deeds(line: &LineRecord) -> Vec<Deed<'_>> {
 
     let is_filtered = calls.iter().skip(1).any(|(call, _)| programs::is_filter(call));
     calls.into_iter().map(|(call, run)| Deed { call, run, is_filtered, line }).collect()
+}
+
+/// Whether a line has ended with an error. A filter such as `wc` does not make up for the command that feeds it.
+pub(super) fn has_line_failed(line: &LineRecord) -> bool {
+    let is_filter = |run: &RunRecord| call::of_run(run).iter().any(programs::is_filter);
+    let last_request = line.runs.iter().rposition(|run| !is_filter(run)).unwrap_or(0);
+    let ends_with_filter = line.runs.last().is_some_and(is_filter);
+    line.runs[last_request..].iter().any(has_failed) || !ends_with_filter && line.exit_code.is_some_and(is_failure)
 }
 
 fn runs<'a>(entry: &Entry<'a>) -> impl Iterator<Item = &'a RunRecord> + use<'a> {
@@ -125,10 +130,7 @@ impl<'a> Work<'a> {
     /// Whether an entry has printed all that the step expects without this program.
     fn is_shown_without(&self, program: &str) -> bool {
         let uses_program = |entry| self.deeds.iter().any(|it| it.entry == entry && it.deed.call.program == program);
-        let shows_all = |entry: &Entry<'_>| entry.output.is_some_and(|output| self.task.mismatch(output).is_none());
-
-        !self.task.expected.is_empty()
-            && self.entries.iter().enumerate().any(|(index, entry)| shows_all(entry) && !uses_program(index))
+        self.entries.iter().enumerate().any(|(index, entry)| self.shows_all(entry) && !uses_program(index))
     }
 
     fn indexes(&self) -> std::ops::Range<usize> {
@@ -140,8 +142,12 @@ impl<'a> Work<'a> {
         if self.entries.iter().flat_map(|entry| entry.lines).any(|line| line.is_cut) {
             return None;
         }
-        if let Some(sentence) = self.states.iter().flatten().find_map(Fit::difference) {
-            return Some(Try::Different(sentence.to_owned()));
+        for state in self.states.iter().flatten() {
+            match state {
+                Fit::Contradicts(sentence) => return Some(Try::Wrong(sentence.clone())),
+                Fit::Differs(sentence) => return Some(Try::Short(sentence.clone())),
+                _ => {}
+            }
         }
 
         // Until the output is there, any other command may be a look around.
@@ -152,47 +158,63 @@ impl<'a> Work<'a> {
             has_output && !may_be_made && !self.is_shown_without(&self.solution[*index].program)
         };
         let objection = self.indexes().filter(is_open).find_map(|index| self.objection_about(index));
-        let echo = || self.echoed_output().filter(|_| has_output);
-        objection.or_else(|| self.known_mistake().or_else(echo).map(Try::Different))
+        let echo = || (has_output && self.is_output_echoed()).then(|| Try::Short(String::new()));
+        objection.or_else(|| self.known_mistake().map(Try::Wrong)).or_else(echo)
     }
 
-    /// The reply if the expected output is only there because an error has it by chance: it repeats the learner's own
-    /// words, or has a short piece such as `no` inside a longer word.
-    fn echoed_output(&self) -> Option<String> {
-        let fits = |text: &str| !self.task.expected.is_empty() && self.task.mismatch(text).is_none();
+    /// Whether an entry has printed all that the step expects.
+    fn shows_all(&self, entry: &Entry<'_>) -> bool {
+        !self.task.expected.is_empty() && entry.output.is_some_and(|output| self.task.mismatch(output).is_none())
+    }
+
+    /// Whether the expected output is only there because an error has it by chance: nothing was sent, or the error
+    /// repeats the learner's own words, or it has a short piece such as `no` inside a longer word.
+    fn is_output_echoed(&self) -> bool {
         let repeats = |typed: &str| matches!(shown_words(&self.task.expected, typed), (shown, all) if shown == all);
-        let is_echo = |entry: &Entry<'_>| {
+        let is_echo = |(index, entry): (usize, &Entry<'_>)| {
             let typed: String = runs(entry).map(|run| run.words.join(" ") + "\n").collect();
             let output = Brief::new(entry.output.unwrap_or_default(), false);
             let is_inside_word = |piece: &String| piece.chars().all(char::is_alphanumeric) && !output.names(piece);
-            runs(entry).all(has_failed) && (repeats(&typed) || self.task.expected.iter().all(is_inside_word))
+            let is_unsent = self.deeds.iter().any(|it| it.entry == index && it.is_unsent());
+            runs(entry).all(has_failed)
+                && (is_unsent || repeats(&typed) || self.task.expected.iter().all(is_inside_word))
         };
 
-        let mut showing = self.entries.iter().filter(|entry| entry.output.is_some_and(fits));
-        let program = runs(showing.clone().next_back()?).next()?.words.first()?;
-        let is_wrong = showing.all(is_echo) && !self.deeds.iter().any(|it| it.counts && it.is_planned());
-        is_wrong.then(|| format!("{} failed, and its error is not the output that the task asks for.", code(program)))
+        let mut showing = self.entries.iter().enumerate().filter(|(_, entry)| self.shows_all(entry)).peekable();
+        showing.peek().is_some() && showing.all(is_echo) && !self.deeds.iter().any(|it| it.counts && it.is_planned())
+    }
+
+    /// Whether the latest entry has the error that the step asks for.
+    pub fn is_failure_wanted(&self) -> bool {
+        let Some((latest, earlier)) = self.entries.split_last() else { return false };
+        let is_request = |one: &Compared<'_>| one.counts && one.fits.iter().any(|fit| *fit != Fit::Unrelated);
+        let last = self.deeds.iter().rfind(|one| one.entry == earlier.len() && !programs::is_filter(&one.deed.call));
+        self.shows_all(latest) && last.is_some_and(is_request) && !self.is_output_echoed()
     }
 
     /// What speaks against a request of the solution that is not made.
     fn objection_about(&self, index: usize) -> Option<Try> {
         let model = &self.solution[index];
-        for one in self.deeds.iter().rev().filter(|one| !self.is_for_other_call(one, model)) {
+        for one in self.deeds.iter().rev().filter(|one| one.counts && !one.is_planned()) {
             match &one.fits[index] {
+                _ if self.is_for_other_call(one, model) => {}
                 // This later try may be another way, and then an earlier mistake no longer matters.
-                Fit::Differs(_) if one.counts && !one.is_planned() && one.deed.call.kind == model.kind => return None,
-                Fit::Same | Fit::Possible if one.is_unsent() && self.brief.is_about_requests => {
-                    return Some(Try::Different(self.failure(one)));
-                }
-                Fit::Contradicts(sentence) if !one.is_planned() => return Some(Try::Different(sentence.clone())),
+                Fit::Differs(_) if one.deed.call.kind == model.kind => return None,
+                fit @ Fit::Contradicts(_) => return Try::differing(&one.deed, fit),
                 _ => {}
             }
         }
 
         let is_left_out = self.deeds.iter().any(|it| matches!(it.fits[index], Fit::Contradicts(_)));
-        (kubectl::is_read(model) && is_left_out && self.brief.is_about_requests).then(|| {
-            Try::Part(format!("That is a part of it. The {} objects are missing.", kubectl::kind_name(&model.kind)))
-        })
+        (kubectl::is_read(model) && is_left_out && self.brief.is_about_requests).then(|| still_needed(model))
+    }
+
+    /// Whether a deed is about the subject of another call of the solution, so that it says nothing about this one.
+    fn is_for_other_call(&self, one: &Compared<'_>, model: &Call) -> bool {
+        let own = &one.deed.call;
+        let is_meant =
+            |call: &Call| call.title() == own.title() && call.kind == own.kind && call.subject == own.subject;
+        !own.subject.is_empty() && !is_meant(model) && self.solution.iter().any(is_meant) && !own.is_look()
     }
 
     /// The reply of an author's wrong answer, if the learner has taken its way instead of the solution's.
@@ -268,6 +290,13 @@ impl<'a> Work<'a> {
             return has_read_keys || 2 * shown > all || 2 * shown == all && !has_error;
         }
 
+        // Another format has its own words, so a filter can only keep the values.
+        let mut values: Vec<String> = self.task.expected.iter().flat_map(|piece| words(piece)).collect();
+        values.retain(|word| word.len() > 1 && word.contains(char::is_numeric));
+        if is_reworded && matches!(shown_words(&values, &output), (shown, all @ 1..) if shown == all) {
+            return true;
+        }
+
         let subjects: Vec<&str> = self.solution.iter().map(|model| model.subject.as_str()).collect();
         let (shown, all) = shown_words(&self.task.expected, &format!("{output} {}", subjects.join(" ")));
         // A table can have the same words before the cluster has got to the state that the step is about.
@@ -291,67 +320,29 @@ impl<'a> Work<'a> {
         one.deed.call.verb == "delete" && !one.is_planned() && !effects.is_empty() && effects.iter().all(is_own)
     }
 
-    /// Whether a deed makes one of the solution's requests, with values that the task leaves to the learner.
-    fn has_own_values(&self, one: &Compared<'_>) -> bool {
-        let is_alike = |index: usize| {
-            one.fits[index] == Fit::Possible && purpose::is_same_command(&one.deed.call, &self.solution[index])
-        };
-        self.indexes().any(is_alike) && self.explanation(one).is_none()
-    }
-
     /// Whether a deed is meant as an answer, or as a part of one.
     fn is_try(&self, one: &Compared<'_>) -> bool {
         let own = &one.deed.call;
-        let is_related = |index: usize| one.fits[index] != Fit::Unrelated;
-        if one.is_on_the_way {
+        if one.is_on_the_way || own.has("help") {
             return false;
         }
-
-        let is_unknown = !own.verb.is_empty() && !own.is_look() && purpose::of_call(own).is_none() && !own.has("help");
-        if is_unknown && one.deed.has_failed() && self.solution.iter().any(|model| model.program == own.program) {
+        if self.task.check.is_some() && one.deed.line.effects.iter().any(|effect| *effect != Effect::Shell) {
             return true;
-        }
-        if self.task.check.is_some() && self.changes_file_of_solution(&one.deed) {
-            return true;
-        }
-        if !own.is_look() {
-            // Such as `kubectl exec web -- ls`.
-            let has_only_looked = !one.deed.has_failed() && one.deed.line.effects.is_empty();
-            let is_like_solution =
-                |index: usize| one.fits[index].difference().is_some() || self.solution[index].title() == own.title();
-            if has_only_looked
-                && !self.task.reads_output()
-                && !one.is_planned()
-                && !self.indexes().any(is_like_solution)
-            {
-                return false;
-            }
-
-            let may_reach_goal = self.task.check.is_some() && !own.verb.is_empty();
-            return !own.has("help") && (may_reach_goal || self.indexes().any(is_related));
         }
 
         let are_changes_made = self.indexes().all(|index| self.solution[index].is_look() || self.may_be_made(index));
-        self.indexes().any(|index| match &one.fits[index] {
-            Fit::Unrelated => {
-                let has_purpose = purpose::of_call(own).is_some() && !own.has("help");
-                self.is_task_to_look() && has_purpose && own.program == self.solution[index].program
-            }
+        self.solution.iter().zip(&one.fits).any(|(model, fit)| match fit {
             Fit::Same => true,
+            _ if !own.is_look() => fit.difference().is_some() || model.title() == own.title(),
+            Fit::Unrelated => self.is_task_to_look() && own.program == model.program,
             // It has run outside of the container.
-            _ if is_among(&self.solution[index].verb, "exec run") => true,
-            _ => self.task.reads_output() && self.solution[index].is_look() && are_changes_made,
+            _ if is_among(&model.verb, "exec run") => true,
+            _ => self.task.reads_output() && model.is_look() && are_changes_made,
         })
     }
 
-    /// Whether the program of a deed has changed a file that the solution names.
-    fn changes_file_of_solution(&self, deed: &Deed<'_>) -> bool {
-        deed.line.effects.iter().any(|effect| match effect {
-            Effect::File { path, program } if *program == deed.call.program => {
-                self.task.scripts().any(|script| super::names(script, call::file_name(path)))
-            }
-            _ => false,
-        })
+    pub fn has_try(&self) -> bool {
+        self.deeds.iter().any(|one| self.is_try(one))
     }
 
     /// The call of the solution that a deed is meant as. Among several other commands, a guess would only mislead.
@@ -375,53 +366,15 @@ impl<'a> Work<'a> {
         (is_unique || self.task.check.is_none()).then_some(first)
     }
 
-    /// Why a deed may have missed the goal.
+    /// Why a deed may have missed the goal. A check accepts other commands, so those get no such sentence.
     fn explanation(&self, one: &Compared<'_>) -> Option<String> {
-        explain(&one.deed, self.counterpart(one)?, &self.brief)
-    }
-
-    /// The same for the latest try of each command.
-    fn latest_explanation(&self, tries: &[&Compared<'_>]) -> Option<String> {
-        let is_alike = |one: &Call, other: &Call| one.title() == other.title() && one.kind == other.kind;
-        tries.iter().enumerate().rev().find_map(|(index, one)| {
-            let is_repeated = tries[index + 1..].iter().any(|later| is_alike(&later.deed.call, &one.deed.call));
-            let model = self.counterpart(one).filter(|_| !is_repeated)?;
-            let is_relevant = index + 1 == tries.len() || purpose::is_same_command(&one.deed.call, model);
-            explain(&one.deed, model, &self.brief).filter(|_| is_relevant)
-        })
-    }
-
-    /// The reply if the latest entry has misspelled or left out a program of the solution.
-    fn unknown_program(&self) -> Option<String> {
-        let word = runs(self.entries.last()?).find(|run| run.exit_code == Some(NOT_FOUND))?.words.first()?;
-        let is_meant = |model: &Call| {
-            let is_argument = model.verb.split(' ').next() == Some(word) || model.operands.contains(word);
-            is_argument || *word != model.program && is_slip(word, &model.program)
-        };
-        self.solution.iter().any(is_meant).then(|| format!("Nothing has run, because {} is not a program.", code(word)))
-    }
-
-    /// The reply to the latest command while none has been a try.
-    fn aside(&self) -> Try {
-        let is_known = |one: &&Compared<'_>| purpose::of_call(&one.deed.call).is_some() && !one.deed.call.has("help");
-        let latest = self.deeds.iter().rev().take_while(|one| one.entry + 1 == self.entries.len());
-        let Some(first) = latest.filter(is_known).last() else { return Try::None };
-        if first.is_on_the_way || !self.task.reads_output() || self.task.check.is_some() {
-            return Try::None;
-        }
-
-        let own = &first.deed.call;
-        let sentence = self.counterpart(first).and_then(|model| match purpose::of_call(model) {
-            Some(_) => purpose::contrast(own, model),
-            None => {
-                Some(format!("{} {}, which does not complete the step.", code(&own.title()), purpose::of_call(own)?))
-            }
-        });
-        sentence.map_or(Try::None, Try::Aside)
+        let model = self.counterpart(one)?;
+        let is_comparable = self.task.check.is_none() || purpose::is_same_command(&one.deed.call, model);
+        explain(&one.deed, model, &self.brief).filter(|_| is_comparable)
     }
 
     /// How a deed differs from the request of the solution that it is closest to.
-    fn difference<'b>(&self, one: &'b Compared<'_>) -> Option<&'b str> {
+    fn difference(&self, one: &Compared<'_>) -> Option<Try> {
         let own = &one.deed.call;
         let is_open = |index: &usize| !self.is_made(*index) && one.fits[*index].difference().is_some();
         let distance = |index: &usize| {
@@ -431,59 +384,31 @@ impl<'a> Work<'a> {
 
         let closest = self.indexes().filter(is_open).min_by_key(distance).filter(|_| !one.is_planned())?;
         let is_closer = |index: usize| one.fits[index] == Fit::Possible && distance(&index) < distance(&closest);
-        one.fits[closest].difference().filter(|_| !self.indexes().any(is_closer))
+        Try::differing(&one.deed, &one.fits[closest]).filter(|_| !self.indexes().any(is_closer))
     }
 
     pub fn latest_try(&self, has_output: bool) -> Try {
-        if let Some(sentence) = self.unknown_program() {
-            return Try::Different(sentence);
-        }
-
-        let tries: Vec<&Compared<'_>> = self.deeds.iter().filter(|one| self.is_try(one)).collect();
-        let Some(last) = tries.last() else { return self.aside() };
-        if self.clears_away(last) {
-            return Try::None;
-        }
-        if self.is_on_course() {
-            return if last.deed.run.exit_code.is_some() { self.part(last, has_output) } else { Try::None };
-        }
+        let tries: Vec<&Compared<'_>> = self.deeds.iter().filter(|one| one.counts && self.is_try(one)).collect();
+        let Some(last) = tries.last().filter(|last| !self.clears_away(last)) else { return Try::None };
         let mut latest = tries.iter().rev().take_while(|one| one.entry == last.entry);
 
-        if let Some(sentence) = latest.clone().find_map(|one| self.difference(one)) {
-            return Try::Different(sentence.to_owned());
+        if let Some(difference) = latest.clone().find_map(|one| self.difference(one)) {
+            return difference;
         }
-        if latest.clone().any(|one| one.deed.run.exit_code.is_none()) {
+        if latest.any(|one| one.deed.run.exit_code.is_none()) {
             return Try::None;
         }
-        let is_complete = self.indexes().all(|index| self.is_made(index));
-        if let Some(failed) = latest.find(|one| !one.counts && !is_complete) {
-            return Try::Different(self.failure(failed));
+        if !has_output {
+            // A filter only passes on what the command before it has printed.
+            let request = tries.iter().rfind(|one| one.entry == last.entry && !programs::is_filter(&one.deed.call));
+            return self.missing_output(request.unwrap_or(last));
         }
 
-        if (last.is_planned() || self.has_own_values(last)) && !self.indexes().all(|index| self.may_be_made(index)) {
-            self.part(last, has_output)
-        } else if !has_output && (self.task.check.is_none() || last.deed.call.is_look()) {
-            self.missing_output(last, self.latest_explanation(&tries))
-        } else if is_complete && has_output && self.task.solution.len() == self.task.scripts().count() {
+        let has_buttons = self.task.solution.len() > self.task.scripts().count();
+        if self.indexes().all(|index| self.is_made(index)) && !has_buttons {
             Try::Complete
-        } else if has_output {
-            let own = &last.deed.call;
-            let model = self.counterpart(last).filter(|model| purpose::is_same_command(own, model));
-            let lacks = model.and_then(|model| parts::missing_option(own, model, &self.brief));
-            Try::Unclear { lacks, difference: self.latest_explanation(&tries) }
         } else {
-            let sentence =
-                self.explanation(last).or_else(|| self.mismatch(last).filter(|_| !self.is_before_filter(last)));
-            Try::Part(sentence.unwrap_or_else(|| "Your command has run.".to_owned()))
-        }
-    }
-
-    /// The console and its tip say why a command has failed, so this only says how it differs.
-    fn failure(&self, one: &Compared<'_>) -> String {
-        let title = code(&one.deed.call.title());
-        match self.explanation(one) {
-            Some(sentence) => format!("{title} failed. {sentence}"),
-            None => format!("{title} failed, and the task is not done yet."),
+            Try::Other(self.explanation(last).filter(|_| !last.is_planned()))
         }
     }
 
@@ -498,18 +423,27 @@ impl<'a> Work<'a> {
         Some(self.task.mismatch(output)?.replace("“…", "“").replace("…”", "”").replace(['“', '”'], "`"))
     }
 
-    fn missing_output(&self, last: &Compared<'_>, explanation: Option<String>) -> Try {
-        let Some(sentence) = self.mismatch(last) else { return Try::None };
-        if let Some(explanation) = explanation {
-            return Try::Different(explanation);
+    /// The latest try while the expected output is not there.
+    fn missing_output(&self, last: &Compared<'_>) -> Try {
+        let own = &last.deed.call;
+        let is_due = |index: &usize| last.fits[..*index].contains(&Fit::Same) && !self.may_be_made(*index);
+        if let Some(next) = self.indexes().find(is_due).map(|index| &self.solution[index]) {
+            // The way to the goal of a check is for the learner to find.
+            let is_named = next.is_look() || self.task.check.is_none();
+            return if is_named { still_needed(next) } else { Try::Short(String::new()) };
+        }
+        if let Some(sentence) = self.explanation(last) {
+            return Try::Short(sentence);
         }
 
-        let own = &last.deed.call;
+        // In a step with a check, a change may come long before the output.
+        let is_output_due = self.task.check.is_none() || own.is_look();
+        let Some(sentence) = self.mismatch(last).filter(|_| is_output_due) else { return Try::Short(String::new()) };
         let is_same = |model: &Call| model.title() == own.title() && model.options == own.options;
         if kubectl::is_read(own) && last.is_planned() && !last.deed.is_filtered && self.solution.iter().any(is_same) {
-            Try::Part(format!("{sentence} If the cluster is still at work, repeat the command in a moment."))
+            Try::Short(format!("{sentence} If the cluster is still at work, repeat the command in a moment."))
         } else {
-            Try::Different(sentence)
+            Try::Short(sentence)
         }
     }
 
@@ -518,6 +452,12 @@ impl<'a> Work<'a> {
         let has_buttons = self.task.solution.len() > self.task.scripts().count();
         has_buttons || !self.solution.iter().all(is_instant) || self.task.scripts().any(|it| it.contains("/manifests"))
     }
+}
+
+/// A try after which this call of the solution is still to be made.
+fn still_needed(model: &Call) -> Try {
+    let sentence = purpose::of_model(model).map(|purpose| format!("You still need a command that {purpose}."));
+    Try::Short(sentence.unwrap_or_default())
 }
 
 /// The calls of a solution without the looks on the way. It keeps those whose output the task asks for.
@@ -561,7 +501,7 @@ fn shows_cells(pieces: &[String], output: &str) -> bool {
     shown == all
 }
 
-fn words(text: &str) -> impl Iterator<Item = String> {
+pub(super) fn words(text: &str) -> impl Iterator<Item = String> {
     text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_lowercase)
 }
 

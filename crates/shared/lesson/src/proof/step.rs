@@ -2,7 +2,7 @@
 
 use super::{Action, Check, Claim, Expected, Failure, Prover, Report};
 use crate::Move;
-use crate::judge::{Entry, Judgment, Reply, is_wanted_source};
+use crate::judge::{Entry, Judgment, Loss, Origin, Reply, is_wanted_source};
 use crate::step::{Task, check_interval};
 use protocol::record::LineRecord;
 
@@ -16,7 +16,8 @@ pub struct Answered {
     pub output: String,
     /// How long the verdict has taken after the answer had ended, in microseconds of world time.
     pub waited: u64,
-    lines: Vec<LineRecord>,
+    /// What the answer has run and changed.
+    pub lines: Vec<LineRecord>,
     is_solution: bool,
     /// Whether the step only takes the output because the answer has asked for another format.
     has_other_format: bool,
@@ -98,22 +99,26 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
         let counts = answered.is_solution || is_wanted_source(task, &answered.lines);
         let mismatch = task.mismatch(if counts { &answered.output } else { "" });
         let entry = Entry { lines: &answered.lines, output: Some(&answered.output) };
-        let judgment = Judgment::of(task, &[entry], mismatch.is_none());
+        let origin = if answered.is_solution { Origin::Solution } else { Origin::Answer };
+        let lines: Vec<_> = answered.lines.iter().map(|line| (line, origin)).collect();
+        let judgment = Judgment::of(task, &[entry], mismatch.is_none(), Loss::find(task, &[], &lines));
         answered.has_other_format = judgment.has_other_format;
 
         let mut missing = String::new();
+        let mut is_dead_end = false;
         answered.refusal = match (mismatch.filter(|_| !judgment.has_other_format), &task.check) {
-            (None, _) if judgment.is_refused => {
-                Some(format!("The answer contradicts the task: {}", judgment.reply("", is_late).text()))
+            (mismatch, _) if judgment.is_refused && (mismatch.is_none() || judgment.loss.is_some()) => {
+                let reason = format!("The answer contradicts the task: {}", judgment.reply("", is_late).text());
+                Some(reason.trim_end_matches([':', ' ']).to_owned())
             }
             (None, Some(check)) => self.judge(&Check::Goal(check.clone()), 0).await?.map(|miss| {
-                missing = miss.reason;
+                (missing, is_dead_end) = (miss.reason, miss.is_dead_end);
                 format!("The check still says: {missing}")
             }),
             (mismatch, _) => mismatch,
         };
 
-        let reply = judgment.reply(&missing, is_late);
+        let reply = judgment.reply(&missing, is_late || is_dead_end);
         if answered.refusal.is_some() && answered.replies.last() != Some(&reply) {
             answered.replies.push(reply);
         }

@@ -220,9 +220,16 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
                 }
             }
         }
+        "other output" if step.task.expected.is_empty() => {
+            return Err(error("a section `other output` comes after a section `output`".to_owned()));
+        }
+        "other output" => {
+            let pieces = text.lines().filter(|piece| !piece.trim().is_empty());
+            step.task.other_outputs.push(pieces.map(str::to_owned).collect());
+        }
         name => {
-            let names = "do, solution, press, check, output, wrong, also right, predict, again, hint, result, values, \
-                         focus, view or within";
+            let names = "do, solution, press, check, output, other output, wrong, also right, predict, again, hint, \
+                         result, values, focus, view or within";
             return Err(error(format!("a step has no section `{name}`; use {names}")));
         }
     }

@@ -98,6 +98,8 @@ pub struct Cluster<'store, B> {
     /// The id of the only check whose verdict still counts.
     latest_check: u64,
     queue: VecDeque<queue::Queued>,
+    /// Whether typed lines wait, because the page is doing earlier steps.
+    holds_lines: bool,
     held: Vec<handover::Held>,
     parked: Vec<navigation::Parked>,
     transfer: Option<own_files::Transfer>,
@@ -150,6 +152,7 @@ impl<'store, B: Browser> Cluster<'store, B> {
             runs: 0,
             latest_check: 0,
             queue: VecDeque::new(),
+            holds_lines: false,
             held: Vec::new(),
             parked: Vec::new(),
             transfer: None,

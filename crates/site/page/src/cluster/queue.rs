@@ -58,7 +58,7 @@ impl<B: Browser> Cluster<'_, B> {
         let is_starting = matches!(self.session().setup, protocol::Setup::Kubernetes(_)) && self.lacks().is_some();
         let has_to_wait = self.is_preparing_chapter() || is_starting || has_earlier_lines || self.runs_story_command();
 
-        if has_to_wait && !is_answer && !line.is_empty() {
+        if (has_to_wait || self.holds_lines) && !is_answer && !line.is_empty() {
             self.type_ahead(line);
         } else {
             self.submit(line);
@@ -68,6 +68,11 @@ impl<B: Browser> Cluster<'_, B> {
     /// Queues a line that you have entered before the page had its cluster.
     pub fn type_ahead(&mut self, line: String) {
         self.add_to_queue(line, Source::Prompt);
+    }
+
+    /// Sets whether typed lines wait. A line between two steps that the page replays could keep them from ending.
+    pub(crate) fn hold_lines(&mut self, holds_lines: bool) {
+        self.holds_lines = holds_lines;
     }
 
     pub(super) fn add_to_queue(&mut self, text: String, source: Source) {
@@ -99,6 +104,9 @@ impl<B: Browser> Cluster<'_, B> {
         if self.runs_story_command() {
             return Some("Runs after the command of the story. Go on with the story to let that end.".to_owned());
         }
+        if self.holds_lines {
+            return Some("Runs after the earlier steps.".to_owned());
+        }
         self.lacks().as_deref().map(wording::waits_for)
     }
 
@@ -124,6 +132,9 @@ impl<B: Browser> Cluster<'_, B> {
         let Some(prompt) = self.state.terminals.prompt.as_ref().map(|prompt| prompt.state) else { return };
         let Some(source) = self.queue.front().map(|next| next.source) else { return };
         let is_typed = source == Source::Prompt;
+        if is_typed && self.holds_lines {
+            return;
+        }
 
         let is_behind_block = source == Source::Block && prompt == PromptState::Running && self.runs_block();
         if !is_typed && !is_behind_block && !self.state.terminals.prompt.as_ref().is_some_and(PromptView::is_home) {

@@ -57,6 +57,18 @@ impl<B: Browser> Cluster<'_, B> {
         self.latest_deeds().find(|deed| deed.line.is_none() || self.changes_of(deed.input).next().is_some())
     }
 
+    /// The lines that have had effects so far, oldest first, each with the index in the log of its input.
+    pub(crate) fn changes(&self) -> Vec<(usize, &LineRecord)> {
+        let mut changes: Vec<_> = self.run.changes.iter().map(|change| (change.input, &change.line)).collect();
+        changes.sort_by_key(|(_, line)| line.version.line);
+        changes
+    }
+
+    /// Your command with the [line](protocol::record::LineVersion::line) that has this number.
+    pub(crate) fn deed_of_line(&self, number: u64) -> Option<Deed> {
+        self.latest_deeds().find(|deed| self.changes_of(deed.input).any(|line| line.version.line == number))
+    }
+
     /// The lines of the input with this index that have had effects so far.
     pub fn changes_of(&self, input: usize) -> impl Iterator<Item = &LineRecord> {
         self.run.changes.iter().filter(move |change| change.input == input).map(|change| &change.line)

@@ -74,6 +74,8 @@ pub enum Effect {
         component: String,
         fault: Fault,
     },
+    /// Set whether the lines that the reader types wait.
+    HoldLines(bool),
     /// Press Ctrl-C.
     Interrupt,
     ShowIdleTerminal,
@@ -119,6 +121,7 @@ impl Effect {
             Self::RunBlock { script, clean_up } => cluster.run_block(script, clean_up),
             Self::Press { component, fault } => cluster.make_move(Input::Fault { component, fault }),
             Self::ShowIdleTerminal => cluster.show_idle_terminal(),
+            Self::HoldLines(holds_lines) => cluster.hold_lines(holds_lines),
             Self::Interrupt => cluster.interrupt(),
             Self::ClearConsole => cluster.clear_console(),
             Self::Clock(control) => cluster.control_clock(control),

@@ -20,6 +20,6 @@ pub use blocks::{Block, BlockState, Blocks, RepairBlock};
 pub use discretion::{Discretion, Fold};
 pub use flow::{Effect, Event, Flow, Order};
 pub use offer::{HelpStage, Offer, Situation};
-pub use prediction::{Judgment, Prediction};
+pub use prediction::{Judgment, Prediction, choice_letter, choice_position};
 pub use steps::{Cue, Progress, Request, StepState, Steps, StepsStatus, Text, Tries, bookmark, lab_task};
 pub use trouble::{Cause, Outage, Repair, Trouble, outages};

@@ -131,7 +131,7 @@ impl Situation {
         (is_open || has_failed || self.is_troubled()) && !self.is_predicting() && self.obstacle.is_none()
     }
 
-    /// The task bar for this step. `can_undo` says whether a command has been entered for it.
+    /// The task bar for this step. `can_undo` says whether there is a try to take back.
     pub fn bar(&self, title: String, can_undo: bool) -> Bar<Offer> {
         if let Some((state, reply)) = self.obstacle {
             let title = if self.is_finding_place() { "Finding your place".to_owned() } else { title };
@@ -142,7 +142,7 @@ impl Situation {
         (bar.state, bar.reply) = self.reply();
         bar.awaits_choice = self.is_predicting();
 
-        if bar.state == TaskState::Wrong && can_undo {
+        if can_undo && self.is_readers_turn() {
             bar.help.push(Offer::Undo.button());
         }
         if let Some(stage) = self.next_help.filter(|_| self.is_readers_turn()) {
@@ -177,9 +177,8 @@ impl Situation {
                 (Waiting, "Still running. You can wait, or restart the step if it seems to be stuck.".to_owned())
             }
             StepState::Current(Progress::Running) => (Waiting, "Running…".to_owned()),
-            StepState::Current(Progress::Waiting(missing)) if self.may_be_stuck => {
-                (Waiting, format!("A command has failed. {missing}"))
-            }
+            // The console says why its command has failed.
+            StepState::Current(Progress::Waiting(_)) if self.may_be_stuck => (Open, String::new()),
             StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => (Waiting, "Checking…".to_owned()),
             StepState::Current(Progress::Waiting(missing)) => (Waiting, missing.clone()),
             StepState::Troubled(trouble) => (Wrong, format!("{} {}", trouble.explanation(), trouble.symptom)),
@@ -287,7 +286,8 @@ mod tests {
     }
 
     fn drawn(situation: &Situation) -> (TaskState, Vec<String>) {
-        let Bar { state, help, next, .. } = situation.bar("Store a key".to_owned(), true);
+        let can_undo = matches!(situation.state, StepState::Current(Progress::Wrong(_)));
+        let Bar { state, help, next, .. } = situation.bar("Store a key".to_owned(), can_undo);
         (state, help.into_iter().chain(next).map(|button| button.label).collect())
     }
 
@@ -312,7 +312,7 @@ mod tests {
         let mut situation = second_of_three(StepState::Current(Progress::Waiting(String::new())));
         situation.may_be_stuck = true;
         situation.can_restart = true;
-        assert_eq!(drawn(&situation).1, ["Hint", "Restart this step"]);
+        assert_eq!(drawn(&situation), (TaskState::Open, vec!["Hint".into(), "Restart this step".into()]));
     }
 
     #[test]

@@ -3,6 +3,16 @@
 use crate::quiz::{feedback, judge};
 use lesson::data::{Html, Question};
 
+/// The letter of the choice that is shown at this position. A number could be taken for an answer itself.
+pub fn choice_letter(position: usize) -> char {
+    ('A'..='Z').nth(position).unwrap_or('?')
+}
+
+/// The position of the choice whose letter a line is, in either case.
+pub fn choice_position(line: &str) -> Option<usize> {
+    ('A'..='Z').position(|letter| line.eq_ignore_ascii_case(letter.encode_utf8(&mut [0; 4])))
+}
+
 /// What a prediction says below its choices.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Judgment {
@@ -71,6 +81,12 @@ mod tests {
     fn prediction() -> Prediction {
         let choice = |text: &str, is_right| Answer { text: text.into(), is_right, feedback: format!("Not {text}.") };
         Prediction::new(Question { text: "Which?".into(), choices: vec![choice("a", false), choice("b", true)] })
+    }
+
+    #[test]
+    fn a_choice_is_typed_as_its_letter() {
+        assert_eq!([0, 2].map(choice_letter), ['A', 'C']);
+        assert_eq!(["a", "C", "3", "cd", ""].map(choice_position), [Some(0), Some(2), None, None, None]);
     }
 
     #[test]

@@ -62,6 +62,8 @@ impl Entry {
 pub(super) struct News {
     /// There was an input, or a command has ended, so the cluster may have changed.
     pub has_activity: bool,
+    /// A button of the diagram was pressed, or a file was saved.
+    pub has_button: bool,
     pub has_output: bool,
     /// A line has come further.
     pub has_lines: bool,
@@ -101,6 +103,7 @@ impl Transcript {
                 continue;
             }
             self.take_input(&logged.input, logged.at);
+            news.has_button |= matches!(logged.input, Input::Fault { .. } | Input::Link { .. } | Input::Files(_));
             news.has_activity |= !is_automatic(&logged.input) && !matches!(logged.input, Input::Keys { .. });
         }
 

@@ -1,17 +1,19 @@
 //! The work on one step: plays its solution on request, and decides when to check it and when to give up.
 
 use super::copying::{Sequel, sequel};
+use super::harm;
 use super::text::Text;
+use super::typed::{has_typed, is_line_of, is_part_of, stages};
 use crate::cluster::Cluster;
 use crate::reading::flow::{Effect, Order};
 use crate::reading::transcript::{Entry, News, Transcript, is_prompt_free};
 use crate::reading::trouble::{Cause, quoted};
 use crate::store::Browser;
 use calendar::micros::SECOND;
-use lesson::judge::{self, Judgment, Reply};
-use lesson::step::{Task, check_interval, press_targets, single_spaced};
+use lesson::judge::{self, Judgment, Loss, Reply};
+use lesson::step::{Task, check_interval, press_targets};
 use lesson::{Move, goals};
-use protocol::{Frame, Input, Logged, PromptState, Verdict};
+use protocol::{Frame, PromptState, Verdict};
 
 /// How long a move waits for the prompt or for a leader, and a step for a cluster with a known defect.
 const SHORT_TIMEOUT: u64 = 8 * SECOND;
@@ -25,7 +27,7 @@ const PRESS_PAUSE: u64 = SECOND;
 /// How far the current step is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// It is the reader's turn. With a sentence about what is missing, which may be empty.
+    /// It is the reader's turn. With a sentence about their latest try, which may be empty.
     Open(String),
     /// It is still the reader's turn, after a try that was refused. With the reply, which says how the try differs.
     Wrong(String),
@@ -42,6 +44,10 @@ pub(super) struct Step<'a> {
     pub task: &'a Task,
     pub earlier: &'a [Task],
     pub text: &'a Text,
+    /// The world time since which it is current.
+    pub began_at: u64,
+    /// Whether the page is to do it.
+    pub is_planned: bool,
 }
 
 /// What happens during an attempt.
@@ -89,6 +95,12 @@ enum AskedCheck {
 #[derive(Default)]
 pub(super) struct Attempt {
     solution: Solution,
+    /// Whether the reader has typed or pressed the solution.
+    is_typed: bool,
+    /// When a solution that they have typed has last turned out to be a try like any other.
+    failed_at: Option<u64>,
+    /// See [`News::has_button`].
+    has_button: bool,
     /// When the reader or the solution has last done something.
     active_at: Option<u64>,
     /// When the latest check began; `None` if one is due.
@@ -98,6 +110,7 @@ pub(super) struct Attempt {
     is_reached: bool,
     /// What the check has found missing.
     objection: String,
+    is_dead_end: bool,
     /// Whether the console has shown all that the step asks of it, and what it lacks if it has been compared.
     is_output_accepted: bool,
     mismatch: Option<String>,
@@ -123,6 +136,11 @@ impl Attempt {
         Self { solution: Solution::Due { index, at }, ..Self::default() }
     }
 
+    /// One in which the reader has pressed all buttons of the solution, the last one at this time.
+    pub fn pressed(task: &Task, at: u64) -> Self {
+        Self { is_typed: true, ..Self::continuing(task.solution.len(), at) }
+    }
+
     /// One that the reader has begun at this time, before the session was replayed.
     pub fn resumed(from: u64) -> Self {
         Self { resumed_from: Some(from), ..Self::default() }
@@ -145,8 +163,14 @@ impl Attempt {
 
     /// Whether the reader has tried an answer of their own, and needs more than time.
     pub fn has_missed(&self) -> bool {
-        let has_own_try = self.is_untried() && self.judgment.has_try() && self.sequel != Some(Sequel::Line);
-        has_own_try && matches!(self.reply, Some(Reply::Open(_) | Reply::Wrong(_)))
+        let has_try = self.judgment.has_try || self.failed_at.is_some();
+        let has_own_try = has_try && self.sequel != Some(Sequel::Line) || self.loss().is_some();
+        self.is_untried() && has_own_try && matches!(self.reply, Some(Reply::Open(_) | Reply::Wrong(_)))
+    }
+
+    /// What the reader has destroyed, unless the page has taken over since.
+    pub fn loss(&self) -> Option<&Loss> {
+        self.judgment.loss.as_ref().filter(|_| self.is_untried())
     }
 
     pub fn is_running(&self) -> bool {
@@ -234,9 +258,10 @@ impl Attempt {
                 effects.extend(self.check_if_due(task, transcript.now));
             }
             Event::Frame { frame, news } => {
-                let was_typed = || stages(task, &transcript.entries).any(|entries| has_typed(task, entries));
-                let is_typed = || task.solution.is_empty() || news.has_activity && was_typed();
+                self.has_button |= news.has_button;
+                let is_typed = || task.solution.is_empty() || news.has_activity && self.was_typed(task, transcript);
                 if self.is_untried() && text.is_proved() && is_typed() {
+                    self.is_typed = !task.solution.is_empty();
                     self.solution = Solution::Running { next: task.solution.len(), since: frame.now };
                 }
 
@@ -254,8 +279,9 @@ impl Attempt {
                         }
                     }
                 }
-                if self.is_untried() && text.is_proved() && (has_news || news.has_lines) {
-                    self.judge(step, transcript);
+                let is_readers = self.is_untried() || self.is_typed && !step.is_planned;
+                if is_readers && text.is_proved() && (has_news || news.has_lines) {
+                    self.judge(step, transcript, cluster);
                 }
                 if !self.lacks_output(task, text) && !self.is_refused() {
                     effects.extend(self.check_if_due(task, frame.now));
@@ -269,8 +295,14 @@ impl Attempt {
         effects
     }
 
-    /// Compares the reader's own commands with the solution.
-    fn judge(&mut self, step: Step<'_>, transcript: &Transcript) {
+    /// Whether the reader has entered the whole solution, since it has last failed.
+    fn was_typed(&self, task: &Task, transcript: &Transcript) -> bool {
+        let is_new = |entries: &&[Entry]| entries.last().is_some_and(|entry| Some(entry.started_at) >= self.failed_at);
+        self.loss().is_none() && stages(task, &transcript.entries).filter(is_new).any(|it| has_typed(task, it))
+    }
+
+    /// Judges the reader's own commands. After a failure or a loss, even the solution is a try like any other.
+    fn judge(&mut self, step: Step<'_>, transcript: &Transcript, cluster: &Cluster<impl Browser>) {
         if !step.task.is_asked {
             self.sequel = sequel(step.task, &transcript.entries);
         }
@@ -283,19 +315,28 @@ impl Attempt {
             entries.push(judge::Entry { lines: &entry.lines, output: Some(&entry.output) });
         }
 
-        let judgment = Judgment::of(step.task, &entries, !self.lacks_output(step.task, step.text));
+        let has_output = !self.lacks_output(step.task, step.text);
+        let judgment = Judgment::of(step.task, &entries, has_output, harm::loss(step, cluster));
         self.is_output_accepted |= judgment.has_other_format;
-        // The cluster has to reach the goal again with the corrected answer.
-        self.is_reached &= !judgment.is_refused;
+
+        // A step that only forbids some output has accepted the failure with it.
+        let has_failed = judgment.has_failed && !(self.is_output_accepted && step.task.expected.is_empty());
+        if !self.is_untried() && (has_failed || judgment.loss.is_some()) {
+            self.solution = Solution::Untried;
+            self.failed_at = Some(transcript.now);
+        }
+
         if judgment != self.judgment {
             self.judgment = judgment;
             self.notice_activity(transcript.now);
         }
+        // The cluster has to reach the goal again with the corrected answer.
+        self.is_reached &= !self.is_refused();
     }
 
     /// A try that differs from the solution may still reach the goal, so its reply waits for the check.
     fn update_reply(&mut self, step: Step<'_>, transcript: &Transcript, cluster: &Cluster<impl Browser>) {
-        if matches!(self.sequel, Some(Sequel::Line | Sequel::Button)) {
+        if self.loss().is_none() && matches!(self.sequel, Some(Sequel::Line | Sequel::Button)) {
             let has_prompt = cluster.state().terminals.prompt.iter().any(|prompt| prompt.state != PromptState::Running);
             let reply = match self.sequel {
                 Some(Sequel::Button) => &self.objection,
@@ -303,6 +344,11 @@ impl Attempt {
                 _ => "",
             };
             self.reply = Some(Reply::Open(reply.to_owned()));
+            return;
+        }
+
+        if self.loss().is_some() || self.judgment.has_failed {
+            self.reply = Some(self.judgment.reply("", false));
             return;
         }
 
@@ -316,12 +362,17 @@ impl Attempt {
         let now = transcript.now;
         let is_checked = step.task.check.is_some() && !self.is_refused() && !self.lacks_output(step.task, step.text);
         if is_checked && (!self.is_verdict_fresh || self.is_reached) {
+            self.reply.get_or_insert(Reply::Open(String::new()));
             return;
         }
 
         let has_last_check_ended = !is_checked || !self.is_checking && self.next_check(step.task).is_none();
         let is_late = has_last_check_ended && self.active_at.is_some_and(|at| now >= at + step.task.timeout);
-        self.reply = Some(self.judgment.reply(&self.objection, is_late));
+        self.reply = Some(match self.judgment.reply(&self.objection, is_late || self.is_dead_end) {
+            // The judge does not see buttons.
+            Reply::Open(reply) if reply.is_empty() && self.has_button => Reply::Open(self.objection.clone()),
+            reply => reply,
+        });
     }
 
     /// The cluster may have changed, so a check is due.
@@ -339,6 +390,7 @@ impl Attempt {
         self.is_reached = verdict.reached && !self.is_refused();
         self.is_verdict_fresh = self.checked_at.is_some();
         self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
+        self.is_dead_end = goals::is_dead_end(verdict);
         if self.asked_check == AskedCheck::Pending {
             self.asked_check = AskedCheck::Answered;
         }
@@ -385,7 +437,11 @@ impl Attempt {
 
         match step.task.solution.get(index) {
             _ if now < at => {}
-            None => *self = Self { solution: Solution::Ended { at: now }, active_at: Some(now), ..Self::default() },
+            None => {
+                let Self { is_typed, has_button, .. } = *self;
+                let solution = Solution::Ended { at: now };
+                *self = Self { solution, is_typed, has_button, active_at: Some(now), ..Self::default() };
+            }
             Some(Move::Commands(_)) if step.text.has_runner() => {
                 effects.push(Effect::Order(Order::Run { step: step.index, block: index }));
                 self.solution = Solution::Ordered(index);
@@ -453,7 +509,7 @@ impl Attempt {
                 let has_failed = if is_interrupted {
                     is_late(at, SECOND)
                 } else {
-                    is_late(at, task.timeout) && (has_defect || !awaits_check)
+                    self.is_dead_end || is_late(at, task.timeout) && (has_defect || !awaits_check)
                 };
 
                 let symptom = self.mismatch.as_ref().unwrap_or(&self.objection);
@@ -487,75 +543,4 @@ fn is_earlier_visit(step: Step<'_>, entry: &Entry) -> bool {
 
     let is_elsewhere = entry.script.contains("curl ") && has("curl ") && !has(address);
     is_elsewhere && step.earlier.iter().any(|task| is_part_of(task, entry))
-}
-
-/// The entries as they were after each one of a step, and as they are now. A quick reader has typed more.
-fn stages<'a>(task: &Task, entries: &'a [Entry]) -> impl Iterator<Item = &'a [Entry]> {
-    let earlier = (1..entries.len()).filter(move |count| is_part_of(task, &entries[count - 1]));
-    earlier.chain([entries.len()]).map(move |count| &entries[..count])
-}
-
-/// Whether an entry begins with a line of a step's solution.
-fn is_part_of(task: &Task, entry: &Entry) -> bool {
-    begins_with_line_of(task, &entry.script)
-}
-
-/// Whether an input is a line of a step's solution, or one of its buttons.
-pub(super) fn obeys(task: &Task, input: &Input) -> bool {
-    match input {
-        Input::Submit { text, .. } => begins_with_line_of(task, text),
-        Input::Fault { fault, .. } => {
-            task.solution.iter().any(|action| matches!(action, Move::Press { fault: wanted, .. } if wanted == fault))
-        }
-        _ => false,
-    }
-}
-
-fn begins_with_line_of(task: &Task, script: &str) -> bool {
-    script.lines().find(|line| !line.trim().is_empty()).is_some_and(|first_line| is_line_of(task, first_line))
-}
-
-/// Whether a command is a line of a step's solution.
-pub(in crate::reading) fn is_line_of(task: &Task, command: &str) -> bool {
-    task.scripts().flat_map(str::lines).any(|line| is_same_command(line, command))
-}
-
-pub(super) fn is_same_command(one: &str, other: &str) -> bool {
-    without_comments(one) == without_comments(other)
-}
-
-/// Whether the latest input is the whole solution of a step, at once or line by line.
-fn has_typed(task: &Task, entries: &[Entry]) -> bool {
-    let scripts: Vec<&str> = task.scripts().collect();
-    let inputs: Vec<String> = entries.iter().map(Entry::input).collect();
-
-    let is_only_commands = !scripts.is_empty() && scripts.len() == task.solution.len();
-    let is_copied = || !task.is_asked && sequel(task, entries) == Some(Sequel::Nothing);
-    is_only_commands && (ends_with_commands(&inputs.join("\n"), &scripts.join("\n")) || is_copied())
-}
-
-/// Whether the latest buttons that were pressed are the whole solution of a step.
-pub(super) fn has_pressed(task: &Task, log: &[Logged]) -> bool {
-    let mut pressed = log.iter().rev().filter_map(|logged| match &logged.input {
-        Input::Fault { component, fault } => Some(Move::Press { component: component.clone(), fault: *fault }),
-        _ => None,
-    });
-    task.solution.iter().rev().all(|wanted| pressed.next().as_ref() == Some(wanted))
-}
-
-/// Whether an input ends with a script, whose first word is not an argument of another command there.
-fn ends_with_commands(input: &str, script: &str) -> bool {
-    let (typed, wanted) = (without_comments(input), without_comments(script));
-    let Some(before) = typed.strip_suffix(&wanted) else { return false };
-    if before.is_empty() || [";", "&&", "sudo", "time"].iter().any(|lead| before.trim_end().ends_with(lead)) {
-        return true;
-    }
-
-    input.rmatch_indices('\n').any(|(at, _)| without_comments(&input[at + 1..]) == wanted)
-}
-
-/// Commands as a reader would copy them by hand. This is only for comparisons, so a `#` in quotes does no harm.
-pub(super) fn without_comments(script: &str) -> String {
-    let lines = script.lines().map(|line| line.split_once(" # ").map_or(line, |(command, _)| command));
-    single_spaced(&lines.map(|line| line.trim_end_matches('\\')).collect::<Vec<_>>().join(" "))
 }

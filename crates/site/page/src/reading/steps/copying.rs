@@ -1,6 +1,6 @@
 //! Follows a reader who copies the commands that a step shows, one line after the other.
 
-use super::attempt::without_comments;
+use super::typed::without_comments;
 use crate::reading::transcript::Entry;
 use lesson::Move;
 use lesson::step::Task;

@@ -1,7 +1,7 @@
 //! What the steps of a note earn in the record of learning, and how the last one is done again.
 
-use super::attempt::{is_line_of, is_same_command};
 use super::tries::{Help, Tries};
+use super::typed::{is_line_of, is_same_command};
 use super::{Effect, Plan, Steps, Turn};
 use crate::cluster::Cluster;
 use crate::provenance::Section;
@@ -251,6 +251,7 @@ impl Steps {
             self.tries.draw_again(session, &self.tasks[last]);
             self.plan = None;
             self.current = last;
+            self.began_at = self.transcript.now;
             self.turn = Turn::default();
             self.transcript.entries.clear();
         } else {

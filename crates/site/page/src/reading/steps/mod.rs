@@ -6,19 +6,21 @@
 mod attempt;
 mod copying;
 mod credit;
+mod harm;
 mod onward;
 mod repair;
 mod status;
 mod text;
 mod tries;
+mod typed;
 
 pub use attempt::Progress;
-pub(super) use attempt::is_line_of;
 pub use credit::Learned;
 pub use onward::Finished;
 pub use status::{Cue, StepState, StepsStatus};
 pub use text::{Text, bookmark, lab_task};
 pub use tries::Tries;
+pub(super) use typed::is_line_of;
 
 use super::fast_forward::FastForward;
 use super::flow::{Effect, Event, Flow, Order};
@@ -26,13 +28,14 @@ use super::transcript::{News, Transcript};
 use super::trouble::{Cause, Outage, Trouble};
 use crate::cluster::Cluster;
 use crate::store::Browser;
-use attempt::{Attempt, Step, has_pressed, obeys};
+use attempt::{Attempt, Step};
 use credit::Standing;
 use lesson::chapter::Chapter;
 use lesson::step::Task;
 use protocol::{ClockControl, Frame, Session};
 use std::ops::Range;
 use tries::Help;
+use typed::{has_pressed, obeys};
 
 /// What the reader can ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,6 +112,10 @@ pub struct Steps {
     fast_forward: FastForward,
     /// The index of the step at which the reader is, which may be done.
     current: usize,
+    /// The world time since which it is current.
+    began_at: u64,
+    /// Whether the cluster has been told to let typed lines wait.
+    holds_lines: bool,
     /// The number of steps of a lab that have begun, and the one whose setup is running.
     begun: usize,
     preparing: Option<usize>,
@@ -142,7 +149,9 @@ impl Flow for Steps {
     fn handle(&mut self, event: Event<'_, Request>, cluster: &Cluster<impl Browser>) -> Vec<Effect> {
         self.follow_world(cluster);
         if matches!(event, Event::Leave) {
-            return Vec::from_iter(self.fast_forward.stop());
+            let mut effects = Vec::from_iter(self.fast_forward.stop());
+            self.hold_lines(false, &mut effects);
+            return effects;
         }
 
         // A step is new after a change of the world, and again after an event that moves on.
@@ -172,11 +181,12 @@ impl Flow for Steps {
         }
         self.prepare_if_new(&mut effects);
         self.store_standing(cluster, &mut effects);
+        self.hold_lines(self.text.is_proved() && self.is_catching_up(), &mut effects);
         effects
     }
 
     fn status(&self, cluster: &Cluster<impl Browser>) -> StepsStatus {
-        self.describe(cluster.session(), &cluster.state().phase)
+        self.describe(cluster)
     }
 }
 
@@ -200,6 +210,8 @@ impl Steps {
             transcript: Transcript::default(),
             fast_forward: FastForward::default(),
             current: 0,
+            began_at: 0,
+            holds_lines: false,
             begun: 0,
             preparing: None,
             changed_at: 0,
@@ -251,6 +263,7 @@ impl Steps {
         }
 
         let (position, since) = self.position_in(session);
+        self.began_at = since;
         if self.text.has_pages() {
             self.begun = (0..self.tasks.len()).take_while(|index| text::has_bookmark(session, *index)).count();
             self.current = self.begun.saturating_sub(1);
@@ -295,6 +308,12 @@ impl Steps {
         self.plan.is_some_and(|plan| self.current < plan.target)
     }
 
+    fn hold_lines(&mut self, holds_lines: bool, effects: &mut Vec<Effect>) {
+        if std::mem::replace(&mut self.holds_lines, holds_lines) != holds_lines {
+            effects.push(Effect::HoldLines(holds_lines));
+        }
+    }
+
     /// Whether the attempt has reached the goal of the current step.
     fn is_step_solved(&self) -> bool {
         self.tasks.get(self.current).is_some_and(|task| self.turn.attempt.is_solved(task, &self.text))
@@ -302,7 +321,8 @@ impl Steps {
 
     fn tell_attempt(&mut self, event: attempt::Event<'_>, cluster: &Cluster<impl Browser>) -> Vec<Effect> {
         let Some(task) = self.tasks.get(self.current) else { return Vec::new() };
-        let step = Step { index: self.current, task, earlier: &self.tasks[..self.current], text: &self.text };
+        let (index, began_at, is_planned) = (self.current, self.began_at, self.plan.is_some());
+        let step = Step { index, task, earlier: &self.tasks[..index], text: &self.text, began_at, is_planned };
         self.turn.attempt.handle(event, step, &self.transcript, cluster)
     }
 
@@ -428,7 +448,7 @@ impl Steps {
             let is_obeyed = new_inputs.iter().any(|logged| obeys(task, &logged.input));
             if is_obeyed && self.turn.attempt.is_untried() && self.text.is_proved() && has_pressed(task, &session.log) {
                 self.transcript.entries.retain(|entry| !entry.is_interrupted);
-                self.turn.attempt = Attempt::continuing(task.solution.len(), frame.now);
+                self.turn.attempt = Attempt::pressed(task, frame.now);
             }
             if is_obeyed && !self.is_catching_up() {
                 self.give_cue();

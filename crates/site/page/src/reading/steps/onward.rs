@@ -27,7 +27,7 @@ impl Steps {
 
         match Finished::read(session).filter(|finished| finished.step == self.tasks[last_done].id) {
             Some(Finished { left_at: None, .. }) => (last_done, last_tick_at),
-            Some(Finished { left_at: Some(at), .. }) => (last_done + 1, at),
+            Some(Finished { left_at: Some(at), .. }) => (last_done + 1, at.max(last_tick_at)),
             // The session is from release 0.7 or earlier, or has gone back in time past a tick.
             None => (last_done + 1, last_tick_at),
         }
@@ -67,6 +67,7 @@ impl Steps {
     pub(super) fn move_on(&mut self, effects: &mut Vec<Effect>) {
         self.store_finished(Some(self.transcript.now), effects);
         self.current += 1;
+        self.began_at = self.transcript.now;
         self.transcript.entries.clear();
         self.turn = Turn::default();
 

@@ -2,10 +2,11 @@
 
 use super::attempt::Progress;
 use super::{Steps, Trouble};
-use crate::cluster::Phase;
+use crate::cluster::{Cluster, Deed, Phase};
+use crate::store::Browser;
 use crate::store::kinds::learning::Level;
 use crate::task_bar::TaskState;
-use protocol::Session;
+use protocol::{Elsewhere, Session};
 
 /// What a step shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,6 +49,8 @@ pub struct StepsStatus {
     pub may_be_stuck: bool,
     /// Whether a note offers to take the cluster to the beginning of the current step.
     pub can_restart: bool,
+    /// What Undo takes back, if the current step of a note offers that.
+    pub to_undo: Option<Deed>,
     /// For each step of a note, how the reader has done it, in whichever cluster.
     pub levels: Vec<Option<Level>>,
     /// The index of the step of a note at which the reader has stopped, if that is neither its beginning nor its end.
@@ -96,10 +99,18 @@ impl StepsStatus {
 }
 
 impl Steps {
-    pub(super) fn describe(&self, session: &Session, phase: &Phase) -> StepsStatus {
+    pub(super) fn describe(&self, cluster: &Cluster<impl Browser>) -> StepsStatus {
+        let session = cluster.session();
         let indexes = 0..self.tasks.len();
         let done: Vec<bool> = indexes.clone().map(|index| self.is_done(session, index)).collect();
-        let states = indexes.map(|index| self.state(session, index, done[index])).collect();
+        let mut states: Vec<_> = indexes.map(|index| self.state(session, index, done[index])).collect();
+
+        let elsewhere = cluster.state().terminals.prompt.as_ref().and_then(|prompt| prompt.elsewhere.as_ref());
+        if let Some(StepState::Current(Progress::Open(reply) | Progress::Wrong(reply))) = states.get_mut(self.current)
+            && let Some(elsewhere) = elsewhere.filter(|_| self.text.is_proved())
+        {
+            *reply = format!("{reply} {}", way_back(elsewhere)).trim_start().to_owned();
+        }
 
         let unsolved = self.tasks.get(self.current).filter(|task| task.check.is_none() || !done[self.current]);
         let open = unsolved.filter(|_| !self.is_planned());
@@ -113,10 +124,11 @@ impl Steps {
             is_rejected: open.is_some() && self.turn.attempt.is_answered(),
             can_solve: open.is_some_and(|task| !task.solution.is_empty()) && self.turn.attempt.is_untried(),
             is_ready: self.is_in_own_world(session),
-            is_down: matches!(phase, Phase::Failed { .. }),
+            is_down: matches!(cluster.state().phase, Phase::Failed { .. }),
             is_solved,
             may_be_stuck: self.may_be_stuck() && !self.is_catching_up(),
             can_restart: self.can_restart(session),
+            to_undo: self.deed_to_undo(cluster),
             levels: self.standing.levels.clone(),
             place: self.standing.last_place().filter(|place| (1..self.tasks.len()).contains(place)),
             draw: self.tries.draw(),
@@ -153,4 +165,13 @@ impl Steps {
             (progress, _) => StepState::Current(progress),
         }
     }
+}
+
+/// Says where the shell of the prompt is.
+fn way_back(elsewhere: &Elsewhere) -> String {
+    let (place, name) = match elsewhere {
+        Elsewhere::Machine(name) => ("on", name),
+        Elsewhere::Container(name) => ("in a container with the host name", name),
+    };
+    format!("You are {place} `{}`. To get back, type `exit`.", name.replace('`', ""))
 }

@@ -5,6 +5,7 @@ mod chapters;
 mod console;
 mod curious;
 mod faults;
+mod harm;
 mod lab_steps;
 mod levels;
 mod overview;

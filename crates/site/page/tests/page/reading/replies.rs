@@ -41,7 +41,7 @@ impl Reader {
 fn a_try_that_contradicts_the_task_is_refused_although_the_check_passes() {
     let mut reader = Reader::arrive(Browser::start(), &parse(KEYS));
     reader.enter("etcdctl get stock; etcdctl member list; etcdctl put --help");
-    assert_eq!(reader.states()[0], Current(Progress::Open("There is no key stock yet.".into())));
+    assert_eq!(reader.states()[0], Current(Progress::Open(String::new())));
 
     reader.assert_reply("etcdctl put /stock 10", "You used the key `/stock`, not `stock`.");
     let elsewhere = "Your request went to the member at `127.0.0.1:2379`, not `127.0.0.1:22379`.";
@@ -63,7 +63,11 @@ fn the_same_request_in_another_format_is_right() {
     let mut reader = Reader::arrive(Browser::start(), &parse(KEYS));
     reader.request(Request::Solve);
 
-    reader.assert_reply("etcdctl get stock --keys-only", "You only asked for the keys, not for their values.");
+    reader.enter("etcdctl get stock --keys-only");
+    assert_eq!(
+        reader.states()[1],
+        Current(Progress::Open("You only asked for the keys, not for their values.".into()))
+    );
     reader.enter("etcdctl get stock --print-value-only");
     assert_eq!(reader.states(), [Done, Done]);
 }
@@ -79,12 +83,56 @@ fn your_own_right_answer_waits_for_the_cluster_and_fast_forwarding_is_no_help() 
     reader.enter("kubectl delete deploy shop");
     reader.pause(70);
     assert!(matches!(reader.states()[0], Current(Progress::Open(_))), "clearing a mistake away is none");
-    reader
-        .assert_reply("kubectl create deploy shop --image nginx:absent", "The Deployment `shop` has 1 replica, not 3.");
+    reader.enter("kubectl create deploy shop --image nginx:absent");
+    assert_eq!(reader.states(), [Current(Progress::Open("The Deployment `shop` has 1 replica, not 3.".into()))]);
     reader.enter("kubectl scale deploy/shop --replicas 3");
     assert_eq!(reader.states(), [Current(Progress::Waiting("No pod is ready yet.".into()))]);
 
     reader.enter("(sleep 20; kubectl set image deploy/shop '*=nginx') &");
     reader.request(Request::Solve);
     assert_eq!((reader.states(), reader.status().levels), (vec![Done], vec![Some(Level::Alone)]));
+}
+
+#[test]
+fn the_solution_after_a_wrong_try_fails_in_silence_and_offers_undo() {
+    let mut reader = Reader::arrive(Browser::start(), &lesson::parse_note("sample.md", PODS).unwrap());
+    reader.enter("kubectl create deploy shop --image httpd");
+    reader.enter("kubectl create deployment shop --image=nginx --replicas=3");
+
+    for pause in [0, 70] {
+        reader.pause(pause);
+        assert_eq!(reader.states(), [Current(Progress::Open(String::new()))]);
+    }
+    assert_eq!(reader.status().to_undo.unwrap().label, "kubectl create deploy shop --image httpd");
+}
+
+#[test]
+fn the_card_says_where_your_shell_is() {
+    let mut reader = Reader::arrive(Browser::start(), &lesson::parse_note("sample.md", PODS).unwrap());
+    reader.enter("kubectl run client --image=nginx");
+    reader.pause(20);
+
+    for (login, place) in [
+        ("ssh worker1", "You are on `worker1`."),
+        ("kubectl exec -it client -- sh", "You are in a container with the host name `client`."),
+    ] {
+        reader.enter(login);
+        reader.enter("kubectl create deployment shop --image=nginx --replicas=3");
+        let reply = format!("{place} To get back, type `exit`.");
+        assert_eq!(reader.states(), [Current(Progress::Open(reply))]);
+        reader.enter("exit");
+    }
+
+    reader.enter("bash");
+    assert!(!format!("{:?}", reader.states()).contains("exit"));
+}
+
+#[test]
+fn a_dead_end_does_not_wait() {
+    let note = parse("```step a\nHurry\n--- do\ntouch late\n--- check\ndead_end Too late.\n```");
+    let mut reader = Reader::arrive(Browser::start(), &note);
+    reader.enter("touch late");
+    reader.pause(1);
+    assert!(matches!(&reader.states()[0], StepState::Troubled(trouble) if trouble.symptom == "Too late."));
+    assert!(reader.status().can_restart);
 }

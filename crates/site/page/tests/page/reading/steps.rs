@@ -138,8 +138,11 @@ fn a_step_names_a_stopped_member() {
 #[test]
 fn a_step_whose_ground_is_gone_is_redone_without_losing_work() {
     let mut reader = reader();
+    reader.goes_on = false;
     reader.request(Request::Solve);
     reader.enter("etcdctl del color");
+    reader.goes_on = true;
+    reader.click(Request::Next);
     reader.request(Request::Solve);
     assert!(matches!(&reader.states()[1], Troubled(trouble) if trouble.symptom == "The output lacks “blue”."));
 

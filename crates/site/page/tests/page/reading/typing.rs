@@ -1,5 +1,5 @@
 //! The curious reader also types each solution line by line, at the first prompt and inside `ssh`. No reply on the way
-//! calls a line wrong, and no step stalls.
+//! calls a line wrong, and no step stalls. Before an answer, it mistypes an option, and the card stays silent.
 
 use super::*;
 use StepState::{Current, Done, Troubled};
@@ -113,7 +113,26 @@ impl Typist<'_> {
         self.watch(line, TYPING_TIME, |_| false);
     }
 
+    /// Enters the first simple command of a solution with an option that its tool does not have.
+    fn mistype(&mut self, task: &Task) {
+        let is_simple = |line: &&str| {
+            (line.starts_with("kubectl ") || line.starts_with("etcdctl ")) && !line.contains(['\\', '<', '|', '$', ';'])
+        };
+        let Some(line) = task.scripts().flat_map(str::lines).find(is_simple) else { return };
+        let mistyped = line.replacen(' ', " --nothing=1 ", 1);
+        self.type_line(&mistyped);
+
+        let state = self.reader.current_state();
+        if !matches!(&state, Current(Progress::Open(reply)) if reply.is_empty()) && state != Done {
+            self.fault.get_or_insert_with(|| format!("{state:?} after `{mistyped}`"));
+        }
+    }
+
     fn do_step(&mut self, task: &Task) {
+        if self.way == Way::AtFirstPrompt && task.is_asked {
+            self.mistype(task);
+        }
+
         // Any other step asks for exactly its commands.
         let may_log_in = self.way == Way::InsideSsh && (task.check.is_some() || task.reads_output());
 

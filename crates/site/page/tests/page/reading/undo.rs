@@ -186,7 +186,8 @@ fn a_failed_command_offers_a_redo_but_a_corrected_one_waits() {
     let mut reader = Reader::arrive(Browser::start(), &note);
     reader.enter("cp a b");
     reader.pause(1);
-    assert!(reader.status().may_be_stuck);
+    assert_eq!(reader.states(), [StepState::Current(Progress::Open(String::new()))]);
+    assert!(reader.status().can_restart);
 
     for line in ["tuoch a", "touch a", "cp a b"] {
         reader.enter(line);
@@ -224,6 +225,7 @@ fn the_page_takes_back_a_wrong_deletion_before_it_does_the_step() {
             reader.reload();
             reader.pause(1);
         }
+        assert!(matches!(reader.states()[1], StepState::Current(Progress::Wrong(_))), "{}", reader.situation());
 
         reader.click(Request::Solve);
         reader.until(|reader| reader.status().current == 2);
