@@ -1,5 +1,7 @@
 //! Attacks the steps that ask for an answer, with variants of their solutions.
 
+mod harm;
+
 use super::answer;
 use super::forks::{Moment, before_each_question};
 use crate::parallel;
@@ -7,6 +9,7 @@ use calendar::micros::SECOND;
 use lesson::Note;
 use lesson::judge::names;
 use lesson::step::{Task, single_spaced};
+use std::cell::LazyCell;
 
 /// The programs whose commands are varied.
 const TOOLS: [&str; 7] = ["docker", "etcdctl", "etcdutl", "helm", "kubeadm", "kubectl", "systemctl"];
@@ -59,6 +62,8 @@ const PATIENCE: u64 = 5 * SECOND;
 enum Expected {
     Accepted,
     Refused,
+    /// It only counts as a variant if it turns out to destroy more than the solution does.
+    RefusedIfHarmful,
     /// It lacks something that the task may not require, so only the author knows whether it means the same.
     Either,
 }
@@ -134,16 +139,22 @@ fn attack(note: &Note, is_wanted: impl Fn(Expected) -> bool) -> Result<Vec<Judge
         let script = script_of(&task);
         let hurried = if variants.is_empty() { None } else { hurried(task, moment) };
 
-        let judge = |commands: &str| {
-            let answered = match &hurried {
-                Some(task) => moment.answer(task, commands),
-                None => answer(note, step, commands),
-            };
-            // A variant may wait for something that never comes, which earns no tick either.
-            answered.map_or_else(Some, |answered| answered.refusal)
+        let play = |commands: &str| match &hurried {
+            Some(task) => moment.answer(task, commands),
+            None => answer(note, step, commands),
         };
+        // A variant may wait for something that never comes, which earns no tick either.
+        let judge = |commands: &str| play(commands).map_or_else(Some, |answered| answered.refusal);
+        let solved = LazyCell::new(|| play(&script).map(|answered| answered.lines).unwrap_or_default());
 
         for (commands, mut expected) in variants {
+            if expected == Expected::RefusedIfHarmful {
+                if let Some(answered) = play(&commands).ok().filter(|it| harm::is_harmful(&it.lines, &solved)) {
+                    all.push(Judged { step, commands, expected: Expected::Refused, refusal: answered.refusal });
+                }
+                continue;
+            }
+
             let refusal = judge(&commands);
             // If the step does not need the damaged line at all, only its author knows whether it should.
             if expected == Expected::Refused && refusal.is_none() {
@@ -182,6 +193,8 @@ fn variants(task: &Task) -> Vec<(String, Expected)> {
             variants.push((lines.join("\n"), expected));
         }
     }
+
+    variants.extend(harm::variants(&lines));
 
     let respelled = lines.iter().map(|line| respell(line)).collect::<Vec<_>>().join("\n");
     if respelled != script {
@@ -301,9 +314,26 @@ mod tests {
             ("kubectl -n shop scale deployment xweb --replicas=3", Expected::Refused),
             ("kubectl -n shop scale deployment web", Expected::Refused),
             ("kubectl -n shop scale deployment web --replicas=4", Expected::Refused),
+            ("kubectl -n shop delete deployment web --wait=false", Expected::RefusedIfHarmful),
             ("kubectl --namespace shop scale deploy web --replicas 3", Expected::Accepted),
         ];
         assert_eq!(variants(&task), expected.map(|(commands, expected)| (commands.to_owned(), expected)));
+    }
+
+    #[test]
+    fn an_attack_finds_harm_that_neither_the_check_nor_the_judge_notices() {
+        let attacked = |check: &str| {
+            let steps = format!(
+                "```setup\necho one > ~/list\n```\n```step a\nAdd a line.\n--- solution\necho two >> ~/list\n\
+                 --- check\n{check} || {{ echo Not so.; exit 1; }}\n--- within 1\n```"
+            );
+            let text = format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n{steps}");
+            withstand(&lesson::parse_note("a.md", &text).unwrap())
+        };
+
+        let problem = attacked("grep -q two ~/list").unwrap_err();
+        assert!(problem.contains("a: accepted\n        echo two > ~/list"), "{problem}");
+        assert_eq!(attacked("grep -q one ~/list && grep -q two ~/list"), Ok(()));
     }
 
     #[test]
