@@ -68,6 +68,9 @@ fn an_embed_of_a_moved_note_gets_the_kind_of_cluster_that_it_had() {
         ("e58ecbd3", "etcd-quick-start", ClusterKind::ThreeMembers),
         ("e58ecbd3", "etcd-tour", ClusterKind::ThreeMembers),
         ("2d9fe41e", "deployment-controllers", ClusterKind::Kubernetes),
+        ("3d0603ae", "first-application", ClusterKind::Kubernetes),
+        ("3d0603ae", "first-repair", ClusterKind::Kubernetes),
+        ("3d0603ae", "own-image", ClusterKind::Kubernetes),
         // These have been rebuilt at their addresses.
         ("2d9fe41e", "backup-and-restore", ClusterKind::ThreeMembers),
         ("2d9fe41e", "etcd-maintenance", ClusterKind::ThreeMembers),
@@ -195,6 +198,48 @@ fn the_notes_of_2d9fe41e_stay_finished_although_their_steps_have_changed() {
     }
 }
 
+/// The record of a reader who has done these steps of a note alone, as 3d0603ae stores it.
+fn finished_alone(slug: &str, steps: &str) -> String {
+    let steps = String::from_iter(steps.split(' ').map(|step| format!("alone notes/{slug}#{step}\n")));
+    format!("seen all-steps/{slug}\n{steps}")
+}
+
+#[test]
+fn a_note_of_3d0603ae_finishes_the_chapter_of_the_diner_that_replaces_it() {
+    for (slug, steps, expected) in [
+        ("own-image", "build push run read second-version on-your-own", "A registry delivers your image"),
+        (
+            "first-application",
+            "create delete expose scale too-much repair on-your-own",
+            "A Deployment replaces lost pods",
+        ),
+        ("first-repair", "status events image log repair on-your-own", "A release fails"),
+    ] {
+        let by_trial = format!("alone notes/{slug}");
+
+        for levels in [finished_alone(slug, steps), by_trial] {
+            with_history(&course(), &[(Kind::Levels, &levels)], |history| {
+                let chapters = served_at(slug).chapters.iter();
+                let done =
+                    chapters.filter(|it| history.of_page(&format!("notes/run-an-application#{}", it.id)).is_done());
+                assert_eq!(Vec::from_iter(done.map(|it| it.title.as_str())), [expected], "{levels}");
+            });
+        }
+    }
+}
+
+#[test]
+fn the_notes_of_3d0603ae_stay_finished_although_their_steps_have_changed() {
+    for (slug, steps) in [
+        ("init-containers-and-sidecars", "trio sidecar-log"),
+        ("api-server-does-not-answer", "readyz typo last-words repair ask-etcd disk on-your-own"),
+    ] {
+        with_history(&course(), &[(Kind::Levels, &finished_alone(slug, steps))], |history| {
+            assert_eq!(history.of_page(&format!("notes/{slug}")), Standing::Alone, "{slug}");
+        });
+    }
+}
+
 #[test]
 fn a_scene_keeps_its_tick_in_a_moved_note() {
     with_history(&course(), &[(Kind::Levels, "alone notes/cluster-in-brief#scene-a")], |history| {
@@ -212,7 +257,7 @@ fn today_asks_a_missed_question_from_its_new_note() {
 
     let expected = [
         Exercise::Quiz { note: "kube-controller-manager".into(), id: 586_398_512 },
-        Exercise::Prediction { note: "first-application".into(), step: "delete".into() },
+        Exercise::Prediction { note: "run-an-application".into(), step: "delete".into() },
     ];
     assert_eq!(Vec::from_iter(round.turns.into_iter().map(|turn| turn.exercise)), expected);
 }
