@@ -33,7 +33,7 @@ const theme = EditorView.theme({
   '.cm-activeLine, .cm-activeLineGutter': { background: 'transparent' },
   '&.cm-focused .cm-activeLine, &.cm-focused .cm-activeLineGutter': { background: 'color-mix(in srgb, var(--focus) 8%, transparent)' },
   '.cm-lintRange-error': underline('var(--danger)'),
-  '.cm-lintRange-warning': underline('var(--c-kcm)'),
+  '.cm-lintRange-warning': underline('var(--warn)'),
   '.cm-tooltip': { ...raised, maxWidth: 'min(36rem, 90vw)', boxShadow: 'var(--shadow)' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul': { fontFamily: 'var(--mono)', borderRadius: '5px' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul > li': { padding: '0.2rem 0.6rem' },
