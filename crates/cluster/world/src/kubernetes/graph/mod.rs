@@ -10,6 +10,7 @@ mod facts;
 mod mechanisms;
 mod meters;
 mod name_server;
+mod own_keys;
 mod rollouts;
 mod routes;
 mod space;
@@ -26,7 +27,7 @@ use super::routing::Rules;
 use crate::World;
 use calendar::micros::SECOND;
 use protocol::decisions::ObjectName;
-use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
+use protocol::objects::{Card, ObjectsQuery, ObjectsView, Packed};
 use protocol::{Subject, Subscription};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -75,6 +76,8 @@ pub(super) struct Viewer {
     uncounted: u64,
     /// The version of the rules in the graph, and the pods in it that etcd does not have.
     routed: (u64, Vec<(Ipv4Addr, ObjectName)>),
+    /// Your own keys, which only a calm view has.
+    keys: Vec<Card>,
     sent: Packed<ObjectsView>,
     calls: meters::Calls,
     rollouts: rollouts::Rollouts,
@@ -135,6 +138,10 @@ impl Viewer {
         if peers != self.stock.peers {
             (self.stock.peers, self.graph) = (peers, None);
         }
+        let keys = last_known.filter(|_| query.is_calm).map(own_keys::read).filter(|keys| *keys != self.keys);
+        if let Some(keys) = keys {
+            (self.keys, self.graph) = (keys, None);
+        }
         if query.is_calm && self.graph.is_some() && self.uncounted < CALM_INTERVAL {
             return None;
         }
@@ -162,6 +169,9 @@ impl Viewer {
             self.causes.add(&mut view);
         } else {
             self.causes = causes::Causes::default();
+        }
+        if query.is_calm {
+            own_keys::add(&mut view, &self.keys);
         }
         let packed = Packed::of(&view);
         (packed != self.sent).then(|| {
