@@ -1,4 +1,5 @@
-//! Reports your calls of etcd beside the diagram of Kubernetes, which the panel then explains.
+//! Reports your calls of etcd beside the diagram of Kubernetes, which draws them. The panel explains them, unless it would
+//! cover Architecture's text.
 
 use crate::base::shown::ShownEvent;
 use crate::base::{
@@ -23,7 +24,8 @@ pub fn follow_calls(world: WorkbenchFacet, layout: Layout) {
         // Steps and exercises choose their own picture, and so does the author of a page that embeds ours.
         let is_own = world.prepared_for().is_none() && !router.embedded;
         if is_own && layout.shows(Pane::Cluster) && world.has_kubernetes() && world.phase.get() == Phase::Ready {
-            world.shown.send(ShownEvent::EtcdCalled);
+            let is_beside_text = layout.is_architecture();
+            world.shown.send(if is_beside_text { ShownEvent::EtcdCalledBesideText } else { ShownEvent::EtcdCalled });
         }
     };
     Effect::new(move || {

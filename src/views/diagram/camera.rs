@@ -3,7 +3,6 @@
 
 use super::draw::Drawing;
 use crate::base::dom;
-use crate::base::shown::Panel;
 use crate::link::world_link::{DiagramFacet, Known, Narrator};
 use leptos::prelude::*;
 use lesson::spotlight::{CONTAINERS, Spotlight, named};
@@ -43,10 +42,10 @@ impl Operator {
         self.shot.set_value(None);
     }
 
-    /// The member that your latest command has called, while the panel has the store.
+    /// The member that your latest command has called, while the diagram draws that call.
     pub fn called_member(self) -> Option<Part> {
         let call = self.world.inside.direct_call.get()?;
-        (self.world.shown.panel.get() == Some(Panel::Store)).then_some(Part::Member(call.member))
+        self.world.shown.draws_call.get().then_some(Part::Member(call.member))
     }
 
     /// The subject of the diagram. Not reactive.
@@ -115,6 +114,8 @@ fn is_framed(window: &Element) -> bool {
 /// Sets `data-emphasis` on the parts and the arrows.
 fn light(drawing: &Drawing, spotlight: &Spotlight, known: &Known, at: Placement, by: Option<Narrator>) -> Lighting {
     let controls = drawing.controls().into_iter().filter_map(|(control, group)| Some((control.part()?.clone(), group)));
+    // The wires of a Service span the picture.
+    let controls = controls.filter(|(_, group)| !group.class_list().contains("route"));
     let containers = dom::all(&drawing.root, ".container").into_iter().map(|group| (named(CONTAINERS), group));
     let (parts, groups): (Vec<Part>, Vec<Element>) = controls.chain(containers).unzip();
 

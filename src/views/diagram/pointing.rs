@@ -6,6 +6,7 @@ use crate::base::{component::is_meant, dom};
 use crate::link::world_link::Known;
 use picture::diagram::pointing::{end_of, partners, touches};
 use picture::press::Control;
+use protocol::objects::ObjectsView;
 use protocol::{Nodes, Part, Program};
 
 /// What is marked.
@@ -18,7 +19,7 @@ pub struct Marks {
 }
 
 /// Sets the marks.
-pub fn mark(drawing: &Drawing, marks: &Marks, known: &Known) {
+pub fn mark(drawing: &Drawing, marks: &Marks, known: &Known, objects: &ObjectsView) {
     let flag = |element: &web_sys::Element, name: &str, is_set: bool| {
         if element.has_attribute(name) != is_set {
             let _ = element.toggle_attribute(name);
@@ -27,7 +28,7 @@ pub fn mark(drawing: &Drawing, marks: &Marks, known: &Known) {
     // A whole node is too large to point at on purpose.
     let pointed = marks.pointed.as_ref().filter(|name| !matches!(name, Part::Node(_)));
     let subject = pointed.or(marks.selected.as_ref());
-    let lit = subject.map(|name| partners(name, &drawing.picture.edges, known)).unwrap_or_default();
+    let lit = subject.map(|name| partners(name, &drawing.picture.edges, known, objects)).unwrap_or_default();
     flag(&drawing.root, "data-pointing", pointed.is_some());
     for (control, group) in drawing.controls() {
         let Control::Part(name) = control else { continue };

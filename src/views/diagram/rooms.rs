@@ -1,4 +1,4 @@
-//! The spaces for the nodes' pods in the document, and the objects below them. Each space has its own element and painter,
+//! The spaces for the nodes' pods in the document, the records and the Service. Each space has its own element and painter,
 //! so the cost of a change depends on the size of one node, not of the cluster.
 
 use super::{draw::Layer, layout::Picture};
@@ -36,14 +36,14 @@ impl Rooms {
         Some(Self { rooms, next: Cell::default(), objects, lines, routes: RefCell::default() })
     }
 
-    /// The layers with pods and objects.
+    /// The layers with pods, objects and wires.
     pub fn layers(&self) -> impl Iterator<Item = &Layer> {
-        self.rooms.iter().map(|room| &room.layer).chain([&self.objects])
+        self.rooms.iter().map(|room| &room.layer).chain([&self.objects, &self.lines])
     }
 
     /// Updates pods and objects within the time limit of a frame. Returns whether everything is up to date.
     pub fn show(&self, plan: &Plan, spotlight: &Spotlight) -> bool {
-        self.objects.paint(plan.band.draw(spotlight));
+        self.objects.paint([plan.list.draw(spotlight), plan.front.draw(spotlight)].concat());
         self.lines.paint(plan.routes.draw());
         self.routes.replace(plan.routes.clone());
 

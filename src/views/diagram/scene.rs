@@ -24,7 +24,7 @@ use std::sync::Arc;
 /// For how many milliseconds a crowded diagram rests between two scenes.
 const REST: i32 = 400;
 
-/// Where a tab keeps the seats of pods and cards during a reload.
+/// Where a tab keeps the seats of pods and the tints of their owners during a reload.
 const SEATS: &str = "kubarium.seats";
 
 /// The diagram, with the scenes that wait for their messages; a handle.
@@ -117,7 +117,9 @@ impl Stage {
 
         let (objects, flow) = (self.objects.borrow(), self.flow());
         let (spotlight, unfolded) = (self.operator.spotlight(), self.unfolded.get_untracked());
+        let selected = self.world.shown.part.get_untracked();
         let mut sight = Sight::new(&scene, &objects.1, flow.as_ref(), &spotlight, &unfolded);
+        sight.selected = selected.as_ref();
         sight.tells_causes = match sight.cast() {
             Some(cast) => cast.has(Detail::Causes),
             None => self.world.lab.with_untracked(Option::is_none),
@@ -163,7 +165,7 @@ impl Stage {
         let is_plain = marks == Marks::default();
         let is_set = |(before, known): &(Marks, Known)| *before == marks && (is_plain || *known == scene.known);
         if !self.marked.borrow().as_ref().is_some_and(is_set) {
-            pointing::mark(drawing, &marks, &scene.known);
+            pointing::mark(drawing, &marks, &scene.known, &self.objects.borrow().1);
             self.marked.replace(is_complete.then(|| (marks, scene.known.clone())));
         }
         self.operator.follow(drawing, &scene.known);

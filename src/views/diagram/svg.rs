@@ -14,7 +14,7 @@ use crate::views::hooks::closest;
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use picture::diagram::{Beginning, Ground};
-use picture::objects::summary::verdict;
+use picture::front::verdict;
 use picture::press::{self, Control};
 use protocol::{Flow, Frame, MemberView};
 use std::rc::Rc;
@@ -63,6 +63,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
         world.shown.narrator.track();
         world.inside.direct_call.track();
         world.shown.panel.track();
+        world.shown.draws_call.track();
         stage.redraw();
     });
     world.on_frame(move |frame: &Frame| {

@@ -30,7 +30,7 @@ function makeEyes() {
   const PANES = '.cluster, .console, .notes, .lent, .scene-box *';
   /** What a picture names. In a question, a click is the answer instead. */
   const NAMED = ':is([data-selects], .stage [data-component], .ring [data-component], .object-card):not([aria-pressed=true], [aria-expanded=true])';
-  const COMPONENTS = '.diagram .part [data-component]:not(.item *)';
+  const COMPONENTS = '.diagram .part [data-component]:not(.record *, .stop *)';
   const LOADING = '.poster, .late, .bone';
   /** A list with more names than this is data, such as the terms in a text. */
   const NAMES_MAX = 9;

@@ -41,8 +41,7 @@ async function clickParts({ page, panel, inside }: Site, selector = '[data-compo
 
   const answers = new Set<string>();
   for (const name of names) {
-    // The middle of a Deployment's card can belong to its ReplicaSet.
-    await page.locator(`.diagram [data-component="${name}"]`).click({ position: { x: 12, y: 10 } });
+    await page.locator(`.diagram [data-component="${name}"]`).click();
     await expect(panel.getByRole('link', { name: 'Read the note' })).toBeVisible();
     await expect(panel).not.toContainText('Waiting for data');
 

@@ -9,7 +9,7 @@ test('a Service with the wrong selector is seen to lead nowhere, and its panel s
   await site.outputOf('kubectl create service clusterip shop --tcp=80; kubectl expose deployment web --port=80');
   const shop = button(page, 'service default/shop');
   await expect(shop).toContainText('no running pod is selected');
-  await expect(button(page, 'service default/web')).toContainText('leads to 3 pods');
+  await expect(button(page, 'service default/web')).toContainText('3 endpoints');
   await shop.press('Enter');
   const panel = page.getByRole('region', { name: 'service default/shop details' });
   await expect(panel).toContainText('app=shop');
@@ -36,6 +36,10 @@ test('a command is replayed as a story, and the diagram shows each moment', { ta
     await story.press('ArrowRight');
     await expect(story).toContainText(caption);
   }
+  // Without a node, they are only records.
+  await expect(page.locator('.diagram .record .mark.m-starting')).toHaveCount(2);
+  await expect(pods).toHaveCount(0);
+  await story.press('ArrowRight');
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Pending$/ })).toHaveCount(2);
   expect(await violations(page, '.cluster, .panel-place')).toEqual([]);
   await page.keyboard.press('Escape');
@@ -84,7 +88,7 @@ test('what starts in the cluster costs the page what changes, and no more', asyn
   });
   await site.outputOf('kubectl scale deployment web --replicas=200 && kubectl rollout status deployment web', 100_000);
   const { pods, parts } = await page.evaluate(() => (window as unknown as { counts: Record<string, number> }).counts);
-  // A pod is drawn while it waits for a node, and again on its node. A few are drawn once more when their tiles shrink.
+  // A pod is drawn as a record while it waits for a node, and again on its node.
   await expect(site.component('service default/website')).toContainText('leads to 200 pods');
   expect(pods).toBeLessThanOrEqual(2 * 200 + 50);
   // Nodes and components have not changed.

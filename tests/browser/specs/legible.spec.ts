@@ -23,7 +23,7 @@ function flaws(): string[] {
     const say = (flaw: string) => found.push(`“${text.textContent}” ${flaw}`);
     if (Number.parseFloat(getComputedStyle(text).fontSize) * scale < 11.95) say('is too small');
     if (points.some(({ x, y }) => x > left && x < right && y > top && y < bottom)) say('is crossed by an arrow');
-    const box = text.closest('.part, .pod, .item')?.querySelector<SVGGraphicsElement>('.body')?.getBBox() ?? svg.viewBox.baseVal;
+    const box = text.closest('.part, .pod, .stop')?.querySelector<SVGGraphicsElement>('.body')?.getBBox() ?? svg.viewBox.baseVal;
     if (left < box.x - 0.5 || right > box.x + box.width + 0.5) say('leaves its box');
     for (const other of texts.slice(at + 1)) {
       if (left < other.right && other.left < right && top < other.bottom && other.top < bottom) say(`lies on “${other.text.textContent}”`);
@@ -71,17 +71,17 @@ test('the first cluster is legible through a rollout, a stuck rollout and a lost
   await check(page, 'lost');
 });
 
-test('twelve workloads fit a laptop, each with its card, and a failing one says why', { tag: '@gate' }, async ({ site, page }) => {
+test('twelve workloads fit a laptop: the list counts the rest, and a failing one says why', { tag: '@gate' }, async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.ready('');
   await site.outputOf('for n in $(seq 10); do kubectl create deployment shop$n --image=nginx; done; kubectl create deployment bad --image=nginx:nope');
   await expect(page.locator('.diagram [data-part="Deployment bad"]')).toContainText(/1 pod: .*image/);
-  await expect(page.getByRole('button', { name: /^deployment default\// })).toHaveCount(12);
   await expect(page.locator('.diagram text', { hasText: 'image not found' }).first()).toBeVisible();
   await expect(page.locator('.diagram-box')).not.toHaveClass(/long/);
   expect(await page.evaluate(flaws)).toEqual([]);
 
-  await page.getByRole('button', { name: /^Show (details|\d+ more)$/ }).click();
+  await page.getByRole('button', { name: /^Show \d+ more$/ }).click();
+  await expect(page.getByRole('button', { name: /^deployment default\// })).toHaveCount(12);
   await expect(page.getByRole('button', { name: /^replicaset default\// })).toHaveCount(12);
 });
 

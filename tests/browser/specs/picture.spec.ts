@@ -12,7 +12,7 @@ test('the poster shows the first cluster, and the traffic follows its pods', asy
   const [poster, live] = await page.evaluate((html) => {
     const stills = new DOMParser().parseFromString(html, 'text/html');
     return [stills.querySelector('.for-low'), document.querySelector('.diagram')].map((svg) =>
-      [...(svg?.querySelectorAll('.part text') ?? [])].map((text) => text.textContent?.replace(/^web[-…].*/, 'web').replace(/^10\.[\d.:]+$/, '')).sort(),
+      [...(svg?.querySelectorAll('.part text') ?? [])].map((text) => text.textContent?.replace(/^web\w{5}$/, 'web').replace(/^10\.[\d.:]+$/, '')).sort(),
     );
   }, await (await page.request.get(page.url())).text());
   expect(live).toContain('kube-apiserver');
@@ -21,6 +21,19 @@ test('the poster shows the first cluster, and the traffic follows its pods', asy
   await site.run('kubectl scale deployment web --replicas=0');
   await expect(visitors).toHaveAccessibleName(/(some|only) errors/);
   await expect(page.locator('.packets .k-visit.lost').first()).toBeAttached();
+});
+
+test('what belongs together lights up, and a wire answers a click', async ({ site, page }) => {
+  await site.ready('');
+  await site.outputOf('kubectl run db --image=redis && kubectl wait --for=condition=Ready pod/db');
+  await site.component('deployment default/web').hover();
+  await expect(page.locator('.diagram .tile[data-lit]')).toHaveText([/web/, /web/, /web/]);
+  await expect(page.locator('.diagram .record[data-lit]')).toHaveText([/Deployment/, /ReplicaSet/]);
+
+  const pill = (await site.component('service default/website').boundingBox())!;
+  const workers = (await page.locator('.diagram .nodes .frame').last().boundingBox())!;
+  await page.mouse.click(workers.x - 8, pill.y - 20);
+  await expect(site.panel).toContainText('Visitors');
 });
 
 test('a low pane shows the Services, and a hidden diagram is not drawn', async ({ site, page }) => {

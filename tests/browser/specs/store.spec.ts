@@ -12,7 +12,7 @@ async function expectMarksInView(store: Locator) {
   await expect(marked.last()).toBeInViewport(WHOLE);
 }
 
-for (const path of ['./', 'notes/cluster-architecture', 'playground']) {
+for (const path of ['./', 'playground']) {
   test(`etcdctl opens the store at ${path}, which then keeps your object`, { tag: '@gate' }, async ({ site, page }) => {
     await page.setViewportSize({ width: 1366, height: 700 });
     await site.ready(path);
@@ -47,6 +47,18 @@ for (const path of ['./', 'notes/cluster-architecture', 'playground']) {
     await expect(page.getByRole('row', { name: /cafe Deployment.*created$/ })).toBeInViewport(WHOLE);
   });
 }
+
+test("beside Architecture's text, your key is a row in etcd, and only a click opens it", { tag: '@gate' }, async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 700 });
+  await site.ready('notes/cluster-architecture');
+  await site.run('etcdctl put greeting "Hello, etcd"');
+  await expect(button(page, 'key greeting')).toContainText('Hello, etcd', SLOW);
+  await expect(page.locator('.diagram .to-etcd')).toBeInViewport();
+  await expect(site.panel).toBeHidden();
+
+  await button(page, 'key greeting').click();
+  await expect(site.panel).toContainText('Hello, etcd', SLOW);
+});
 
 for (const [device, viewport] of [['laptop', { width: 1366, height: 700 }], ['phone', { width: 390, height: 664 }]] as const) {
   test(`the marked rows of /etcd are in view with the prompt on a ${device}`, async ({ site, page }) => {

@@ -20,6 +20,7 @@ impl Introduction {
 
         match control {
             Control::Part(part) => section(content_ids(part, true)[0], Family::of(part)),
+            Control::Key(_) => section(lesson::spotlight::ETCD, Family::Etcd),
             Control::Power(_) => section("power-switch", Family::Node),
             Control::Fold(Fold::SystemPods(_)) => section("system-pods", Family::Node),
             Control::Fold(Fold::Objects) => section("object", Family::Node),

@@ -1,10 +1,12 @@
 //! The layout of a Kubernetes cluster. All arrows meet at a bar in the middle: the API server, or the load balancer in
-//! front of several. The control plane is above it, the workers and the objects are below.
+//! front of several. The control plane is above it, and the workers are below.
 
 use super::{
+    front::places::Below,
     labels::{STRONG, first_fitting},
-    layout::{ABOVE, Density, EDGE, LAPTOP, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
-    pods::ONE_ROW,
+    layout::{ABOVE, Density, EDGE, Look, Picture, Point, Rect, Room, TWO_LINES},
+    records::{self, Place, RIM},
+    shapes::ICON_ROOM,
     switches, workers,
 };
 use protocol::{Nodes, Part, Program};
@@ -13,21 +15,23 @@ pub use super::layout::Wants;
 
 pub const GAP: f32 = 8.0;
 /// The height of the room for the pods of a control plane node.
-const OPEN: f32 = 2.0 * ONE_ROW - 8.0;
-/// While that room is folded, your pods are beside the node's name: the least width for them, and that of a whole title.
-const SHELF: f32 = 80.0;
-const TITLE: f32 = 350.0;
+const OPEN: f32 = 2.0 * TWO_LINES + 4.0;
+/// While that room is folded, your pods are beside the node's name: the width for them, and that of a whole title.
+const SHELF: f32 = 64.0;
+const TITLE: f32 = 160.0;
 /// The most width of a further etcd member, and what such members leave of a title.
 const MEMBER: f32 = 88.0;
 pub const TITLE_MIN: f32 = 130.0;
-/// The width of the column with the learner, and of the room for pods without a node.
-const COLUMN: f32 = 140.0;
+/// The width of the column with the learner, in a wide and in a tall layout.
+const COLUMN: (f32, f32) = (124.0, 62.0);
+/// The width that the controller manager and the scheduler would like to have together, and the least one beside etcd.
+const CALLERS: (f32, f32) = (356.0, 240.0);
+/// Their most height, however long the list beside them gets.
+const CALLER_MAX: f32 = 132.0;
+/// In a tall layout, the width of etcd's title, which stands on the list like a tab.
+const TAB: f32 = 104.0;
 /// The width of the column with the components that a control plane node has like every node.
 const AGENTS: f32 = 110.0;
-/// The height of a pane in which even the tight layout has no room for a component's job.
-const LOW: f32 = 330.0;
-/// The height of a room in which a pod without a node can say why.
-const STUCK: f32 = 56.0;
 /// What stays free for the arrow from the learner to etcd: beside the head of the control plane, and above it.
 const BYPASS: Point = (20.0, 4.0);
 
@@ -52,24 +56,29 @@ struct Town<'a> {
 pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let picture = Picture::for_wants(wants);
     let (is_wide, width, height) = (picture.is_wide(), picture.width, picture.height);
-    let spare = if wants.is_zoomed_out { 0.0 } else { height } - if is_wide { 440.0 } else { 560.0 };
     let reach = match wants.density {
-        Density::Easy => 32.0 + (spare / 5.0).clamp(0.0, 16.0).round(),
-        Density::Tight if picture.is_flat() || (!is_wide && height < 400.0) => 16.0,
-        Density::Tight if height < LOW => 20.0,
-        Density::Tight => 22.0,
+        Density::Easy if picture.is_roomy(wants) => 36.0,
+        Density::Easy if is_wide => 32.0,
+        Density::Tight if picture.is_flat() || !is_wide => 16.0,
+        _ => 22.0,
     };
 
     let mut town = Town { nodes, members, wants, is_wide, reach, picture };
     let (name, hub, bottom) = if nodes.is_highly_available() { town.several() } else { town.single() };
 
     let mut picture = town.picture;
-    let band = wants.band.max(TOOLS.1);
-    let to_band = if picture.is_flat() { ABOVE - 4.0 } else { ABOVE };
-    let top = bottom + if nodes.workers == 0 { 0.0 } else { reach };
-    let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - to_band - band - top);
+    let below = Below::of(&picture, if picture.list.is_some() { 0 } else { wants.rows });
+    let band = below.height(width - 2.0 * EDGE);
+    let to_band = match wants.density {
+        Density::Easy => ABOVE,
+        Density::Tight if is_wide && !picture.is_flat() => 12.0,
+        Density::Tight => 6.0,
+    };
+    let is_low = picture.is_flat() || (!is_wide && height < 395.0);
+    let top = bottom + if nodes.workers == 0 { 0.0 } else { (reach - 6.0).max(if is_low { 16.0 } else { 20.0 }) };
+    let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height + wants.overhang - EDGE - to_band - band - top);
     let bottom = workers::place(&mut picture, nodes, wants, within, (&name, hub));
-    picture.strip = Some(Rect::new(EDGE, bottom + to_band, within.w, band));
+    below.place(&mut picture, Rect { y: bottom + to_band, ..within });
     switches::place(&mut picture);
     picture.finish(bottom + to_band + band + EDGE)
 }
@@ -93,7 +102,8 @@ pub fn put_process(picture: &mut Picture, part: &Part, rect: Rect) {
         Program::Scheduler => &[program.name(), "scheduler"],
         _ => &[program.name(), "controller-manager", "controllers"],
     };
-    let label = first_fitting(labels, STRONG, rect.w - 6.0);
+    let is_beside_icon = rect.h < crate::shapes::TALL;
+    let label = first_fitting(labels, STRONG, rect.w - if is_beside_icon { ICON_ROOM } else { 10.0 });
     picture.put(part, label, "", if program == Program::ApiServer { Look::Hub } else { Look::Chip }, rect);
 }
 
@@ -115,66 +125,51 @@ impl Town<'_> {
         if self.wants.density == Density::Easy { easy } else { tight }.max(self.picture.target)
     }
 
-    /// The height of the row above a tall layout, with the learner and the pods without a node.
-    fn top_row(&self) -> f32 {
-        self.eased(0.0, TWO_LINES + 4.0)
-    }
+    /// Adds the arrow from the learner to the top of etcd, which runs above the `frame` of the control plane.
+    fn bypass(&mut self, member: &Part, frame: Rect, store: Rect) -> Option<()> {
+        let you = self.picture.find(&Part::Learner)?.rect;
+        let (lane, left, x) = (frame.y - BYPASS.1, frame.x - 4.0, store.right() - 12.0);
+        let y = you.y + 6.0;
 
-    /// The left edge and the top of the control plane. In a tall layout, the learner is above it.
-    fn corner(&self, column: f32) -> Point {
-        if self.is_wide { (EDGE + column, EDGE) } else { (16.0, EDGE + self.top_row() + 4.0) }
-    }
-
-    /// Adds the arrow from the learner to etcd, which runs above the `frame` of the control plane.
-    fn bypass(&mut self, member: &Part, frame: Rect) -> Option<()> {
-        let (you, store) = (self.picture.find(&Part::Learner)?.rect, self.picture.find(member)?.rect);
-        let (lane, x) = (frame.y - if self.is_wide { BYPASS.1 } else { 2.0 }, store.right() - 12.0);
-
-        let mut way = if self.is_wide {
-            let (left, y) = (frame.x - 4.0, you.y + 6.0);
-            vec![(you.right(), y), (left, y), (left, lane)]
-        } else {
-            vec![(you.center().0, you.bottom()), (you.center().0, lane)]
-        };
-        way.extend([(x, lane), (x, store.y)]);
+        let way = vec![(you.right(), y), (left, y), (left, lane), (x, lane), (x, store.y)];
         self.picture.arrow(&Part::Learner, member, &[], way);
         Some(())
     }
 
-    /// Places the learner, with an arrow to the hub, and the pods without a node; in a wide layout, in `waiting`.
-    fn outside(&mut self, name: &Part, hub: Rect, waiting: Rect) {
+    /// Places the learner to the left of the hub, with an arrow to it.
+    fn beside(&mut self, name: &Part, hub: Rect) {
         let y = hub.center().1;
-        let (you, way, pods) = if self.is_wide {
-            let you = Rect::new(EDGE, y - 19.0, 70.0, 38.0);
-            (you, vec![(you.right(), y), (hub.x, y)], waiting)
-        } else {
-            let you = Rect::new(EDGE, EDGE, 108.0, self.eased(0.0, TWO_LINES + 4.0));
-            let left = you.right() + GAP;
-            let waiting = Rect::new(left, EDGE, self.picture.width - left - EDGE, self.top_row());
-            (you, vec![(8.0, you.bottom()), (8.0, y), (hub.x, y)], waiting)
-        };
+        let you = Rect::new(EDGE, (y - 19.0).min(hub.bottom() - 35.0), if self.is_wide { 90.0 } else { 54.0 }, 38.0);
         self.picture.put(&Part::Learner, "You", "", Look::Chip, you);
-        self.picture.arrow(&Part::Learner, name, ASKS, way);
-        self.picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
+        self.picture.arrow(&Part::Learner, name, ASKS, vec![(you.right(), y), (hub.x, y)]);
+    }
+
+    /// The same above several control plane nodes in a tall layout.
+    fn above(&mut self, name: &Part, hub: Rect) {
+        let (you, y) = (Rect::new(EDGE, EDGE, 118.0, self.picture.target), hub.center().1);
+        self.picture.put(&Part::Learner, "You", "", Look::Chip, you);
+        self.picture.arrow(&Part::Learner, name, ASKS, vec![(8.0, you.bottom()), (8.0, y), (hub.x, y)]);
+        self.picture.margin =
+            Some(Rect { x: you.right() + 2.0 * GAP, w: self.picture.width - you.right() - 2.0 * GAP, ..you });
     }
 
     /// Places the name of a control plane node, its pods, and etcd members that the learner has started, in the left
     /// `room` of its frame. Returns where they end. The box gets its height from [`Self::close`].
     fn head(&mut self, node: &str, (label, job): (&str, &'static str), frame: Rect, room: f32) -> f32 {
         let fold = match room {
-            480.0.. => 118.0,
+            340.0.. => 112.0,
             300.0.. => 76.0,
             _ => 36.0,
         };
-        let is_beside = self.is_wide || room >= 300.0;
+        let is_beside = self.is_wide || self.nodes.control_planes == 1;
         let wide = room - if is_beside { fold + 12.0 } else { 6.0 };
         let is_open = self.wants.open.iter().any(|open| open == node);
 
         // kubeadm gives a member the name of its node.
         let is_other = |name: &&str| self.nodes.index(node) == Some(0) && self.nodes.index(name).is_none();
         let others: Vec<&str> = self.members.iter().map(String::as_str).filter(is_other).collect();
-        let has_shelf = !is_open && wide >= 3.1 * SHELF && (others.is_empty() || wide >= TITLE + SHELF);
-        let shelf = if has_shelf { (wide - TITLE).max(SHELF) } else { 0.0 };
+        let has_shelf = !is_open && wide >= TITLE + SHELF && others.is_empty();
+        let shelf = if has_shelf { (wide - 2.0 * TITLE).max(SHELF) } else { 0.0 };
         let own = self.picture.placed.len();
         let title = Rect::new(frame.x + 3.0, frame.y + 1.0, wide - shelf, self.picture.target);
         self.picture.put(&Part::Node(node.into()), label, job, Look::Node(title), frame);
@@ -185,19 +180,17 @@ impl Town<'_> {
         let mut y = fold.bottom() + 1.0;
         let mut pods = Rect { y, h: 0.0, ..inner };
         if is_open {
-            pods.h = OPEN;
-            y += OPEN + 6.0;
+            pods.h = if self.is_wide { OPEN } else { 3.0 * self.picture.target + 7.0 };
+            y += pods.h + 6.0;
         } else if shelf > 0.0 {
             pods = Rect { x: title.right(), w: shelf, ..title };
         }
         self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold), trunk: None });
 
         if is_beside {
-            let used = put_members(
-                &mut self.picture,
-                &others,
-                Rect { x: title.x + TITLE_MIN, w: title.w - TITLE_MIN, ..title },
-            );
+            let least = if self.is_wide { TITLE_MIN } else { TITLE_MIN - 44.0 };
+            let used =
+                put_members(&mut self.picture, &others, Rect { x: title.x + least, w: title.w - least, ..title });
             self.picture.placed[own].look = Look::Node(Rect { w: title.w - used, ..title });
         } else {
             put_members(&mut self.picture, &others, Rect { x: title.x, w: fold.x - title.x, ..fold });
@@ -222,62 +215,97 @@ impl Town<'_> {
     /// Places the only control plane node. Returns the hub and the bottom of the node.
     fn single(&mut self) -> (Part, Rect, f32) {
         let (node, api) = (self.nodes.name(0), Program::ApiServer.all());
-        let (left, top) = self.corner(COLUMN);
-        let (beside, above) = (BYPASS.0, if self.is_wide { BYPASS.1 } else { 0.0 });
-        let frame = Rect::new(left, top + above, self.picture.width - EDGE - left, 0.0);
-        let has_agents = self.wants.has_agents;
-        let room = frame.w - if self.is_wide && has_agents { AGENTS } else { 0.0 };
-        let mut y = self.head(&node, ("Control plane", "on the node controlplane"), frame, room - beside);
-        let is_roomy = self.picture.is_roomy(self.wants);
+        let left = EDGE + if self.is_wide { COLUMN.0 } else { COLUMN.1 };
+        let frame = Rect::new(left, EDGE + BYPASS.1, self.picture.width - EDGE - left, 0.0);
+        let (has_agents, is_roomy) = (self.wants.has_agents, self.picture.is_roomy(self.wants));
         let gap = match self.wants.density {
-            _ if is_roomy => 12.0,
-            Density::Easy => GAP,
-            _ if self.picture.is_flat() => 3.0,
+            _ if is_roomy => 10.0,
+            Density::Easy if self.is_wide => GAP,
+            Density::Tight if self.picture.is_flat() || !self.is_wide => 3.0,
             _ => 5.0,
         };
-        let inner = Rect { w: room, ..frame }.inset(gap.max(GAP));
-        let has_jobs = self.is_wide && self.picture.height >= LOW;
-        let high = self.eased(if has_jobs { TWO_LINES + 2.0 } else { 0.0 }, if is_roomy { 50.0 } else { 38.0 });
-        y += if is_roomy { 4.0 } else { 0.0 };
-        if !self.is_wide && has_agents {
-            let row = Rect { y, w: inner.w - beside, h: self.picture.target, ..inner };
-            y = workers::own(&mut self.picture, &node, row) + gap;
-        }
-        let least = match self.picture.height {
-            _ if self.picture.is_flat() => 0.0,
-            LAPTOP.. if self.is_wide && self.nodes.workers <= 3 && !has_agents => TWO_LINES,
-            _ => 26.0,
+        let room = frame.w - if self.is_wide && has_agents { AGENTS } else { 0.0 };
+        let inner = Rect { w: room, ..frame }.inset(if self.is_wide { gap.max(GAP) } else { 5.0 });
+
+        let (callers, store, top) = if inner.w >= CALLERS.1 + records::WIDTH_MIN {
+            self.side_by_side(&node, frame, inner, gap)
+        } else {
+            self.stacked(&node, frame, inner, gap)
         };
-        let hub = Rect { y: y + high + self.reach, h: self.eased(least, high - 4.0), ..inner };
-        let unit = (inner.w - 2.0 * GAP) / 100.0;
-        let mut x = inner.x;
-        let shares = if self.is_wide { [42.0, 34.0, 24.0] } else { [40.0, 33.0, 27.0] };
-        let callers = [
-            (Program::ControllerManager, shares[0], CONTROLS),
-            (Program::Scheduler, shares[1], SCHEDULES),
-            (Program::ApiServer, shares[2], STORES),
-        ];
-        for (program, share, words) in callers {
-            let rect = Rect::new(x, y, unit * share, high);
-            let way = [(rect.center().0, rect.bottom()), (rect.center().0, hub.y)];
-            if program == Program::ApiServer {
-                let store = Part::Member(node.clone());
-                self.picture.put(&store, "etcd", "", Look::Store, rect);
-                self.picture.arrow(&api, &store, words, vec![way[1], way[0]]);
-            } else {
-                let name = self.process(&node, program, rect);
-                self.picture.arrow(&name, &api, words, way.to_vec());
-            }
-            x = rect.right() + GAP;
+        let high = if is_roomy { 38.0 } else { self.eased(if self.picture.is_flat() { 0.0 } else { 26.0 }, 32.0) };
+        let hub = Rect { y: callers.bottom() + self.reach, h: high, ..inner };
+
+        let first = Rect { w: (callers.w - GAP) * if callers.w > 280.0 { 0.59 } else { 0.52 }, ..callers };
+        let second = Rect { x: first.right() + GAP, w: callers.w - first.w - GAP, ..callers };
+        for (program, rect, words) in
+            [(Program::ControllerManager, first, CONTROLS), (Program::Scheduler, second, SCHEDULES)]
+        {
+            let (name, x) = (self.process(&node, program, rect), rect.center().0);
+            self.picture.arrow(&name, &api, words, vec![(x, rect.bottom()), (x, hub.y)]);
         }
+        let x = if store.x > callers.x { store.center().0 } else { callers.right() + 2.0 * GAP };
+        let member = Part::Member(node.clone());
+        self.picture.arrow(&api, &member, STORES, vec![(x, hub.y), (x, store.bottom())]);
+
         self.process(&node, Program::ApiServer, hub);
         if self.is_wide && has_agents {
             self.own_column(&node, hub);
         }
-        self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - 6.0, hub.center().1 - 23.0));
+        self.beside(&api, hub);
+        self.picture.margin = Some(Rect::new(EDGE + 3.0, frame.y, frame.x - EDGE - 9.0, hub.y - 16.0 - frame.y));
         self.close(&node, hub.bottom() + gap);
-        self.bypass(&Part::Member(node), frame);
+        self.bypass(&member, frame, top);
         (api, hub, hub.bottom() + gap)
+    }
+
+    /// The height of a row of the list.
+    fn pitch(&self) -> f32 {
+        self.picture.target + if self.wants.density == Density::Easy { 1.0 } else { 0.0 }
+    }
+
+    /// Places the node's title, and etcd at the right. Returns the places of the other callers, of etcd and of its title.
+    fn side_by_side(&mut self, node: &str, frame: Rect, inner: Rect, gap: f32) -> (Rect, Rect, Rect) {
+        let w = (inner.w - CALLERS.0 - GAP).clamp(records::WIDTH_MIN, 1.25 * records::WIDTH);
+        let x = inner.right() - w;
+        // Unfolded pods get the whole width.
+        let is_open = self.wants.open.iter().any(|open| open == node);
+        let room = if is_open { inner.right() + GAP - BYPASS.0 } else { x } - frame.x;
+        let y = self.head(node, ("Control plane", ""), frame, room) + if gap > 5.0 { gap - 4.0 } else { 0.0 };
+
+        let head = self.picture.target + (gap - 3.0).min(6.0);
+        let store = Rect::new(
+            x,
+            if is_open { y } else { frame.y + gap },
+            w,
+            head + self.pitch() * self.wants.rows as f32 + RIM,
+        );
+        let list = Place::within(store, self.wants.rows, self.pitch());
+        self.picture.put_holder(&Part::Member(node.into()), store, list);
+
+        let h = (store.bottom() - y).min(CALLER_MAX);
+        (Rect::new(inner.x, store.bottom() - h, x - GAP - inner.x, h), store, store)
+    }
+
+    /// The same with etcd above the other callers, which leave a lane for its arrow.
+    fn stacked(&mut self, node: &str, frame: Rect, inner: Rect, gap: f32) -> (Rect, Rect, Rect) {
+        let (target, rows) = (self.picture.target, self.wants.rows);
+        let has_tab = !self.wants.has_agents;
+        let room = inner.right() - frame.x - if has_tab { TAB - 5.0 } else { BYPASS.0 };
+        let mut y = self.head(node, ("Control plane", ""), frame, room);
+        if !self.is_wide && self.wants.has_agents {
+            y = workers::own(&mut self.picture, node, Rect { y, w: inner.w - BYPASS.0, h: target, ..inner }) + gap;
+        }
+
+        let head = if has_tab { 1.0 } else { target };
+        let store = Rect { y, h: head + self.pitch() * rows as f32 + RIM, ..inner };
+        let mut list = Place::within(store, rows, self.pitch());
+        if has_tab {
+            list.head = Rect::new(store.right() - TAB, list.first.y - target, TAB, target);
+        }
+        self.picture.put_holder(&Part::Member(node.into()), store, list);
+
+        let callers = Rect::new(inner.x, store.bottom() + gap, inner.w - 70.0, self.eased(0.0, TWO_LINES));
+        (callers, store, list.head)
     }
 
     /// Places the kubelet, kube-proxy and the container runtime of the control plane node to the right of the hub.
@@ -302,7 +330,7 @@ impl Town<'_> {
     /// Places several control plane nodes above their load balancer. Returns the hub and its bottom.
     fn several(&mut self) -> (Part, Rect, f32) {
         let count = self.nodes.control_planes;
-        let (left, top) = self.corner(0.0);
+        let (left, top) = if self.is_wide { (EDGE, EDGE) } else { (16.0, EDGE + self.picture.target + 4.0) };
         let step = (self.picture.width - EDGE - left + 5.0) / f32::from(count);
         let frame = |index: u8| Rect::new(left + step * f32::from(index), top, step - 5.0, 0.0);
         let names: Vec<String> = (0..count).map(|index| self.nodes.name(u32::from(index))).collect();
@@ -310,7 +338,7 @@ impl Town<'_> {
         let y = heads.fold(0.0, f32::max);
         let stacks: Vec<_> = (0..).zip(&names).map(|(index, node)| self.stack(node, frame(index), y)).collect();
         let bottom = stacks.iter().map(|(_, api)| api.bottom() + 6.0).fold(0.0, f32::max);
-        let (from, to) = if self.is_wide { (COLUMN + 8.0, COLUMN + 6.0) } else { (left + GAP, EDGE) };
+        let (from, to) = if self.is_wide { (COLUMN.0 + 24.0, COLUMN.0 + 22.0) } else { (left + GAP, EDGE) };
         let hub = Rect::new(
             from,
             bottom + (self.reach - 10.0).max(18.0),
@@ -334,7 +362,11 @@ impl Town<'_> {
                 self.picture.arrow(&a, &b, if index - before == 1 { REPLICATES } else { &[] }, way);
             }
         }
-        self.outside(&Part::Balancer, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, STUCK));
+        if self.is_wide {
+            self.beside(&Part::Balancer, hub);
+        } else {
+            self.above(&Part::Balancer, hub);
+        }
         (Part::Balancer, hub, hub.bottom())
     }
 
@@ -344,7 +376,7 @@ impl Town<'_> {
         let target = self.picture.target;
         let y = workers::own(&mut self.picture, node, Rect { y, h: target, ..inner }) + 12.0;
         let (middle, is_narrow) = (inner.center().0, inner.w < 180.0);
-        let store = Rect::new(middle - 46.0, y, 92.0, 38.0);
+        let store = Rect::centered((middle, y + 19.0), inner.w.min(120.0) - 12.0, 38.0);
         let member = Part::Member(node.into());
         self.picture.put(&member, "etcd", "", Look::Store, store);
         let y = store.bottom() + if is_narrow { 14.0 } else { 5.0 };
@@ -385,8 +417,14 @@ mod tests {
     fn cluster(control_planes: u8, workers: u16, size: Point, open: &[String], density: Density) -> Picture {
         let nodes = Nodes::new(control_planes, workers);
         let members: Vec<String> = (0..control_planes).map(|index| nodes.name(index.into())).collect();
-        let wants =
-            Wants { size, open: open.to_vec(), has_agents: !open.is_empty(), band: 54.0, density, ..Wants::default() };
+        let wants = Wants {
+            size,
+            open: open.to_vec(),
+            has_agents: !open.is_empty(),
+            rows: if size.1 < 340.0 { 2 } else { 3 },
+            density,
+            ..Wants::default()
+        };
         picture(&members, nodes, &wants).labelled()
     }
 
@@ -444,7 +482,7 @@ mod tests {
     fn the_way_of_etcdctl_crosses_no_component() {
         let etcd = Part::Member(Nodes::FIRST.into());
         for size in ROOMS {
-            let wants = Wants { size, has_agents: true, ..Wants::default() };
+            let wants = Wants { size, rows: 3, has_agents: true, ..Wants::default() };
             let picture = picture(&[Nodes::FIRST.into()], Nodes::FEW, &wants);
 
             assert!(picture.edges.iter().any(|edge| edge.a == Part::Learner && edge.b == etcd));
@@ -455,7 +493,7 @@ mod tests {
     #[test]
     fn a_member_that_you_start_moves_nothing() {
         for (nodes, size) in [Nodes::FEW, Nodes::new(3, 2)].into_iter().flat_map(|it| ROOMS.map(|size| (it, size))) {
-            let wants = Wants { size, ..Wants::default() };
+            let wants = Wants { size, rows: 3, ..Wants::default() };
             let (before, after) = (picture(&[], nodes, &wants), picture(&["a".into(), "b".into()], nodes, &wants));
 
             check(&after, &format!("{size:?}"));

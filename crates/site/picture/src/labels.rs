@@ -10,6 +10,8 @@ pub const BOLD: f32 = 1.03;
 /// The sizes with which to measure bold text: the usual one, and that of a name in a large box.
 pub const STRONG: f32 = SMALL * BOLD;
 pub const LARGE: f32 = 15.0 * BOLD;
+/// The same for regular text where room is scarce.
+pub const REGULAR: f32 = SMALL * 0.97;
 /// The distance between a label and its arrow.
 const ASIDE: f32 = 7.0;
 
@@ -115,6 +117,7 @@ fn is_free(picture: &Picture, rect: Rect) -> bool {
     let cuts = |frame: Rect| frame.overlaps(wider) && !frame.contains(wider);
     let hits_component = picture.placed.iter().any(|placed| match placed.look {
         Look::Node(title) => cuts(placed.rect) || title.overlaps(rect),
+        Look::Holder(head) => placed.rect.overlaps(wider) || head.overlaps(wider),
         Look::Minor => placed.rect.inset(-5.0).overlaps(wider),
         _ => placed.rect.overlaps(wider),
     });
@@ -130,6 +133,7 @@ fn is_free(picture: &Picture, rect: Rect) -> bool {
         && !hits_component
         && !picture.frames.iter().any(|(_, frame)| cuts(*frame))
         && !picture.rooms.iter().any(|room| room.pods.h > 0.0 && room.pods.overlaps(wider))
+        && !picture.margin.is_some_and(|margin| margin.overlaps(wider))
         && !picture.captions.iter().any(hits_caption)
         && !hits_arrow()
 }

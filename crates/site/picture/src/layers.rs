@@ -35,7 +35,7 @@ pub fn structure(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec
 
 /// The etcd members.
 pub fn members(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec<Node> {
-    parts(picture, scene, spotlight, |look| look == Look::Store)
+    parts(picture, scene, spotlight, |look| matches!(look, Look::Store | Look::Holder(_)))
 }
 
 fn parts(picture: &Picture, scene: &Scene, spotlight: &Spotlight, is_wanted: fn(Look) -> bool) -> Vec<Node> {

@@ -1,6 +1,8 @@
 //! The positions of everything on the diagram, in units of its view box, which grow with the pane.
 
 use crate::component::is_meant;
+use crate::labels::crosses;
+use crate::records::Place;
 use protocol::{Part, Program};
 
 pub use geometry::{Point, along, distance, legs, tenths, towards};
@@ -17,15 +19,13 @@ pub const TWO_LINES: f32 = 34.0;
 pub const TOOLS: Point = (94.0, 28.0);
 /// Below this width, the layouts are tall.
 pub const WIDE: f32 = 700.0;
-/// The least height of the front page's picture on a laptop.
-pub const LAPTOP: f32 = 408.0;
 /// The pixels of a unit in the smallest pane, at which no text is below 12 px.
 pub const ZOOM_MIN: f32 = 0.925;
 /// The same in a presentation, where no text is below 16 px.
 pub const PRESENTED_ZOOM_MIN: f32 = 1.25;
 /// The share of its size that a picture keeps when it zooms out.
 const ZOOM_STEP: f32 = 0.85;
-/// The space between the workers and the objects, through which the traffic runs.
+/// The space between the workers and the Service, through which the traffic runs.
 pub const ABOVE: f32 = 16.0;
 
 /// The size for which to lay out a presentation of this size, so that its text has at least 16 px.
@@ -41,8 +41,10 @@ pub struct Wants {
     pub size: Point,
     /// Control plane nodes whose pods are unfolded.
     pub open: Vec<String>,
-    /// The height of the objects below the workers.
-    pub band: f32,
+    /// The number of rows in the list of records.
+    pub rows: usize,
+    /// The height of those that you have unfolded, which the pods do not have to give up.
+    pub overhang: f32,
     /// Whether a single control plane's own kubelet, kube-proxy and runtime are unfolded.
     pub has_agents: bool,
     pub density: Density,
@@ -74,6 +76,8 @@ pub enum Look {
     Hub,
     /// An etcd member in a control plane.
     Store,
+    /// The only member, around the list of records, with the place of its name.
+    Holder(Rect),
 }
 
 /// A component with its position.
@@ -145,8 +149,14 @@ pub struct Picture {
     /// The power switches, each with the name of its node.
     pub switches: Vec<(String, Rect)>,
     pub rooms: Vec<Room>,
-    /// The space for the objects.
+    pub list: Option<Place>,
+    /// The space for the Service in front of the nodes, and for whoever calls it.
     pub strip: Option<Rect>,
+    pub name_server: Option<Rect>,
+    /// Where a notice can be if the strip has no room for it, the best place first.
+    pub notices: Vec<Rect>,
+    /// The space for a hint on how to read the diagram.
+    pub margin: Option<Rect>,
     /// Whether the diagram is too long to be visible as a whole, and scrolls.
     pub is_long: bool,
     /// The least height of what you can press.
@@ -166,23 +176,22 @@ impl Picture {
         let step = if is_zoomed_out { ZOOM_STEP } else { 1.0 };
         let zoom_for = |(w, h): Point| ((width / w).min(height / h) * step).clamp(ZOOM_MIN, 2.6);
         let is_wide = width / ZOOM_MIN >= WIDE;
-        let zoom = zoom_for(if is_wide { (800.0, 410.0) } else { (420.0, 436.0) });
+        let zoom = zoom_for(if is_wide { (860.0, 410.0) } else { (420.0, 436.0) });
 
         // More height would only be empty. A tall layout is probably on a phone, and gets pressed with a finger.
         let (height_max, target) =
-            if is_wide { (560.0 / step, TARGET) } else { (720.0, (TARGET / zoom).ceil().max(TARGET)) };
+            if is_wide { (590.0 / step, TARGET) } else { (720.0, (TARGET / zoom).ceil().max(TARGET)) };
         Self { width: (width / zoom).max(360.0), height: (height / zoom).min(height_max), target, ..Self::default() }
     }
 
     /// Whether there is height to spare, which goes into padding.
     pub fn is_roomy(&self, wants: &Wants) -> bool {
-        let is_high = self.height >= 490.0 && self.height - wants.band >= 442.0;
-        self.is_wide() && is_high && !wants.is_zoomed_out && wants.density == Density::Easy
+        self.is_wide() && self.height >= 545.0 && !wants.is_zoomed_out && wants.density == Density::Easy
     }
 
     /// Whether the pane is so low that the first cluster only fits with the least gaps, as above a laptop's console.
     pub fn is_flat(&self) -> bool {
-        self.is_wide() && self.height < 314.0
+        self.is_wide() && self.height < 345.0
     }
 
     pub fn is_wide(&self) -> bool {
@@ -211,6 +220,13 @@ impl Picture {
         self.placed.push(Placed { part: part.clone(), label: label.to_owned(), job, look, rect });
     }
 
+    /// Places etcd around the list of records, whose title has its name.
+    pub fn put_holder(&mut self, member: &Part, rect: Rect, list: Place) {
+        let name = Rect { w: list.button().x - list.head.x, ..list.head };
+        self.put(member, "etcd", "", Look::Holder(name), rect);
+        self.list = Some(list);
+    }
+
     pub fn arrow(&mut self, a: &Part, b: &Part, words: &'static [&'static str], points: Vec<Point>) {
         self.edges.push(Edge { words, ..Edge::new(a, b, points) });
     }
@@ -234,6 +250,17 @@ impl Picture {
         room.fold.filter(|_| is_agent && !self.is_excerpt && self.stands(part).is_some_and(|it| it.part != *part))
     }
 
+    /// The way from a fold to the hub below it that passes no component.
+    fn way_around(&self, fold: Rect, hub: Rect) -> Vec<Point> {
+        let (start, end, lane) = (fold.center().1, hub.center().1, fold.right() + 4.0);
+        let down = vec![(fold.right(), start), (lane, start), (lane, hub.y)];
+        let mut solid = self.placed.iter().filter(|placed| !matches!(placed.look, Look::Node(_)));
+        if solid.all(|placed| !crosses(&down, placed.rect.inset(1.0))) {
+            return down;
+        }
+        vec![(fold.x, start), (hub.x - 3.0, start), (hub.x - 3.0, end), (hub.x, end)]
+    }
+
     /// The path of a message, which follows the arrow between the components, if there is one.
     pub fn way(&self, from: &Part, to: &Part) -> Option<Vec<Point>> {
         let forward = |from: &Part, to: &Part| {
@@ -242,8 +269,7 @@ impl Picture {
                 return Some(edge.points.clone());
             }
             if let Some((fold, hub)) = self.fold_of(from).zip(self.find(to).filter(|it| it.look == Look::Hub)) {
-                let (lane, start, end) = (hub.rect.right() + 4.0, fold.center().1, hub.rect.center().1);
-                return Some(vec![(fold.right(), start), (lane, start), (lane, end), (hub.rect.right(), end)]);
+                return Some(self.way_around(fold, hub.rect));
             }
             let shared = self.edges.iter().find(|edge| edge.b == *to && is_meant(&edge.a, from))?;
             Some([&[self.stands(from)?.rect.center()], &shared.points[..]].concat())
@@ -284,7 +310,7 @@ pub mod tests {
             }
             let solid = if let Look::Node(title) = a.look { title } else { a.rect };
             for edge in &picture.edges {
-                let crosses = super::super::labels::crosses(&edge.points, solid.inset(1.0));
+                let crosses = crosses(&edge.points, solid.inset(1.0));
                 assert!(!crosses, "the arrow from {} to {} crosses {}: {about}", edge.a, edge.b, a.part);
             }
         }

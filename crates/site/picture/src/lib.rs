@@ -14,6 +14,8 @@ pub mod element;
 pub mod emblem;
 pub mod explanation;
 pub mod follow;
+pub mod front;
+pub mod icon;
 pub mod insides;
 pub mod introduction;
 pub mod kinds;
@@ -32,6 +34,7 @@ pub mod poster;
 pub mod press;
 pub mod question;
 pub mod raft;
+pub mod records;
 #[cfg(test)]
 mod reference;
 pub mod restore;

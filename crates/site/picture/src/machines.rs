@@ -2,8 +2,9 @@
 //! machines keep their places. Empty ones are at the top, followed by those with parts of a control plane, and by the workers.
 
 use super::{
+    front::places::Below,
     kubernetes::{ASKS, CONTROLS, GAP, SCHEDULES, STORES, TITLE_MIN, put_members, put_process},
-    layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TOOLS, Wants},
+    layout::{ABOVE, EDGE, Look, Picture, Rect, Room, Wants},
     outline, workers,
 };
 use protocol::{Nodes, Part, Program};
@@ -64,7 +65,8 @@ pub(crate) fn planned(nodes: Nodes, started: &[(u32, Part)]) -> Vec<(u32, Part)>
 /// Lays out the machines. `started` has each component that has run, with the index of its machine.
 pub fn picture(nodes: Nodes, started: &[(u32, Part)], wants: &Wants) -> Picture {
     let mut picture = Picture::for_wants(wants);
-    let band = wants.band.max(TOOLS.1);
+    let below = Below::of(&picture, wants.rows);
+    let band = below.height(picture.width - 2.0 * EDGE);
     let planned = &planned(nodes, started);
     let parts = |machine: u32| planned.iter().filter(move |(of, _)| *of == machine).map(|(_, part)| part);
     let with = |wanted: Role| -> Vec<u32> {
@@ -72,9 +74,8 @@ pub fn picture(nodes: Nodes, started: &[(u32, Part)], wants: &Wants) -> Picture 
     };
     let (you, width) = (Rect::new(EDGE, EDGE, 104.0, picture.target), picture.width - EDGE - LEFT);
     picture.put(&Part::Learner, "You", "", Look::Chip, you);
-    let pods = Rect { x: you.right() + LEFT, w: width - you.right(), ..you };
-    picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
-    let mut y = pods.bottom();
+    picture.margin = Some(Rect { x: you.right() + LEFT, w: width - you.right(), ..you });
+    let mut y = you.bottom();
     for (role, least) in [(Role::Empty, 160.0), (Role::Backing, 260.0), (Role::Serving, 260.0)] {
         for row in with(role).chunks(((width / least) as usize).max(1)) {
             // At most eight.
@@ -99,8 +100,12 @@ pub fn picture(nodes: Nodes, started: &[(u32, Part)], wants: &Wants) -> Picture 
         ASKS,
         vec![(lane, you.bottom()), (lane, hub.center().1), (hub.x, hub.center().1)],
     );
-    let within =
-        Rect::new(EDGE, y + REACH, picture.width - 2.0 * EDGE, picture.height - EDGE - ABOVE - band - y - REACH);
+    let within = Rect::new(
+        EDGE,
+        y + REACH,
+        picture.width - 2.0 * EDGE,
+        picture.height + wants.overhang - EDGE - ABOVE - band - y - REACH,
+    );
     if let Ok(all) =
         Nodes::plain(&with(Role::Worker).iter().map(|index| nodes.name(*index)).collect::<Vec<_>>().join(","))
     {
@@ -111,7 +116,7 @@ pub fn picture(nodes: Nodes, started: &[(u32, Part)], wants: &Wants) -> Picture 
         Part::Process(..) | Part::Member(_) => started.iter().any(|(_, known)| crate::component::is_meant(part, known)),
         _ => true,
     };
-    picture.strip = Some(Rect { y: y + ABOVE, h: band, ..within });
+    below.place(&mut picture, Rect { y: y + ABOVE, ..within });
     outline::apply(&mut picture, &exists);
     super::switches::place(&mut picture);
     picture.finish(y + ABOVE + band + EDGE)

@@ -18,9 +18,15 @@ pub fn apply(picture: &mut Picture, exists: &dyn Fn(&Part) -> bool) {
 
     // Without an API server, there can be neither Services nor pods that wait for a node.
     if picture.outlines.iter().any(|outline| outline.look == Look::Hub) {
-        picture.strip = None;
+        (picture.strip, picture.margin) = (None, None);
         picture.rooms.retain(|room| !room.node.is_empty());
         picture.captions.clear();
+    }
+
+    // Nor is anything stored without etcd.
+    let is_store = |placed: &Placed| placed.part.member().is_some();
+    if picture.outlines.iter().any(is_store) && !picture.placed.iter().any(is_store) {
+        picture.list = None;
     }
 
     let is_outlined = |rect: Rect| picture.outlines.iter().any(|outline| outline.rect.contains(rect));

@@ -81,6 +81,8 @@ fn first_objects() -> ObjectsView {
         address: ServiceAddress::ClusterIp("10.96.123.123".into()),
         ports: vec![PortMapping { port: 80, target: "80".into(), node_port: None }],
         selector: vec!["app=web".into()],
+        endpoint_count: 3,
+        ready_count: 3,
         ..ServiceFacts::default()
     };
     let app = App {

@@ -17,6 +17,8 @@ pub enum Control {
     /// The power switch of a node.
     Power(String),
     Arrow(Arrow),
+    /// A key of your own in etcd.
+    Key(String),
 }
 
 /// What the diagram leaves out until you ask for it.
@@ -24,7 +26,7 @@ pub enum Control {
 pub enum Fold {
     /// The system pods of a node.
     SystemPods(String),
-    /// The objects, and the details of objects, for which the pane has no room.
+    /// The rows for which the list of records has no room.
     Objects,
 }
 
@@ -46,6 +48,7 @@ impl Control {
         match self {
             Self::Part(part) => Effect::Select(Selection::Part(part)),
             Self::Arrow(arrow) => Effect::Select(Selection::Arrow(arrow)),
+            Self::Key(key) => Effect::Select(Selection::Key(key.into_bytes())),
             Self::Fold(fold) => Effect::ToggleFold(fold),
             Self::Power(node) => {
                 let node = Part::Node(node);

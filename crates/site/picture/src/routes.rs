@@ -2,8 +2,8 @@
 //! node's rules list.
 
 use crate::diagram::Sight;
-use crate::layout::{ABOVE, Picture, Point, Rect, distance, legs, towards};
-use crate::objects::band::Band;
+use crate::front::{Front, Role};
+use crate::layout::{Picture, Point, Rect, TWO_LINES, distance, legs, towards};
 use crate::pods::{Filling, Occupant};
 use crate::press::{Arrow, Control, Node};
 use crate::shapes::sign;
@@ -14,6 +14,8 @@ use protocol::{LegKind, Part, ServiceView, Visit};
 
 /// The distance between the way of a client and the ways to the endpoints.
 const ASIDE: f32 = 4.0;
+/// The length of an arrowhead, which has to fit between two rows of pods.
+const HEAD: f32 = 6.0;
 
 /// What happens on a line. Where several run together, the last of these is on top.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,33 +56,29 @@ pub struct Routes {
     pub all: Vec<Route>,
     /// Whether the lines to the pods are those of the Service with the visitors.
     are_visited: bool,
+    /// What a press on a line asks for.
+    control: Option<Control>,
 }
 
-/// Finds ways along the lanes: below a row of pods, down between the workers, and above the cards.
+/// Finds ways along the lanes: below a row of pods, down between the workers, and above the Service.
 struct Lanes<'a> {
     rooms: &'a [Filling],
-    band: &'a Band,
-    /// The top of the cards.
+    front: &'a Front,
+    /// The top of the Service.
     top: f32,
 }
 
 impl Routes {
     /// `lead` is the Service whose lines are drawn.
-    pub fn of(sight: &Sight, picture: &Picture, rooms: &[Filling], band: &Band, lead: Option<&ServiceView>) -> Self {
+    pub fn of(sight: &Sight, picture: &Picture, rooms: &[Filling], front: &Front, lead: Option<&ServiceView>) -> Self {
         let Some(strip) = picture.strip else { return Self::default() };
-        let lanes = Lanes { rooms, band, top: strip.y };
-        let mut routes = Self { all: Vec::new(), are_visited: lead.is_some_and(|service| sight.is_visited(service)) };
+        let lanes = Lanes { rooms, front, top: strip.y };
+        let are_visited = lead.is_some_and(|service| sight.is_visited(service));
+        let control =
+            if are_visited { Some(Control::Arrow(Arrow::Visitors)) } else { lead.map(|it| Control::Part(it.part())) };
 
-        for arrow in &band.arrows {
-            let [from, to] = [arrow.from, arrow.to].map(|index| &band.cards[index].summary);
-            let end = match (&from.control, &to.control) {
-                (Some(Control::Arrow(Arrow::Visitors)), _) => End::Entrance,
-                (_, None) => End::DeadAddress(to.name.clone()),
-                _ => End::Other,
-            };
-            let is_answered = end == End::Entrance && sight.flow.is_some_and(|flow| flow.answered > 0);
-            routes.add(end, arrow.way.clone(), if is_answered { Traffic::Answered } else { traffic_of(arrow.state) });
-        }
+        let mut routes = Self { all: Vec::new(), are_visited, control };
+        routes.add_neighbors(sight, front);
         if let Some(service) = lead {
             routes.add_receivers(sight, &lanes, service);
         }
@@ -91,6 +89,29 @@ impl Routes {
 
     fn add(&mut self, end: End, way: Vec<Point>, traffic: Traffic) {
         self.all.push(Route { end, wired: way.len(), way, traffic });
+    }
+
+    /// Adds the arrows into the Service, and from there to an address without a pod.
+    fn add_neighbors(&mut self, sight: &Sight, front: &Front) {
+        let Some(service) = front.with_role(Role::Service).map(|stop| stop.rect) else { return };
+        let y = service.center().1;
+        for stop in &front.stops {
+            let into = vec![(stop.rect.right(), y), (service.x, y)];
+            match (stop.role, sight.flow) {
+                (Role::Visitors, Some(flow)) if flow.answered > 0 => self.add(End::Entrance, into, Traffic::Answered),
+                (Role::Visitors, Some(flow)) if flow.failed > 0 => self.add(End::Entrance, into, Traffic::Failing),
+                (Role::Visitors, _) => self.add(End::Entrance, into, Traffic::Idle),
+                (Role::Entry, _) => self.add(End::Other, into, Traffic::Idle),
+                (Role::DeadAddress, _) => {
+                    self.add(
+                        End::DeadAddress(stop.name.clone()),
+                        vec![(service.right(), y), (stop.rect.x, y)],
+                        Traffic::Failing,
+                    );
+                }
+                (Role::Service | Role::NameServer, _) => {}
+            }
+        }
     }
 
     fn add_receivers(&mut self, sight: &Sight, lanes: &Lanes, service: &ServiceView) {
@@ -171,21 +192,22 @@ impl Routes {
             let mut ways: Vec<&[Point]> = routes.map(|route| &route.way[..route.wired]).collect();
             ways.dedup();
 
-            let ends = || {
-                ways.iter()
-                    .filter_map(|way| legs(way).last())
-                    .filter(|(from, to)| distance(*from, *to) > arrows::HEAD - 1.0)
+            // A head that is longer than the last stretch of its line reaches into the pod.
+            let head = |(from, to): (Point, Point)| {
+                let base = towards(to, from, HEAD.min(distance(from, to)));
+                let scale = HEAD / distance(base, to).max(0.1);
+                arrows::arrowhead(base, (base.0 + (to.0 - base.0) * scale, base.1 + (to.1 - base.1) * scale))
             };
-            let heads: String = ends().map(|(from, to)| arrows::head(from, to)).collect();
+            let heads: String = ways.iter().filter_map(|way| legs(way).last()).map(head).collect();
             let d: String = ways.iter().map(|way| arrows::line(way)).collect();
-            let mut kids = vec![el("path", "line").with("d", &d)];
+            let mut kids = vec![el("path", "reach").with("d", &d), el("path", "line").with("d", &d)];
             if traffic == Traffic::Blocked {
                 let stops = ways.iter().filter_map(|way| legs(way).last());
                 kids.extend(stops.map(|(from, to)| sign(State::Stopped, towards(to, from, 5.0))));
             } else {
                 kids.push(el("path", "head").with("d", &heads));
             }
-            (!d.is_empty()).then(|| el("g", class).kids(kids))
+            (!d.is_empty()).then(|| Node { action: self.control.clone(), ..el("g", class).kids(kids) })
         };
         let kinds = [
             (Traffic::Idle, "route idle"),
@@ -207,30 +229,33 @@ fn traffic_of(state: LinkState) -> Traffic {
 }
 
 impl Lanes<'_> {
-    /// The height of the lane above the cards.
+    /// The height of the lane above the Service.
     fn bus(&self) -> f32 {
-        self.top - ABOVE / 2.0 - 1.0
+        self.top - 5.0
     }
 
-    /// The place of a card that lines can reach.
+    /// The place of a stop that lines can reach.
     fn card(&self, part: &Part) -> Option<Rect> {
-        let card = self.band.find(part)?.rect;
-        self.band.way_up(card, card.center().0, self.bus()).map(|_| card)
+        let card = self.front.find(part)?.rect;
+        self.front.way_up(card, card.center().0, self.bus()).map(|_| card)
     }
 
-    /// From a card up to the lane, as close to `x` as it gets.
+    /// From a stop up to the lane, as close to `x` as it gets.
     fn above(&self, card: Rect, x: f32) -> Vec<Point> {
-        let x = if (card.x + 16.0..card.right() - 16.0).contains(&x) { x } else { card.center().0 };
-        let way = |x: f32| self.band.way_up(card, x, self.bus());
+        let x = if (card.x + 14.0..card.right() - 14.0).contains(&x) { x } else { card.center().0 };
+        let way = |x: f32| self.front.way_up(card, x, self.bus());
         way(x).or_else(|| way(card.center().0)).unwrap_or_default()
     }
 
-    /// From a pod to the lane above the cards; `None` if no lane passes its node.
+    /// From a pod to the lane above the Service; `None` if no lane passes its node.
     fn below(&self, room: &Filling, occupant: usize, aside: f32) -> Option<Vec<Point>> {
         let (trunk, area) = (room.room.trunk? + aside, room.area);
         let side = |rect: Rect| (if trunk < rect.x { rect.x } else { rect.right() }, rect.center().1 + aside);
+        // A low tile has little room below it.
+        let is_open_at_side =
+            |rect: Rect| rect.w + 1.0 >= area.w || (rect.h < TWO_LINES && (side(rect).0 - side(area).0).abs() < 1.0);
         let mut way = match room.slot_of(occupant) {
-            Some(slot) if slot.rect.w + 1.0 < area.w => {
+            Some(slot) if !is_open_at_side(slot.rect) => {
                 let (x, rail) = (slot.rect.center().0 + 3.0 * aside, slot.rail + aside / 2.0);
                 vec![(x, slot.rect.bottom()), (x, rail), (trunk, rail)]
             }
@@ -243,12 +268,12 @@ impl Lanes<'_> {
         Some(way)
     }
 
-    /// The way from a card to a pod, and how many of its points have a line. In a crowd, the line ends at the frame.
+    /// The way from a stop to a pod, and how many of its points have a line. In a crowd, the line ends at the frame.
     fn to_pod(&self, card: Rect, room: &Filling, occupant: usize) -> (Vec<Point>, usize) {
         let Some(mut rest) = self.below(room, occupant, 0.0) else {
             let mut way = self.above(card, card.center().0);
             let (wired, (x, _)) = (way.len(), way.pop().unwrap_or_default());
-            way.extend([(x, self.top - ABOVE), room.area.center()]);
+            way.extend([(x, self.top - 12.0), room.area.center()]);
             return (way, wired);
         };
         rest.reverse();
@@ -257,7 +282,7 @@ impl Lanes<'_> {
         (way, wired)
     }
 
-    /// The way between two pods or cards.
+    /// The way between two pods or stops.
     fn between(&self, from: &Part, to: &Part, aside: f32) -> Option<Vec<Point>> {
         let from_pod = |part: &Part| {
             self.rooms.iter().find_map(|room| {
@@ -265,6 +290,12 @@ impl Lanes<'_> {
                 self.below(room, index, aside)
             })
         };
+        if let Some((from, to)) = self.front.find(from).zip(self.front.find(to))
+            && from.role == Role::Entry
+        {
+            return Some(vec![(from.rect.right(), from.rect.center().1), (to.rect.x, from.rect.center().1)]);
+        }
+
         let ends = [from, to].map(from_pod);
         let trunk = ends.iter().flatten().find_map(|way| way.last()).map_or(0.0, |(x, _)| *x);
         let from_card = |part: &Part| {
@@ -284,7 +315,7 @@ impl Lanes<'_> {
 }
 
 /// Removes the points at which a way does not turn, and with them any stretch that it walks there and back.
-pub(crate) fn straightened(way: Vec<Point>) -> Vec<Point> {
+fn straightened(way: Vec<Point>) -> Vec<Point> {
     let mut kept: Vec<Point> = Vec::new();
     for point in way {
         while let [.., before, last] = kept[..]

@@ -15,22 +15,18 @@ pub enum Weight {
     Troubled,
 }
 
-/// A pod or a card.
+/// A pod, or an owner that wants a tint.
 #[derive(Clone, Copy, Debug)]
 pub struct Guest {
     key: u64,
     pub weight: Weight,
-    /// The seat at which it begins to look for a free one.
-    pub favorite: usize,
-    /// Whether it displaces a lesser guest rather than take a narrow seat, and covers those beside it.
-    pub needs_width: bool,
     /// Whether it waits for its own seat rather than take a narrow one. Something has to count it meanwhile.
     pub may_wait: bool,
 }
 
 impl Guest {
     pub fn new(name: &str, weight: Weight) -> Self {
-        Self { key: Fnv64::of(name.as_bytes()), weight, favorite: 0, needs_width: false, may_wait: true }
+        Self { key: Fnv64::of(name.as_bytes()), weight, may_wait: true }
     }
 }
 
@@ -62,10 +58,9 @@ impl Seating {
 
         // A highlight must not decide who sits where, so weights only count once the wide seats are taken.
         for (index, guest) in guests.iter().enumerate() {
-            let mut wanted = (guest.favorite..wide).chain(0..wide);
             if guest.weight > Weight::Spare
                 && !seats.contains(&Some(index))
-                && let Some(seat) = wanted.find(|seat| seats.get(*seat) == Some(&None))
+                && let Some(seat) = seats[..wide].iter().position(Option::is_none)
             {
                 seats[seat] = Some(index);
             }
@@ -87,12 +82,6 @@ impl Seating {
             self.0.insert(0, (key, seat));
         }
         self.0.truncate(REMEMBERED_MAX + seats.len());
-
-        for (seat, host) in (wide..).zip(hosts) {
-            if seats[*host].is_some_and(|index| guests[index].needs_width) {
-                seats[seat].take_if(|index| !guests[*index].needs_width);
-            }
-        }
         seats
     }
 
@@ -100,7 +89,6 @@ impl Seating {
     fn find(&self, guest: &Guest, guests: &[Guest], seats: &[Option<usize>], hosts: &[usize]) -> Option<usize> {
         let wide = seats.len() - hosts.len();
         let weight = |seat: &usize| seats[*seat].map(|index| guests[index].weight);
-        let needs_width = |seat: usize| seats[seat].is_some_and(|index| guests[index].needs_width);
 
         if let Some((_, own)) = self.0.iter().find(|(key, seat)| *key == guest.key && *seat < seats.len())
             && (guest.may_wait || weight(own) < Some(guest.weight))
@@ -109,17 +97,14 @@ impl Seating {
         }
 
         let yields = |seat: &usize| weight(seat) < Some(guest.weight);
-        let lesser = (0..wide).filter(yields).min_by_key(|seat| (weight(seat), *seat != guest.favorite));
-        let is_cheap = lesser.is_some_and(|seat| guest.needs_width || weight(&seat) <= Some(Weight::Spare));
+        let lesser = (0..wide).filter(yields).min_by_key(weight);
+        let is_cheap = lesser.is_some_and(|seat| weight(&seat) <= Some(Weight::Spare));
         if is_cheap || guest.weight == Weight::Spare {
             return lesser;
         }
 
-        // A guest in trouble needs its width for the cause.
-        let cost = |seat: &usize| {
-            let host = hosts[seat - wide];
-            (weight(seat), needs_width(host), weight(&host) > Some(Weight::Usual))
-        };
+        // A guest in trouble keeps its whole seat the longest.
+        let cost = |seat: &usize| (weight(seat), weight(&hosts[seat - wide]) > Some(Weight::Usual));
         let narrow = (wide..seats.len()).filter(yields).min_by_key(cost);
         narrow.filter(|seat| weight(seat) <= Some(Weight::Spare)).or(lesser).or(narrow)
     }

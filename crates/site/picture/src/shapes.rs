@@ -4,21 +4,25 @@
 //! the changing texts on it.
 
 use super::{
-    labels::{LARGE, SMALL, STRONG, first_fitting, fit, width},
+    labels::{REGULAR, SMALL, STRONG, first_fitting, fit, width},
     layout::{Look, Placed, Point, Rect, TWO_LINES, tenths},
     state::{State, hindrance, role_word},
 };
 use crate::{
     component::{Family, title},
     element::el,
+    icon::Icon,
     press::{Control, Fold, Node},
 };
 use fnv1a::Fnv64;
 use page::cluster::Scene;
 use protocol::{Election, MemberView, Nodes, Part, Power, Program};
 
-/// The room that a swatch needs beside a name.
-const SWATCH: f32 = 26.0;
+/// What a tile needs besides its name if its icon is beside that.
+pub const ICON_ROOM: f32 = 32.0;
+/// The least heights of a tile with its icon above its name, and of one that also has its job below that.
+pub const STACKED: f32 = 40.0;
+pub const TALL: f32 = 66.0;
 
 pub fn rect(class: &str, at: Rect, radius: f32) -> Node {
     let [x, y, w, h, radius] = [at.x, at.y, at.w.max(0.0), at.h.max(0.0), radius].map(tenths);
@@ -36,15 +40,32 @@ pub fn path_at(class: &str, d: &str, (x, y): Point) -> Node {
 
 /// Makes a shape the button that opens the panel of a part. Arrow keys move between these buttons (`keys.rs`).
 pub fn button(shape: Node, part: &Part, label: &str, about: &str) -> Node {
-    let name = &part.to_string();
-    let id = format!("about-{:x}", key(part));
+    described(shape, key(part), label, about).with("data-component", &part.to_string())
+}
+
+/// Makes a shape a button with a name and a description. `key` has to be unique in the picture.
+pub fn described(shape: Node, key: u64, label: &str, about: &str) -> Node {
+    let id = format!("about-{key:x}");
     shape
         .with("role", "button")
         .with("tabindex", "-1")
         .with("aria-label", label)
         .with("aria-describedby", &id)
-        .with("data-component", name)
         .kid(el("desc", "").with("id", &id).text(about))
+}
+
+/// The accessible name of an object, as `kubectl` and the diagram's pods have it.
+pub fn spoken_object(part: &Part) -> String {
+    match part.subject() {
+        Some(subject) if subject.namespace.is_empty() => format!("{} {}", subject.kind.to_lowercase(), subject.name),
+        Some(subject) => format!("{} {}/{}", subject.kind.to_lowercase(), subject.namespace, subject.name),
+        None => title(part),
+    }
+}
+
+/// The edge that raises the tile of a program. A shadow would need a filter, which is slow without a GPU.
+pub fn lift(at: Rect) -> Node {
+    rect("lift", Rect { y: at.y + 2.0, ..at }, 9.0)
 }
 
 /// Differs between parts, even if they have the same name in two namespaces.
@@ -86,12 +107,12 @@ pub fn fold(at: Rect, fold: Fold, label: &str, words: &str, is_open: bool) -> No
 fn jobs(part: &Part) -> &'static [&'static str] {
     match part {
         Part::Process(Program::ApiServer, _) => &["checks every request; stores objects in etcd", "checks requests"],
-        Part::Process(Program::Scheduler, _) => &["picks a node for each pod", "picks nodes"],
+        Part::Process(Program::Scheduler, _) => &["picks a node for each pod", "picks a node"],
         Part::Process(Program::ControllerManager, _) => &["creates what is missing"],
         Part::Process(Program::Kubelet, _) => &["keeps its node's pods going"],
         Part::Process(Program::KubeProxy, _) => &["writes the rules for Services"],
         Part::Process(Program::Runtime, _) => &["starts and stops containers"],
-        Part::Member(_) => &["holds the state"],
+        Part::Member(_) => &["holds every object"],
         Part::Balancer => &["picks an API server"],
         _ => &[],
     }
@@ -122,16 +143,15 @@ pub fn draw(placed: &Placed, scene: &Scene, is_acting: bool) -> Node {
     match placed.look {
         Look::Node(_) | Look::Tile => node(placed, scene),
         Look::Chip | Look::Minor | Look::Hub => chip(placed, scene, acts),
-        Look::Store => member(placed, scene, acts),
+        Look::Store | Look::Holder(_) => member(placed, scene, acts),
     }
 }
 
 /// A filled copy of a component, which covers it while its message is on its way. You cannot press it.
 pub fn sender(placed: &Placed) -> Option<Node> {
-    let job = if placed.job.is_empty() { fitting_job(&placed.part, placed.rect.w - 10.0) } else { placed.job };
-    let second = if placed.rect.h < TWO_LINES { "" } else { job };
+    let job = if placed.job.is_empty() { fitting_job(&placed.part, second_room(placed)) } else { placed.job };
     let group = el("g", &format!("sender {}", Family::of(&placed.part).class())).kid(rect("", placed.rect, 9.0));
-    matches!(placed.look, Look::Chip | Look::Minor).then(|| lines(group, placed, ("job", second)))
+    matches!(placed.look, Look::Chip | Look::Minor).then(|| lines(group, placed, ("job", job)))
 }
 
 fn node(placed: &Placed, scene: &Scene) -> Node {
@@ -201,29 +221,76 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         .kid(words)
 }
 
-/// Adds the swatch of a small box, its name, and below that a second line if there is one.
-fn lines(mut group: Node, Placed { label, rect: at, look, .. }: &Placed, (class, second): (&str, &str)) -> Node {
-    let (mut x, y) = at.center();
-    let is_large = at.h > TWO_LINES && width(label, LARGE) + SWATCH <= at.w && *look != Look::Minor;
-    let spare = at.w - width(label, if is_large { LARGE } else { STRONG });
-    let label_class = if is_large { "label large" } else { "label" };
+/// The side of the icon beside a name.
+fn icon_side(at: Rect) -> f32 {
+    let side: f32 = match at.h {
+        TWO_LINES.. if at.w > 100.0 => 25.6,
+        28.0.. => 22.4,
+        _ => 19.2,
+    };
+    side.min(at.h - 4.0)
+}
 
-    // The swatch and the name are centered together.
-    if spare >= SWATCH - 4.0 {
-        let place = (at.x + spare / 2.0 - 2.5, if second.is_empty() { y } else { y - 7.0 });
-        group = group.kid(rect("swatch", Rect::centered(place, 8.0, 8.0), 2.5));
-        x += 6.5;
-    }
+/// Whether the words after a name are in its line.
+fn is_one_line(placed: &Placed) -> bool {
+    matches!(placed.look, Look::Hub | Look::Holder(_)) && (placed.rect.h < TWO_LINES || placed.rect.w > 440.0)
+}
 
-    if second.is_empty() {
-        return group.kid(text(label_class, (x, y + 4.5), label));
+/// The width that a tile has for the words after its name; 0 if it has no place for any.
+fn second_room(placed @ Placed { label, rect: at, .. }: &Placed) -> f32 {
+    let beside_icon = at.w - icon_side(*at) - 14.0;
+    match at.h {
+        _ if is_one_line(placed) => beside_icon - width(label, STRONG) - 10.0,
+        TALL.. => at.w - 10.0,
+        TWO_LINES.. if width(label, STRONG) <= beside_icon => beside_icon,
+        TWO_LINES..STACKED => at.w - 6.0,
+        _ => 0.0,
     }
-    group.kid(text(label_class, (x, y - 2.5), label)).kid(text(class, (at.center().0, y + 12.0), second))
+}
+
+/// Adds the icon of a program, its name, and after that a few more words.
+fn lines(mut group: Node, placed: &Placed, (class, second): (&str, &str)) -> Node {
+    let Placed { part, label, rect: at, look, .. } = placed;
+    let ((x, y), name) = (at.center(), width(label, STRONG));
+    let icon = |at: Point, side: f32| Icon::of(part).map(|icon| icon.draw(at, side));
+    let more = if second.is_empty() { 0.0 } else { width(second, if class == "job" { REGULAR } else { STRONG }) };
+    let words = if is_one_line(placed) && more > 0.0 { name + 6.0 + more } else { name.max(more) };
+    let side = if name + icon_side(*at) + 12.0 <= at.w { icon_side(*at) } else { 16.0 };
+    let is_beside = at.h < TALL && words + side + 9.0 <= at.w;
+
+    // The places of the name and of the words after it.
+    let (anchor, first, next) = if is_beside {
+        let left = if matches!(look, Look::Holder(_)) { at.x + 5.0 } else { x - (side + 5.0 + words) / 2.0 };
+        group.kids.extend(icon((left + side / 2.0, y), side));
+
+        let start = left + side + 6.0;
+        if is_one_line(placed) || second.is_empty() {
+            ("start", (start, y + 4.5), (start + name + 6.0, y + 4.5))
+        } else {
+            ("start", (start, y - 2.5), (start, y + 12.0))
+        }
+    } else if at.h >= STACKED {
+        let words = if second.is_empty() && at.h < TALL { 16.0 } else { 36.0 };
+        let side = (at.h - words - 10.0).clamp(16.0, 38.4).min(0.42 * at.h);
+        let top = y - (side + words) / 2.0;
+        group.kids.extend(icon((x, top + side / 2.0), side));
+
+        let line = top + side + if at.h < TALL { 13.5 } else { 17.0 };
+        ("middle", (x, line), (x, line + 16.0))
+    } else {
+        ("middle", (x, y + if second.is_empty() { 4.5 } else { -2.5 }), (x, y + 12.0))
+    };
+
+    group.kids.push(text(&format!("label {anchor}"), first, label));
+    if !second.is_empty() {
+        group.kids.push(text(&format!("{class} {anchor}"), next, second));
+    }
+    group
 }
 
 fn chip(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     let Placed { part: name, rect: at, .. } = placed;
-    let state = State::of(name, scene);
+    let (state, room) = (State::of(name, scene), second_room(placed));
     let election = scene.known.component(name).and_then(|of| of.election).filter(|_| !state.is_broken());
     let look = match placed.look {
         _ if election == Some(Election::Waits) => "chip standby",
@@ -234,27 +301,27 @@ fn chip(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     let (about, job) = match election {
         Some(Election::Active) => ("running, active", "active"),
         Some(Election::Waits) => {
-            ("running, waits for the Lease", first_fitting(&["waits for its Lease", "waits"], SMALL, at.w - 10.0))
+            ("running, waits for the Lease", first_fitting(&["waits for its Lease", "waits"], SMALL, room))
         }
         None if *name == Part::Learner => ("where kubectl and etcdctl run", placed.job),
-        None => (state.word(), fitting_job(name, at.w - 10.0)),
+        None => (state.word(), fitting_job(name, room)),
     };
     let hindrance = hindrance(name, scene);
     let about = &hindrance.map_or_else(|| about.to_owned(), |[reason, _]| format!("{about}, {reason}"));
     let second = match state.is_broken() {
-        _ if at.h < TWO_LINES => ("", ""),
+        _ if room < 40.0 => ("", ""),
         true if scene.known.is_off(name) => ("", ""),
         true => ("word", state.word()),
         false => match hindrance {
-            Some(wordings) => ("word", first_fitting(&wordings, STRONG, at.w - 6.0)),
-            None => ("job", first_fitting(&[job, ""], SMALL, at.w - 6.0)),
+            Some(wordings) => ("word", first_fitting(&wordings, STRONG, room)),
+            None => ("job", first_fitting(&[job, ""], REGULAR, room)),
         },
     };
     // A node without power has one sign of trouble for everything on it.
     let is_off = scene.known.is_off(name);
     let class = if is_off { State::Absent.class() } else { hindrance.map_or(state.class(), |_| "is-stalled") };
     let group = part(&format!("{look} {} {class}{acts}", Family::of(name).class()), name);
-    let group = group.kid(button(rect("body", *at, 9.0), name, &spoken(name), about));
+    let group = group.kid(lift(*at)).kid(button(rect("body", *at, 9.0), name, &spoken(name), about));
     lines(group, placed, second)
         .kids_after((state.is_broken() && !is_off).then(|| sign(state, (at.right() - 3.0, at.y + 1.0))))
 }
@@ -272,20 +339,47 @@ fn member(placed: &Placed, scene: &Scene, acts: &str) -> Node {
         "candidate" | "pre-candidate" => " is-candidate",
         _ => "",
     };
-    let body = rect("body", *at, 9.0);
-    let group = part(&format!("chip c-etcd {}{mood}{acts}", state.class()), name);
-    let mut group = group.kid(button(body, name, &spoken(name), &about));
+    // The name of one that holds the list is a tile on its frame.
+    let (look, tile, ground) = match placed.look {
+        Look::Holder(head) => ("holder", head, shell(*at, head)),
+        _ => ("chip", *at, lift(*at)),
+    };
+    let group = part(&format!("{look} c-etcd {}{mood}{acts}", state.class()), name).kid(ground);
+    let group = group.kid(button(rect("body", tile, 9.0), name, &spoken(name), &about));
+
+    let named = Placed { label: fit(&placed.label, STRONG, tile.w - 8.0), rect: tile, ..placed.clone() };
+    let room = second_room(&named);
     let class = if state.is_broken() { "word" } else { "role" };
     let shortest = if state == State::Absent { "absent" } else { state.word() };
-    let role = first_fitting(&[role, role.trim_start_matches("pre-"), shortest], STRONG, at.w - 14.0);
+    let outage = format!("{}: nothing can be stored", state.word());
     let second = match state {
-        _ if at.h < TWO_LINES => ("", ""),
+        _ if room < 40.0 => ("", ""),
+        State::Running | State::Absent if is_alone => ("job", fitting_job(name, room)),
+        _ if is_alone => (class, first_fitting(&[&outage, state.word()], STRONG, room)),
         State::Missing => (class, state.word()),
-        State::Running | State::Absent if is_alone => ("job", fitting_job(name, at.w - 10.0)),
-        _ => (class, role),
+        _ => (class, first_fitting(&[role, role.trim_start_matches("pre-"), shortest], STRONG, room)),
     };
-    group = lines(group, &Placed { label: fit(&placed.label, STRONG, at.w - 8.0), ..placed.clone() }, second);
-    group.kids_after(state.is_broken().then(|| sign(state, (at.right() - 3.0, at.y + 2.0))))
+    lines(group, &named, second).kids_after(state.is_broken().then(|| sign(state, (at.right() - 3.0, tile.y + 2.0))))
+}
+
+/// The outline of etcd around its list, with a tab if its `head` stands on top of that.
+fn shell(at: Rect, head: Rect) -> Node {
+    if head.y >= at.y {
+        return rect("shell", at, 10.0);
+    }
+    let (left, right, bottom) = (at.x, at.right(), at.bottom());
+    let start = (at.center().0, bottom);
+    let corners = [
+        start,
+        (left, bottom),
+        (left, at.y),
+        (head.x, at.y),
+        (head.x, head.y),
+        (right, head.y),
+        (right, bottom),
+        start,
+    ];
+    el("path", "shell").with("d", &crate::arrows::line(&corners))
 }
 
 /// Says what is drawn. The log of a control plane grows every second, and is not.

@@ -55,7 +55,9 @@ impl Lighting {
             Part::Process(_, Some(node)) => protocol::Nodes::is_control_plane(node),
             _ => matches!(part, Part::Pod { .. }),
         };
-        ranked.sort_by_key(|(part, _)| (rank(part), is_minor(part)));
+        // The records are far from the Service, and a low pane may not have room for both.
+        let is_later = |part: &Part| !spotlight.is_acting(part) && !matches!(part, Part::Object(_));
+        ranked.sort_by_key(|(part, _)| (is_later(part), rank(part), is_minor(part)));
         let boxes: Vec<Rect> = ranked.iter().map(|(_, area)| *area).collect();
 
         let is_near = |area: Rect| boxes.iter().any(|lit| lit.inset(-1.0).contains(area) || area.contains(*lit));

@@ -4,7 +4,8 @@
 use super::{
     labels::{SMALL, STRONG, first_fitting},
     layout::{Density, Look, Picture, Point, Rect, Room, TWO_LINES, Wants},
-    pods::PITCH,
+    pods::pitch,
+    shapes::STACKED,
 };
 use protocol::{Nodes, Part, Program};
 
@@ -24,9 +25,14 @@ const TILE: f32 = 40.0;
 /// The space between the edge of a tray and its pods.
 const TRAY: f32 = 4.0;
 
-pub const REPORTS: &[&str] =
-    &["watches its pods,\nreports status", "watches pods, reports", "watches,\nreports", "reports"];
-pub const WATCHES: &[&str] = &["watches\nServices", "watches"];
+pub const REPORTS: &[&str] = &[
+    "watches its pods,\nreports status",
+    "watches its pods, reports",
+    "watches pods, reports",
+    "watches,\nreports",
+    "reports",
+];
+pub const WATCHES: &[&str] = &["watches Services", "watches\nServices", "watches"];
 const ALL_REPORT: &[&str] = &["each kubelet watches\nits pods, reports status", "kubelets\nreport", "kubelets report"];
 const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatch", "proxies watch"];
 
@@ -45,13 +51,16 @@ impl Heights {
     fn of(picture: &Picture, wants: &Wants) -> Self {
         let title = picture.target;
         let (margin, chip, reach) = match wants.density {
+            // A narrow component has its icon above its name, if there is height for that.
+            Density::Tight if !picture.is_wide() => (3.0, if picture.height >= 395.0 { STACKED } else { title }, 7.0),
+            Density::Easy if !picture.is_wide() => (5.0, STACKED + 4.0, 14.0),
             Density::Tight if picture.is_flat() => (3.0, title, 8.0),
-            Density::Tight => (4.0, title, 11.0),
-            Density::Easy if picture.is_roomy(wants) => (12.0, TWO_LINES, 28.0),
-            Density::Easy => (5.0, title.max(26.0), 17.0),
+            Density::Tight => (4.0, title.max(26.0), 11.0),
+            Density::Easy if picture.is_roomy(wants) => (8.0, TWO_LINES, 20.0),
+            Density::Easy => (6.0, 30.0, 17.0),
         };
         // In a narrow picture, the pods are below each other.
-        let pods = if picture.is_wide() { PITCH - 2.0 } else { 2.0 * title + 2.5 };
+        let pods = pitch(picture) * if picture.is_wide() { 1.0 } else { 2.0 };
         Self { margin, chip, reach, pods, title }
     }
 
@@ -122,7 +131,7 @@ fn worker(
     is_mirrored: bool,
     trunk: Option<f32>,
 ) -> [Rect; 2] {
-    let inner = rect.inset(if rect.w < BROAD { 4.0 } else { heights.margin });
+    let inner = rect.inset(if rect.w < BROAD { heights.margin.min(4.0) } else { heights.margin });
     let line = Rect::new(rect.x + 3.0, rect.bottom() - heights.title - 1.0, rect.w - 6.0, heights.title);
     let wide = match rect.w {
         340.0.. => 118.0,
@@ -143,7 +152,7 @@ fn worker(
         Rect::new(if is_mirrored { inner.right() - x - w } else { inner.x + x }, inner.y, w, heights.chip)
     };
     let (look, rects) = if rect.w >= BROAD {
-        let arrow = if inner.w >= 330.0 { 54.0 } else { 14.0 };
+        let arrow = if inner.w >= 390.0 { 54.0 } else { 16.0 };
         let unit = ((inner.w - arrow - GAP) / 3.2).min(170.0);
         (Look::Chip, [at(unit + arrow, unit), at(2.0 * unit + arrow + GAP, 1.2 * unit), at(0.0, unit)])
     } else {
@@ -156,7 +165,7 @@ fn worker(
     let way = vec![kubelet.exit(runtime.center()), runtime.exit(kubelet.center())];
     picture.arrow(&names[0], &names[2], &["directs"], way);
     let way = vec![(runtime.center().0, runtime.bottom()), (runtime.center().0, top)];
-    picture.arrow(&names[2], &Part::Pods(Some(node.into())), &["runs containers", "runs"], way);
+    picture.arrow(&names[2], &Part::Pods(Some(node.into())), &["runs the pods' containers", "runs pods", "runs"], way);
     [kubelet, proxy]
 }
 
@@ -164,9 +173,13 @@ fn worker(
 fn chips(picture: &mut Picture, node: &str, look: Look, rects: [Rect; 3]) -> [Part; 3] {
     let names = Program::ON_EVERY_NODE.map(|part| part.on(node));
     for (((name, part), label), rect) in names.iter().zip(Program::ON_EVERY_NODE).zip(LABELS).zip(rects) {
-        // The longest name leaves room for the swatch.
-        let whole = first_fitting(&[part.name(), label], STRONG, rect.w - 44.0);
-        let label = first_fitting(&[whole, label.trim_start_matches("kube-")], STRONG, rect.w - 4.0);
+        // The longest name leaves room for the icon.
+        let whole = first_fitting(&[part.name(), label], STRONG, rect.w - 48.0);
+        let label = first_fitting(
+            &[whole, label.trim_start_matches("kube-")],
+            STRONG,
+            rect.w - if rect.h < STACKED { 25.0 } else { 4.0 },
+        );
         picture.put(name, label, "", look, rect);
     }
     names

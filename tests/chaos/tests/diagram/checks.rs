@@ -5,6 +5,7 @@ use crate::truth::{Truth, is_active, name};
 use chaos::stored::Object;
 use picture::routes::{End, Route, Traffic};
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 /// The Service with the visitors, whose lines are drawn.
 const VISITED: &str = "website";
@@ -18,16 +19,25 @@ fn ensure(holds: bool, claim: &str, fact: impl std::fmt::Debug) -> Verdict {
 /// Checks that nothing drawn is false.
 pub fn is_true(drawing: &Drawing, truth: &Truth) -> Verdict {
     for shape in drawing.shapes() {
-        let in_default = |name: &str| format!("default/{name}");
-        let verdict = match shape.name.split_once(' ') {
-            Some(("pod", place)) => pod(&shape, &*truth.get("pods", place)?, drawing, truth),
+        // A row of something that is also drawn elsewhere has another name.
+        let name = shape.name.strip_prefix("record of ").unwrap_or(shape.name);
+        let stored = |folder: &str| truth.get(folder, &shape.place());
+        let is_row = shape.has_class("record");
+        let verdict = match name.split_once(' ') {
+            Some(("pod", _)) if is_row => pod_row(&shape, &*stored("pods")?, truth),
+            Some(("pod", _)) => pod(&shape, &*stored("pods")?, drawing, truth),
             Some(("node", node_name)) => node(&shape, &*truth.get("minions", node_name)?, truth),
-            Some(("service", place)) => service(&shape, &*truth.get("services/specs", place)?, truth),
-            Some(("Deployment", name)) => deployment(&shape, &*truth.get("deployments", &in_default(name))?),
-            Some(("ReplicaSet", name)) => replica_set(&shape, &*truth.get("replicasets", &in_default(name))?, truth),
-            Some(("Job", name)) => job(&shape, &*truth.get("jobs", &in_default(name))?),
-            Some(("Ingress", name)) => ingress(&shape, &*truth.get("ingress", &in_default(name))?),
-            Some(("NetworkPolicy", name)) => truth.get("networkpolicies", &in_default(name)).map(drop),
+            Some(("service", _)) if is_row => service_row(&shape, &*stored("services/specs")?, truth),
+            Some(("service", _)) => service(&shape, &*stored("services/specs")?, truth),
+            Some(("Deployment", _)) => deployment(&shape, &*stored("deployments")?, truth),
+            Some(("ReplicaSet", _)) => replica_set(&shape, &*stored("replicasets")?, truth),
+            Some(("Job", _)) => job(&shape, &*stored("jobs")?),
+            Some(("Ingress" | "ingress", _)) => ingress(&shape, &*stored("ingress")?),
+            Some(("NetworkPolicy", _)) => stored("networkpolicies").map(drop),
+            Some(("ConfigMap", _)) if shape.has_class("is-missing") => {
+                ensure(stored("configmaps").is_err(), "missing", "it")
+            }
+            Some(("ConfigMap", _)) => stored("configmaps").map(drop),
             _ if shape.name.starts_with("kube") => process(&shape, truth),
             _ => Ok(()),
         };
@@ -46,6 +56,10 @@ pub fn is_true(drawing: &Drawing, truth: &Truth) -> Verdict {
 /// Checks that a diagram with enough room omits no pod, no cause and no line.
 pub fn is_complete(drawing: &Drawing, truth: &Truth) -> Verdict {
     for pod in truth.all("pods") {
+        // One that has an owner but no node is only a mark, which the check of its ReplicaSet counts.
+        if pod.text("/spec/nodeName").is_empty() && !pod.list("/metadata/ownerReferences").is_empty() {
+            continue;
+        }
         let shape = drawing.shape(&format!("pod {}", pod.place())).ok_or(format!("{} is not drawn", name(&pod)))?;
         let needs_cause = !pod.is_terminating() && (shape.has_class("m-failing") || shape.has_class("m-unplaced"));
         ensure(!needs_cause || shape.description().contains("; "), shape.description(), "a cause")?;
@@ -186,7 +200,7 @@ fn holds_for_pod(sentence: &str, pod: &Object, truth: &Truth) -> bool {
         "no answer" => truth.unpowered == Some(pod.text("/spec/nodeName")),
         "you deleted it" => pod.is_terminating(),
         "still in the rules" => truth.destinations(VISITED).0.contains(name(pod)),
-        "not in the rules: no traffic" => !truth.destinations(VISITED).0.contains(name(pod)),
+        "not in the rules" => !truth.destinations(VISITED).0.contains(name(pod)),
         _ => sentence.split(" · ").all(|part| match part.split_once('=') {
             Some((label, value)) => pod.value["metadata"]["labels"][label] == value,
             None => part == pod.text("/status/podIP"),
@@ -199,9 +213,18 @@ fn number_after(text: &str, words: &str) -> Option<usize> {
     text.split_once(words)?.1.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
 }
 
-fn service(shape: &Shape, service: &Object, truth: &Truth) -> Verdict {
+fn pod_row(shape: &Shape, pod: &Object, truth: &Truth) -> Verdict {
+    let (words, node) = (shape.description(), pod.text("/spec/nodeName"));
+    let place = if node.is_empty() { "no node yet".to_owned() } else { format!("on {node}") };
+    ensure(words.contains(&place), words, place)?;
+
+    let mut causes = words.split("; ").skip(1).filter(|cause| *cause != "no node yet");
+    causes.try_for_each(|cause| ensure(holds_for_pod(cause, pod, truth), cause, pod.value["status"].to_string()))
+}
+
+fn service_row(shape: &Shape, service: &Object, truth: &Truth) -> Verdict {
     let words = shape.description();
-    let ((pods, dead), (ready, all)) = (truth.destinations(name(service)), truth.endpoints(name(service)));
+    let (ready, all) = truth.endpoints(service);
     let plural = if all == 1 { "" } else { "s" };
     let endpoints = if ready < all {
         format!("{ready} of {all} endpoint{plural} ready")
@@ -211,27 +234,48 @@ fn service(shape: &Shape, service: &Object, truth: &Truth) -> Verdict {
 
     let address = format!("{}:{}", service.text("/spec/clusterIP"), service.number("/spec/ports/0/port"));
     let selection = format!("selects app={}: {endpoints}", service.text("/spec/selector/app"));
-    [address, selection].iter().try_for_each(|fact| ensure(words.contains(fact), words, fact))?;
+    [address, selection].iter().try_for_each(|fact| ensure(words.contains(fact), words, fact))
+}
 
+fn service(shape: &Shape, service: &Object, truth: &Truth) -> Verdict {
+    let (words, (pods, dead)) = (shape.description(), truth.destinations(name(service)));
     ensure(number_after(words, "leads to ").is_none_or(|count| count == pods.len()), words, ("rules for", &pods))?;
     ensure(words.contains("out of date") != dead.is_empty(), words, ("rules for", dead))?;
     let says_nothing_arrives = ["no rule on", "no pod is ready", "no running pod"].iter().any(|it| words.contains(it));
     ensure(!says_nothing_arrives || pods.is_empty(), words, ("rules for", pods))
 }
 
-fn deployment(shape: &Shape, deployment: &Object) -> Verdict {
+fn deployment(shape: &Shape, deployment: &Object, truth: &Truth) -> Verdict {
     let wanted = deployment.number("/spec/replicas") as usize;
-    ensure(number_after(shape.description(), "wants ") == Some(wanted), shape.description(), wanted)
+    ensure(number_after(shape.description(), "wants ") == Some(wanted), shape.description(), wanted)?;
+
+    let sets = truth.owned("replicasets", deployment);
+    marks(shape, sets.iter().flat_map(|set| truth.owned("pods", set)).collect())
+}
+
+/// A row that has marks has one for each stored pod that counts, and a filled one for each that is stored as ready.
+fn marks(shape: &Shape, mut pods: Vec<Rc<Object>>) -> Verdict {
+    let mut drawn = shape.marks();
+    if drawn.is_empty() {
+        return Ok(());
+    }
+    drawn.retain(|mark| *mark != "m-missing");
+    pods.retain(|pod| is_active(pod));
+
+    let filled = drawn.iter().filter(|mark| **mark == "m-ready").count();
+    let stored = (pods.len(), pods.iter().filter(|pod| pod.condition("Ready") == "True").count());
+    ensure((drawn.len(), filled) == stored, &drawn.join(" "), ("pods, and ready ones", stored))
 }
 
 fn replica_set(shape: &Shape, set: &Object, truth: &Truth) -> Verdict {
-    let mut pods = truth.pods_of(set);
+    let mut pods = truth.owned("pods", set);
     pods.retain(|pod| is_active(pod));
     let ready = pods.iter().filter(|pod| pod.condition("Ready") == "True").count();
 
     let unready = if ready < pods.len() { format!(", {ready} ready") } else { String::new() };
     let expected = format!("wants {}, counts {}{unready}", set.number("/spec/replicas"), pods.len());
-    ensure(shape.description() == expected, shape.description(), expected)
+    ensure(shape.description() == expected, shape.description(), expected)?;
+    marks(shape, pods)
 }
 
 fn job(shape: &Shape, job: &Object) -> Verdict {

@@ -1,10 +1,13 @@
 //! Reads the drawn elements, as a browser gets them.
 
+use picture::camera::scrolled_to;
 use picture::diagram::{Plan, Planner, Sight};
-use picture::layout::{Picture, Point};
+use picture::layout::{Picture, Point, Rect};
 use picture::press::{Control, Node};
+use picture::records::List;
 use picture::routes::Route;
 use picture::still::ground;
+use picture::subject::Lighting;
 use protocol::Part;
 
 /// How far from a shape a line may end, in pixels.
@@ -16,6 +19,7 @@ pub struct Drawing {
     pub elements: Vec<Node>,
     /// The lines of the traffic, which are drawn as a few joint paths.
     pub routes: Vec<Route>,
+    pub list: List,
     picture: Picture,
 }
 
@@ -43,6 +47,7 @@ impl Drawing {
         Self {
             elements: plan.draw(sight).iter().flat_map(flatten).collect(),
             routes: plan.routes.all,
+            list: plan.list,
             picture: plan.picture,
         }
     }
@@ -53,6 +58,24 @@ impl Drawing {
         parts
             .filter(|part| !self.picture.is_long && (sight.spotlight.contains(part) || sight.spotlight.is_acting(part)))
             .collect()
+    }
+
+    /// The records of a step, other than Services, that the camera leaves outside a low window, in which the diagram scrolls.
+    pub fn objects_out_of_view(&self, sight: &Sight, window: Point) -> Vec<Part> {
+        let mut drawn = Vec::new();
+        for shape in self.shapes() {
+            if let Some(part) = shape.group.action.as_ref().and_then(Control::part) {
+                let [left, top, right, bottom] = shape.bounds();
+                drawn.push((part.clone(), Rect::new(left, top, right - left, bottom - top)));
+            }
+        }
+        let (lighting, width) = (Lighting::new(sight.spotlight, &drawn, &sight.scene.known), self.picture.width);
+        let visible = scrolled_to(&lighting.boxes, Rect::new(0.0, 0.0, width, window.1 * width / window.0));
+
+        let is_seen =
+            |part: &Part| drawn.iter().any(|(other, area)| other == part && visible.contains(area.inset(1.0)));
+        let objects = drawn.iter().map(|(part, _)| part).filter(|part| matches!(part, Part::Object(_)));
+        objects.filter(|part| sight.spotlight.contains(part) && !is_seen(part)).cloned().collect()
     }
 
     pub fn shapes(&self) -> impl Iterator<Item = Shape<'_>> {
@@ -89,10 +112,22 @@ impl Shape<'_> {
 
     /// The left, top, right and bottom of its outline.
     pub fn bounds(&self) -> [f32; 4] {
-        let outline = self.group.kids.iter().find(|kid| kid.tag == "rect").expect("a part has an outline");
+        let is_outline = |kid: &&Node| kid.tag == "rect" && attribute(kid, "class") != "lift";
+        let outline = self.group.kids.iter().find(is_outline).expect("a part has an outline");
         let [x, y, width, height] =
             ["x", "y", "width", "height"].map(|name| attribute(outline, name).parse::<f32>().expect("a number"));
         [x, y, x + width, y + height]
+    }
+
+    /// The namespace and the name of its object, as in its key.
+    pub fn place(&self) -> String {
+        let subject = self.group.action.as_ref().and_then(Control::part).and_then(Part::subject);
+        subject.map(|subject| format!("{}/{}", subject.namespace, subject.name)).unwrap_or_default()
+    }
+
+    /// The classes of the marks in it.
+    pub fn marks(&self) -> Vec<&str> {
+        self.group.kids.iter().filter_map(|kid| attribute(kid, "class").strip_prefix("mark ")).collect()
     }
 
     pub fn center(&self) -> Point {

@@ -1,6 +1,7 @@
 //! Checks the lines, marks and sentences of the drawn diagram against the cluster: the stored objects, and what
 //! `iptables-save` prints.
 
+mod applications;
 mod causes;
 mod checks;
 mod drawing;

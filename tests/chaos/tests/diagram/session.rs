@@ -8,6 +8,7 @@ use calendar::micros::SECOND;
 use lesson::spotlight::Spotlight;
 use page::cluster::{Scene, diagram_query};
 use picture::diagram::Sight;
+use picture::press::Fold;
 use protocol::objects::ObjectsView;
 use protocol::{
     ClockControl, Fault, Flow, FromWorld, Input, Inside, Nodes, PromptState, Setup, Subscription, TerminalId, ToWorld,
@@ -16,8 +17,9 @@ use world::{Driver, Kubernetes};
 
 /// The time between two frames, in microseconds.
 const FRAME: u64 = 100_000;
-/// The panes of a projector, in which everything has room, of a laptop and of a phone.
+/// A pane in which everything has room.
 const ROOMY: (f32, f32) = (1_600.0, 1_000.0);
+/// That one, then the front page's on a laptop, and that of a phone.
 pub const SIZES: [(f32, f32); 3] = [ROOMY, (828.0, 412.0), (356.0, 372.0)];
 
 /// The front page's cluster, with its visitors.
@@ -25,9 +27,9 @@ pub struct Session {
     driver: Driver,
     pub scene: Scene,
     pub objects: ObjectsView,
-    flows: Vec<Flow>,
+    pub flows: Vec<Flow>,
     pub panes: Panes,
-    pub unfolded: Vec<picture::press::Fold>,
+    pub unfolded: Vec<Fold>,
     /// The messages that the frames have reported.
     pub messages: usize,
     /// What was done, for the message of a failure.
@@ -171,15 +173,25 @@ impl Session {
         self.compare(Rules::of(self.driver.world())).err()
     }
 
-    fn compare(&self, rules: Rules) -> Result<String, String> {
+    /// What is false in a drawing of a cluster at rest.
+    pub fn complaint_about(&self, drawing: &Drawing) -> Option<String> {
+        checks::is_true(drawing, &self.truth(Rules::of(self.driver.world()))).err()
+    }
+
+    fn truth(&self, rules: Rules) -> Truth<'_> {
         let unpowered = self.is_worker_off.then_some("worker1");
-        let truth = Truth { world: self.driver.world(), rules, paused: &self.paused, unpowered, diary: &self.diary };
+        Truth { world: self.driver.world(), rules, paused: &self.paused, unpowered, diary: &self.diary }
+    }
+
+    fn compare(&self, rules: Rules) -> Result<String, String> {
+        let truth = self.truth(rules);
         let spotlight = Spotlight::default();
         let sight = Sight::new(&self.scene, &self.objects, self.flows.first(), &spotlight, &[]);
+        let unfolded = Sight::new(&self.scene, &self.objects, self.flows.first(), &spotlight, &[Fold::Objects]);
 
         let mut words = String::new();
         for size in SIZES {
-            let drawing = Drawing::of(&sight, size);
+            let drawing = Drawing::of(if size == ROOMY { &unfolded } else { &sight }, size);
             let complete = || if size == ROOMY { checks::is_complete(&drawing, &truth) } else { Ok(()) };
             checks::is_true(&drawing, &truth).and_then(|()| complete()).map_err(|why| format!("at {size:?}: {why}"))?;
             words += &drawing.words();

@@ -1,4 +1,4 @@
-//! Watches the diagram over time: no node, component or arrow moves, and pods and cards keep their places.
+//! Watches the diagram over time: no node, component or arrow moves, and pods keep their places.
 
 use crate::drawing::Drawing;
 use crate::session::{SIZES, Session};
@@ -14,23 +14,27 @@ use protocol::{Input, Nodes, Part, Program, Setup, TerminalId, ToWorld};
 use std::collections::BTreeMap;
 
 /// A diagram that stays open in each of the [`SIZES`].
-pub struct Panes([Pane; 3]);
+pub struct Panes([Pane; SIZES.len()]);
 
 struct Pane {
     ground: Ground,
     planner: Planner,
     first: Option<Picture>,
-    /// The top left corners of cards, and of pods with their nodes.
+    /// The top left corners of pods, with their nodes.
     places: BTreeMap<(Part, String), Point>,
 }
 
 impl Panes {
     pub fn new() -> Self {
-        Self::of(Nodes::FEW)
+        Self::with_sizes(SIZES)
     }
 
-    fn of(nodes: Nodes) -> Self {
-        Self(SIZES.map(|size| {
+    pub fn with_sizes(sizes: [Point; SIZES.len()]) -> Self {
+        Self::of(Nodes::FEW, sizes)
+    }
+
+    fn of(nodes: Nodes, sizes: [Point; SIZES.len()]) -> Self {
+        Self(sizes.map(|size| {
             let ground = Ground { nodes, ..ground(size) };
             Pane { planner: Planner::new(ground.clone()), ground, first: None, places: BTreeMap::new() }
         }))
@@ -46,16 +50,16 @@ impl Panes {
     }
 
     /// Panics if something has moved.
-    pub fn watch(&mut self, sight: &Sight) -> [Plan; 3] {
+    pub fn watch(&mut self, sight: &Sight) -> [Plan; SIZES.len()] {
         self.0.each_mut().map(|pane| pane.watch(sight))
     }
 
-    pub fn draw(&mut self, sight: &Sight) -> [Drawing; 3] {
+    pub fn draw(&mut self, sight: &Sight) -> [Drawing; SIZES.len()] {
         self.watch(sight).map(|plan| Drawing::of_plan(plan, sight))
     }
 
     /// Lets what is not drawn now come back in another place, as a pod may after it was folded into the count.
-    pub fn forget_absent(&mut self, plans: &[Plan; 3]) {
+    pub fn forget_absent(&mut self, plans: &[Plan; SIZES.len()]) {
         for (pane, plan) in self.0.iter_mut().zip(plans) {
             pane.places = places(plan);
         }
@@ -78,9 +82,6 @@ impl Pane {
 
 fn places(plan: &Plan) -> BTreeMap<(Part, String), Point> {
     let mut places = BTreeMap::new();
-    for card in plan.band.shown() {
-        places.extend(card.summary.part().map(|part| ((part.clone(), String::new()), (card.rect.x, card.rect.y))));
-    }
     for filling in &plan.rooms {
         for slot in filling.slots.iter().filter(|slot| matches!(slot.form, Form::Tile | Form::Mark)) {
             let pod = filling.contents.occupants[slot.occupants[0]].part();
@@ -150,7 +151,7 @@ fn nothing_moves_on_unfolded_nodes() {
 fn nothing_moves_in_a_crowd() {
     for nodes in [Nodes::new(1, 6), Nodes::new(1, 20)] {
         let mut session = Session::of(protocol::Session::fresh(sample::seed(), Setup::Serving(nodes)));
-        session.panes = Panes::of(nodes);
+        session.panes = Panes::of(nodes, SIZES);
         roll_out(&mut session);
     }
 }

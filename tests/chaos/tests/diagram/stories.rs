@@ -9,6 +9,7 @@ use page::cluster::{Scene, diagram_query};
 use page::store::memory::run;
 use picture::diagram::Sight;
 use picture::element::{Node, el};
+use picture::objects::look::Mark;
 use picture::raft::{self, Overlay, members::Clusters};
 use picture::store;
 use protocol::timeline::TimelineRequest;
@@ -21,6 +22,8 @@ use world::{Driver, Kubernetes};
 
 /// The pane of the Architecture page during a story, on a phone of 390×664.
 const LOW_PHONE: (f32, f32) = (380.0, 340.0);
+/// The smallest pane, in which the diagram scrolls.
+const SMALLEST: (f32, f32) = (340.0, 254.0);
 
 static FACTS: LazyLock<String> = LazyLock::new(|| {
     std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/diagram/stories.txt")).expect("it is there")
@@ -138,13 +141,17 @@ fn draw_step(panes: &mut Panes, scene: &Scene, flow: Option<&Flow>, spotlight: &
     for phone in [phone, Drawing::of(&sight, LOW_PHONE)] {
         let (mut missing, seen) = (projector.subject_in_view(&sight), phone.subject_in_view(&sight));
         missing.retain(|part| !seen.contains(part));
-        // Its one row for owners has a single ReplicaSet, and the name server borrows it.
-        let is_lent = phone.shape("coredns").is_some();
-        missing.retain(|part| !matches!(part, protocol::Part::Object(it) if is_lent || it.kind == "ReplicaSet"));
         assert!(missing.is_empty(), "a phone lacks {missing:?}: {}", phone.visible_words());
     }
+    let hidden = Drawing::of(&sight, SMALLEST).objects_out_of_view(&sight, SMALLEST);
+    assert!(hidden.is_empty(), "the smallest pane hides {hidden:?} of {spotlight:?}");
 
-    laptop.visible_words()
+    // A pod without a node has no tile, but a mark in its owner's row.
+    let waiting = scene.known.pods.iter().filter(|pod| pod.node.is_empty()).count();
+    let marks = laptop.list.rows.iter().flat_map(|laid| &laid.row.marks);
+    let hollow = marks.filter(|mark| matches!(mark, Mark::Starting | Mark::Unplaced)).count();
+    assert!(hollow >= waiting, "{waiting} pods have no node: {}", laptop.visible_words());
+    laptop.visible_words() + if waiting > 0 { " (only a mark)" } else { "" }
 }
 
 /// Panes that have been open during all that a page has played.

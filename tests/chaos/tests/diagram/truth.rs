@@ -66,8 +66,12 @@ impl Truth<'_> {
         found.ok_or_else(|| format!("{wanted} is drawn, but is not among the {folder}"))
     }
 
-    pub fn pods_of(&self, owner: &Object) -> Vec<Rc<Object>> {
-        self.all("pods").into_iter().filter(|pod| pod.text("/metadata/ownerReferences/0/uid") == owner.uid()).collect()
+    /// The objects in a folder that belong to an owner.
+    pub fn owned(&self, folder: &str, owner: &Object) -> Vec<Rc<Object>> {
+        all(self.world, folder)
+            .into_iter()
+            .filter(|it| it.text("/metadata/ownerReferences/0/uid") == owner.uid())
+            .collect()
     }
 
     /// The names of the pods that the rules for a Service lead to, and the addresses in them that no pod has.
@@ -85,9 +89,8 @@ impl Truth<'_> {
     }
 
     /// The numbers of a Service's ready endpoints, and of all.
-    pub fn endpoints(&self, service: &str) -> (usize, usize) {
-        let mut slices = self.all("endpointslices");
-        slices.retain(|slice| slice.value["metadata"]["labels"]["kubernetes.io/service-name"] == service);
+    pub fn endpoints(&self, service: &Object) -> (usize, usize) {
+        let slices = self.owned("endpointslices", service);
 
         let endpoints = || slices.iter().flat_map(|slice| slice.list("/endpoints"));
         (endpoints().filter(|endpoint| endpoint["conditions"]["ready"] == true).count(), endpoints().count())

@@ -9,13 +9,11 @@ use calendar::micros::SECOND;
 use protocol::timeline::{
     DEPLOYMENT, Event, NAMESPACE, PodChange, Pods, SERVICE, SKIP_LIMIT, Timeline, TimelineRequest,
 };
-use protocol::{Fault, Part, PodView, Program, Subject};
+use protocol::{Fault, Part, PodState, PodView, Program, Subject};
 use std::sync::Arc;
 
 /// How long a story waits for something that usually takes seconds.
 pub(super) const SOON: u64 = 90 * SECOND;
-/// The wall time of the slow motion in which a story can stop right after its command.
-const SLOW_MOTION: u64 = 3 * SECOND;
 
 pub(super) fn subject(kind: &str, name: &str) -> Subject {
     Subject { kind: kind.into(), namespace: NAMESPACE.into(), name: name.into() }
@@ -126,23 +124,47 @@ impl<T: Theater> Director<T> {
 
     async fn ship(&self, container: &str, image: &str) -> Result<Conclusion, Halt> {
         self.set_repair(Some(Repair::RollBack(Some(format!("{container}={}", quoted(image))))));
-        let began = self.begin_with(&format!("set image deployment/{DEPLOYMENT} {container}={BAD_IMAGE}")).await?;
+        let pods = || self.theater.kubernetes().pods;
+        let old_pods = pods();
+        let has_new_pod = || {
+            let is_new = |pod: &Arc<PodView>| !old_pods.iter().any(|old| old.part() == pod.part());
+            pods().iter().any(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT && is_new(pod))
+        };
+
+        // The first two steps take a few milliseconds.
+        self.finish(TimelineRequest::Hold).await?;
+        let began = self.kubectl(&format!("set image deployment/{DEPLOYMENT} {container}={BAD_IMAGE}")).await?;
+        self.began.set(began);
+        self.crawl(&|| self.theater.with_report(|report| end_of_command(report, began).is_some())).await?;
         self.ensure_no_failure(began)?;
         let text = format!("There is no {BAD_IMAGE}, but the API server does not check that.");
-        self.say_by(Part::Learner, began, "You ship a bad image", text, vec![deployment(), Program::ApiServer.all()]);
+        self.say_paused(Part::Learner, "You ship a bad image", text, deployment()).await?;
 
-        self.read().await?;
-        self.ensure_no_failure(began)?;
+        let manager = Program::ControllerManager.all();
+        // A rollout that removes old pods first has no moment with a single change.
+        let has_lost_pod = || {
+            let stays =
+                |old: &PodView| pods().iter().any(|it| it.part() == old.part() && it.state != PodState::Terminating);
+            old_pods.iter().any(|old| old.workload == DEPLOYMENT && old.state != PodState::Terminating && !stays(old))
+        };
+        let is_told = self.crawl(&|| has_new_pod() || has_lost_pod()).await? && !has_lost_pod();
+        if is_told {
+            let text = "The Deployment gets a second ReplicaSet, which creates a pod with the new image.".to_owned();
+            self.say_paused(manager.clone(), "A rollout begins", text, deployment()).await?;
+        }
+
+        self.theater.carry_out(Effect::Play);
         let is_created = |change: &PodChange| *change == PodChange::Created;
         let (at, mut new) = self.pods(began, SOON, &is_created, "No rollout has begun.").await?;
-        if new.count > 1 {
-            // A ReplicaSet creates its pods in batches, and the last one may still be on its way.
-            self.skip(SECOND).await?;
-            new = self.pods(began, SOON, &is_created, "No rollout has begun.").await?.1;
+        if !is_told {
+            if new.count > 1 {
+                // A ReplicaSet creates its pods in batches, and the last one may still be on its way.
+                self.skip(SECOND).await?;
+                new = self.pods(began, SOON, &is_created, "No rollout has begun.").await?.1;
+            }
+            let text = format!("The Deployment tries the new image on {}.", count(new.count, "new pod"));
+            self.say_by(manager, at, "A rollout begins", text, vec![deployment(), Program::ApiServer.all()]);
         }
-        let text = format!("The Deployment tries the new image on {}.", count(new.count, "new pod"));
-        let about = vec![deployment(), Program::ApiServer.all()];
-        self.say_by(Program::ControllerManager.all(), at, "A rollout begins", text, about);
 
         let fails = |change: &PodChange| matches!(change, PodChange::Failing(_) | PodChange::Unschedulable);
         let (at, new) = self.pods(at, SOON, &fails, "The new pods have not failed.").await?;
@@ -200,13 +222,6 @@ impl<T: Theater> Director<T> {
         let lost = Event::Node { name: node.into(), is_ready: false };
         let found = self.next(self.began.get(), 3 * SOON, &|event| (*event == lost).then_some(())).await?;
         found.map(|(at, ())| at).ok_or_else(|| Halt::Strayed(format!("{node} still counts as ready.")))
-    }
-
-    /// Begins a story with a command, in slow motion.
-    async fn begin_with(&self, arguments: &str) -> Result<u64, Halt> {
-        self.request(TimelineRequest::Linger(SLOW_MOTION));
-        self.began.set(self.kubectl(arguments).await?);
-        Ok(self.began.get())
     }
 
     /// The next change of the Deployment's pods that passes a test.

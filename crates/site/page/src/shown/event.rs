@@ -121,6 +121,8 @@ pub enum Event {
     Deselected,
     /// Your command has called etcd directly.
     EtcdCalled,
+    /// The same where the panel would cover the text. The diagram has a row for your key.
+    EtcdCalledBesideText,
     StoreClosed,
 
     CloseupOpened(Closeup),

@@ -37,10 +37,19 @@ struct Opened {
     tip: Option<Spotlight>,
     story: Option<(Breakage, Stage)>,
     followed: Option<(Arc<Story>, Stage)>,
-    has_store: bool,
+    /// Your latest `etcdctl`, while the diagram draws its way.
+    call: Option<Call>,
     selection: Option<Selection>,
     /// The last one is visible. There is at most one of each kind.
     closeups: Vec<Closeup>,
+}
+
+/// How much the page shows of a call of etcd.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Call {
+    Drawn,
+    /// The panel has the store, too.
+    Explained,
 }
 
 /// The picture of a player.
@@ -69,7 +78,7 @@ impl Opened {
     /// Closes what would hide a player or a view.
     fn uncover(&mut self) {
         self.tip = None;
-        self.has_store = false;
+        self.call = None;
         self.selection = None;
         self.closeups.clear();
     }
@@ -89,14 +98,15 @@ impl Shown {
             Event::Clicked(selection) if self.selection() == Some(&selection) => self.opened.select(None),
             Event::Clicked(selection) | Event::Selected(selection) => self.opened.select(Some(selection)),
             Event::Deselected => self.opened.select(None),
+            Event::EtcdCalledBesideText => self.opened.call = Some(Call::Drawn),
             Event::EtcdCalled => {
                 // The other pictures either show the call themselves, or are about something else.
                 if matches!(self.view(), ClusterView::Diagram | ClusterView::Objects) && self.closeup().is_none() {
                     self.opened.select(None);
-                    self.opened.has_store = true;
+                    self.opened.call = Some(Call::Explained);
                 }
             }
-            Event::StoreClosed => self.opened.has_store = false,
+            Event::StoreClosed => self.opened.call = None,
 
             Event::CloseupOpened(Closeup::Log | Closeup::Yaml) if self.part().is_none() => {}
             Event::CloseupOpened(closeup) => {
@@ -125,7 +135,7 @@ impl Shown {
             Event::GivenBack(spot) => self.lend(self.borrower.filter(|borrower| *borrower != spot)),
             Event::ClusterReset => {
                 self.end_follow();
-                self.opened.has_store = false;
+                self.opened.call = None;
                 self.opened
                     .selection
                     .take_if(|it| matches!(it, Selection::Messages | Selection::Key(_) | Selection::Entry(_)));
@@ -153,7 +163,7 @@ impl Shown {
             _ => {
                 // These are about a command for the previous subject.
                 self.opened.tip = None;
-                self.opened.has_store = false;
+                self.opened.call = None;
                 self.subjects[narrator as usize] = subject;
             }
         }
@@ -277,13 +287,18 @@ impl Shown {
             Some(Panel::Selection(selection.clone()))
         } else if self.borrower.is_some() {
             None
-        } else if opened.has_store {
+        } else if opened.call == Some(Call::Explained) {
             Some(Panel::Store)
         } else if opened.followed.is_some() {
             Some(Panel::Follow)
         } else {
             opened.story.as_ref().map(|_| Panel::Story)
         }
+    }
+
+    /// Whether the diagram draws the way of your latest `etcdctl`. Anything else in the panel goes first.
+    pub fn draws_call(&self) -> bool {
+        self.opened.call.is_some() && matches!(self.panel(), None | Some(Panel::Store))
     }
 
     /// The story that is playing, even behind something else in the panel.

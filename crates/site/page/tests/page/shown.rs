@@ -190,6 +190,12 @@ fn the_store_has_the_panel_beside_a_diagram_which_stays() {
 }
 
 #[test]
+fn a_call_beside_a_text_is_only_drawn() {
+    let called = after(&Shown::default(), [Event::EtcdCalledBesideText]);
+    assert_eq!((called.panel(), called.draws_call()), (None, true));
+}
+
+#[test]
 fn another_page_or_chapter_inherits_nothing() {
     for_all_states(|shown, untouched| {
         for event in [Event::Navigated { usual: ClusterView::Diagram, asked: None }, Event::Resumed] {

@@ -1,4 +1,5 @@
-//! The whole diagram of a moment: a map that only the pane and the machines decide, with pods and cards on their seats.
+//! The whole diagram of a moment: a map that only the pane and the machines decide, with the records in etcd and the
+//! pods on their seats.
 
 pub mod backlog;
 mod excerpt;
@@ -12,23 +13,35 @@ mod tests;
 pub use ground::{Beginning, Ground};
 pub use sight::Sight;
 
-use crate::layout::{Density, EDGE, Picture, Wants, ZOOM_MIN};
-use crate::objects::band::Band;
-use crate::objects::choice::{self, Choice, Rank};
-use crate::objects::seats::{self, Notice};
-use crate::objects::summary::name_server_part;
-use crate::pods::{Census, Filling, Homes, PITCH, is_own};
+use crate::front::{self, Front, Notice};
+use crate::layout::{Density, Picture, Wants, ZOOM_MIN};
+use crate::pods::{Census, Filling, Homes, is_own, pitch};
 use crate::press::{Fold, Node};
+use crate::records::{self, List, Memory, Record, Scope};
 use crate::routes::Routes;
 use crate::seating::Seating;
 use crate::state::State;
 use crate::{kubernetes, layers, machines, outline};
 use excerpt::Excerpt;
 use protocol::objects::Health;
-use protocol::{Nodes, Program};
+use protocol::{Nodes, Part, Program};
 
 /// The height of a pane in which a crowd of workers can spare room for the components.
 const CROWD_AT_EASE: f32 = 480.0;
+
+/// The layouts to try, from the most generous: the rows of the list, and those of pods on a worker.
+const ATTEMPTS: [(Density, usize, f32); 8] = [
+    (Density::Easy, 7, 4.0),
+    (Density::Easy, 5, 3.0),
+    (Density::Easy, 4, 3.0),
+    (Density::Tight, 4, 3.0),
+    (Density::Tight, 4, 2.0),
+    (Density::Tight, 3, 2.0),
+    (Density::Tight, 3, 1.0),
+    (Density::Tight, 2, 1.0),
+];
+/// The rows of the list in a diagram that scrolls anyway.
+const ROWS_OF_LONG: usize = 3;
 
 /// Everything in its place.
 #[derive(Clone, Debug, PartialEq)]
@@ -36,18 +49,19 @@ pub struct Plan {
     pub picture: Picture,
     /// In the order of [`Picture::rooms`].
     pub rooms: Vec<Filling>,
-    pub band: Band,
+    pub list: List,
+    pub front: Front,
     pub routes: Routes,
 }
 
-/// Makes the plans for one cluster, and remembers where its pods and cards are.
+/// Makes the plans for one cluster, and remembers where its pods are.
 pub struct Planner {
     ground: Ground,
     excerpt: Option<Excerpt>,
     latest: Option<(Wants, Picture)>,
     /// In the order of [`Picture::rooms`].
     pods: Vec<Seating>,
-    cards: Seating,
+    memory: Memory,
 }
 
 impl Ground {
@@ -62,17 +76,37 @@ impl Ground {
         picture
     }
 
-    /// The most generous layout that fits the pane. The components only get more room once the pods have two rows.
+    /// The most generous layout that fits the pane. A list that `wants` more rows than that has makes it longer.
     fn map(&self, wants: &Wants) -> Picture {
-        let easy = self.lay_out(wants);
-        let has_rows = easy.rooms.iter().all(|room| room.trunk.is_none() || room.pods.h >= 2.0 * PITCH - 2.0);
-        if !easy.is_long && has_rows && (self.nodes.workers <= 3 || easy.height >= CROWD_AT_EASE) {
-            return easy;
+        let fitted = self.fitted(wants);
+        let picture = self.lay_out(&fitted);
+        match picture.list.filter(|_| wants.rows > fitted.rows) {
+            Some(list) => {
+                let overhang = list.first.h * (wants.rows - fitted.rows) as f32;
+                self.lay_out(&Wants { rows: wants.rows, overhang, ..fitted })
+            }
+            None => picture,
         }
+    }
 
-        let tight = Wants { density: Density::Tight, ..wants.clone() };
-        let picture = self.lay_out(&tight);
-        if picture.is_long { self.lay_out(&Wants { is_zoomed_out: true, ..tight }) } else { picture }
+    fn fitted(&self, wants: &Wants) -> Wants {
+        for (density, rows, pod_rows) in ATTEMPTS {
+            // It only zooms out to keep what the least generous ones have.
+            for is_zoomed_out in [false, true].into_iter().take(if pod_rows > 1.0 { 1 } else { 2 }) {
+                let attempt = Wants { density, rows, is_zoomed_out, ..wants.clone() };
+                let picture = self.lay_out(&attempt);
+
+                let least = pod_rows * pitch(&picture) - 0.5;
+                let has_pods = picture.rooms.iter().all(|room| room.trunk.is_none() || room.pods.h >= least);
+                let is_crowded = self.nodes.workers > 3 && (rows > 4 || (rows > 3 && picture.height < CROWD_AT_EASE));
+                // What you unfold adds height instead of taking rows from the list.
+                let is_squeezed = rows < ROWS_OF_LONG && !wants.open.is_empty();
+                if !picture.is_long && has_pods && !is_crowded && !is_squeezed {
+                    return attempt;
+                }
+            }
+        }
+        Wants { density: Density::Tight, rows: ROWS_OF_LONG, is_zoomed_out: true, ..wants.clone() }
     }
 
     /// Only you unfold the control plane, unless there is no other node, or an author has chosen what is drawn.
@@ -89,74 +123,70 @@ impl Ground {
             let is_unfolded = sight.unfolded.contains(&Fold::SystemPods(node.clone()));
             is_unfolded || self.nodes.workers == 0 || (has_author && is_cast(node))
         });
-        let is_small = self.nodes.control_planes == 1 && self.nodes.workers <= 3 && !self.nodes.is_plain();
-        let band = seats::height(&Picture::for_room(self.size), is_small && !has_author);
-        Wants { size: self.size, has_agents: has_author || !open.is_empty(), open, band, ..Wants::default() }
+        Wants { size: self.size, has_agents: has_author || !open.is_empty(), open, ..Wants::default() }
     }
 }
 
 impl Planner {
     pub fn new(ground: Ground) -> Self {
-        Self { excerpt: Excerpt::new(&ground), ground, latest: None, pods: Vec::new(), cards: Seating::default() }
+        Self { excerpt: Excerpt::new(&ground), ground, latest: None, pods: Vec::new(), memory: Memory::default() }
     }
 
-    /// The planner for another ground. On the same machines, pods and cards keep their seats.
+    /// The planner for another ground. On the same machines, pods keep their seats and their tints.
     pub fn moved_to(self, ground: Ground) -> Self {
         if ground.nodes != self.ground.nodes {
             return Self::new(ground);
         }
-        Self { pods: self.pods, cards: self.cards, ..Self::new(ground) }
+        Self { pods: self.pods, memory: self.memory, ..Self::new(ground) }
     }
 
     /// Who has which seat, as a text that outlasts a reload.
     pub fn seats(&self) -> String {
-        self.pods.iter().fold(self.cards.written(), |text, room| text + "\n" + &room.written())
+        self.pods.iter().fold(self.memory.tints.written(), |text, room| text + "\n" + &room.written())
     }
 
     /// Takes the [`Self::seats`] of an earlier page, unless it has seated anybody itself.
     pub fn recall(&mut self, seats: &str) {
         if self.pods.is_empty() {
             let mut rooms = seats.lines().map(Seating::read);
-            self.cards = rooms.next().unwrap_or_default();
+            self.memory.tints = rooms.next().unwrap_or_default();
             self.pods = rooms.collect();
         }
     }
 
     pub fn plan(&mut self, sight: &Sight) -> Plan {
         if let Some(excerpt) = &mut self.excerpt {
-            return excerpt.plan(&self.ground, sight);
+            return excerpt.plan(&self.ground, sight, &mut self.memory);
         }
 
-        let mut picture = self.picture(sight);
-        let lead = choice::lead(sight);
-        let rooms = self.rooms(&picture, sight, &Census::of(sight, lead));
+        let (records, tints) = self.memory.read(sight, Scope::Yours);
+        let mut picture = self.picture(sight, &records);
+        let lead = front::lead(sight);
+        let rooms = self.rooms(&picture, sight, &Census::of(sight, lead, &tints));
 
-        let choice = Choice::of(sight, self.ground.assembled.is_some());
-        let band = if sight.unfolded.contains(&Fold::Objects) {
-            let strip = picture.strip.unwrap_or_default();
-            let band = Band::arrange(&choice, &picture, f32::MAX, true).moved_to(strip);
-            picture.is_long |= band.height > strip.h;
-            picture.height = picture.height.max(strip.y + band.height + EDGE);
-            band
-        } else {
-            let notice =
-                node_notice(&rooms).or_else(|| name_server_notice(&choice, sight).filter(|_| picture.is_wide()));
-            // In a story, the caption tells what is wrong with a pod.
-            let cut = || rooms.iter().filter(|_| !sight.is_step).find_map(Filling::cut_cause);
-            let notice = notice.or_else(|| cut().map(|(words, health)| Notice { words, health }));
-            Band::seated(&choice, &picture, notice, &mut self.cards)
-        };
+        // In a cluster that is still growing, as in the essay, a name server without pods is no fault.
+        let is_early = sight.objects.name_server.as_ref().is_some_and(|server| server.pods.is_empty());
+        let mut front = Front::new(sight, &picture, lead, !(is_early && self.ground.assembled.is_some()));
+        let list = list_of(&records, &picture, &front, sight);
+        if let Some(notice) = notice(&rooms, &list, &front, sight) {
+            front.add_notice(notice, &picture, !sight.is_step);
+        }
 
         // Beside a lesson, it shrinks instead of scrolling, as long as it stays legible.
         if self.ground.cast.is_some() && picture.height * ZOOM_MIN <= self.ground.size.1 {
             picture.is_long = false;
         }
-        let routes = Routes::of(sight, &picture, &rooms, &band, lead);
-        Plan { picture, rooms, band, routes }
+        let routes = Routes::of(sight, &picture, &rooms, &front, lead);
+        Plan { picture, rooms, list, front, routes }
     }
 
-    fn picture(&mut self, sight: &Sight) -> Picture {
-        let wants = self.ground.wants(sight);
+    fn picture(&mut self, sight: &Sight, records: &[Record]) -> Picture {
+        let mut wants = self.ground.wants(sight);
+        if sight.unfolded.contains(&Fold::Objects) {
+            let list = self.latest.as_ref().and_then(|(_, picture)| picture.list);
+            wants.rows =
+                records::rows_for(records, list.map_or(records::WIDTH_MIN, |list| list.first.w + 2.0 * records::RIM));
+        }
         let latest = self.latest.take().filter(|(before, _)| *before == wants);
         let mut picture = latest.map_or_else(|| self.ground.map(&wants).labelled(), |(_, picture)| picture);
         self.latest = Some((wants, picture.clone()));
@@ -184,25 +214,37 @@ impl Planner {
     }
 }
 
-/// What is wrong with the first node that has no room to say so.
-fn node_notice(rooms: &[Filling]) -> Option<Notice> {
-    let mut silent = rooms.iter().filter(|filling| filling.room.fold.is_some() && filling.cause_lines().is_empty());
-    let words =
-        silent.find_map(|filling| Some(format!("{}: {}", filling.room.node, filling.contents.cause.as_ref()?)))?;
-    Some(Notice { words, health: Health::Busy })
+/// The list of a picture, in which an object that is also drawn elsewhere is a twin.
+pub(crate) fn list_of(records: &[Record], picture: &Picture, front: &Front, sight: &Sight) -> List {
+    let is_twin = |part: &Part| match part {
+        Part::Pod { namespace, name } => {
+            picture.is_excerpt || sight.scene.known.pod(namespace, name).is_some_and(|pod| !pod.node.is_empty())
+        }
+        _ => front.find(part).is_some(),
+    };
+    let mut list = List::new(records, picture.list, &is_twin);
+    list.is_unfolded = sight.unfolded.contains(&Fold::Objects);
+    list.is_frozen = sight.objects.is_stale;
+    list
 }
 
-/// What the name server, whose seat only has room for its name, has to say if it fails or is the subject.
-fn name_server_notice(choice: &Choice, sight: &Sight) -> Option<Notice> {
-    let card = choice.cards.last().filter(|card| card.summary.part() == Some(&name_server_part()))?;
-    let (server, line) = (&card.summary, card.summary.lines.last()?);
-    if !server.trouble.is_empty() {
-        return Some(Notice { words: server.trouble.clone(), health: Health::Bad });
+/// The first trouble that has no room where it belongs. In a story, the caption tells those of pods and records.
+fn notice(rooms: &[Filling], list: &List, front: &Front, sight: &Sight) -> Option<Notice> {
+    let silent = || rooms.iter().filter(|filling| filling.remark_lines().is_empty());
+    let of_node = silent().filter(|filling| filling.room.fold.is_some()).find_map(|filling| {
+        let words = format!("{}: {}", filling.room.node, filling.contents.cause.as_ref()?);
+        Some(Notice { words, health: Health::Busy })
+    });
+
+    let of_front = front.unsaid.clone().filter(|notice| !list.says(&notice.words));
+    if sight.is_step {
+        return of_front;
     }
 
-    let has_lookup = server.lines.len() > 1;
-    let matters = line.health == Health::Bad || (card.rank == Rank::Named && (has_lookup || sight.is_step));
-    matters.then(|| Notice { words: format!("{} {}: {}", server.name, server.aside, line.words), health: line.health })
+    let of_pod = silent().filter(|filling| filling.contents.cause.is_none()).find_map(Filling::remark);
+    let more = sight.scene.known.more;
+    let omitted = (more > 0).then(|| Notice { words: format!("+ {more} more pods"), health: Health::Plain });
+    of_node.or(of_pod).or(of_front).or(list.unsaid.clone().filter(|_| sight.tells_causes)).or(omitted)
 }
 
 impl Plan {
@@ -211,7 +253,8 @@ impl Plan {
         let mut drawn = layers::structure(&self.picture, sight.scene, sight.spotlight);
         drawn.extend(layers::members(&self.picture, sight.scene, sight.spotlight));
         drawn.extend(self.rooms.iter().flat_map(Filling::draw));
-        drawn.extend(self.band.draw(sight.spotlight));
+        drawn.extend(self.list.draw(sight.spotlight));
+        drawn.extend(self.front.draw(sight.spotlight));
         drawn.extend(self.routes.draw());
         drawn
     }

@@ -4,7 +4,7 @@ use crate::press::Fold;
 use lesson::spotlight::{Cast, Spotlight};
 use page::cluster::Scene;
 use protocol::objects::{Card, CardRole, LinkState, ObjectsView, Space, Workload};
-use protocol::{Flow, Part, ServiceView};
+use protocol::{Flow, Part, Power, Program, ServiceView};
 
 /// A moment of the cluster, and what the reader wants to see of it.
 pub struct Sight<'a> {
@@ -24,6 +24,8 @@ pub struct Sight<'a> {
     pub is_step: bool,
     /// Whether to leave out what a first look does not need: the addresses of Services.
     pub is_brief: bool,
+    /// The part whose panel is open.
+    pub selected: Option<&'a Part>,
     cards: Vec<&'a Card>,
     troubled: Vec<&'a Card>,
 }
@@ -49,6 +51,7 @@ impl<'a> Sight<'a> {
             calls_etcd: false,
             is_step: false,
             is_brief: false,
+            selected: None,
             troubled: cards.iter().copied().filter(|card| !card.trouble.is_empty()).collect(),
             cards,
         }
@@ -71,6 +74,13 @@ impl<'a> Sight<'a> {
 
     pub fn is_visited(&self, service: &ServiceView) -> bool {
         self.flow.is_some_and(|flow| flow.service == service.name && flow.namespace == service.namespace)
+    }
+
+    /// Whether a scheduler works.
+    pub fn has_scheduler(&self) -> bool {
+        let mut schedulers =
+            self.scene.known.components.iter().filter(|it| it.part.program() == Some(Program::Scheduler));
+        schedulers.any(|scheduler| scheduler.power == Power::Running && !scheduler.cut_off)
     }
 
     /// The cards that stand for objects.

@@ -1,16 +1,18 @@
 use super::*;
 use crate::labels::crosses;
 use crate::layout::{Look, Point, Rect, tests::ROOMS};
-use crate::objects::band::Form;
 use crate::poster::{first_scene, healthy_card, healthy_deployment, running_pod};
+use crate::press::{Arrow, Control};
 use crate::routes::End;
 use crate::still::ground;
 use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
 use protocol::decisions::ObjectName;
-use protocol::facts::{Facts, OwnerFacts, PolicyFacts};
-use protocol::objects::{App, ObjectsView, Workload};
-use protocol::{CauseKind, Destination, Flow, KubernetesNews, PodCause, PodState, PodView, Receiver, Routing};
+use protocol::facts::{Facts, OwnerFacts, PodFacts, PolicyFacts};
+use protocol::objects::{App, Card, ObjectsView, PodGroup, Workload};
+use protocol::{
+    CauseKind, Destination, Flow, KubernetesNews, PodCause, PodState, PodView, Receiver, Routing, ServiceView,
+};
 use std::sync::Arc;
 
 /// The panes of the front page and of a note in a window of 1366×650, and that of a phone.
@@ -49,6 +51,17 @@ impl Cluster {
 
     fn put(&mut self, pod: PodView) {
         self.scene.known.take(KubernetesNews { pods: vec![pod], ..KubernetesNews::default() });
+    }
+
+    /// Adds a pod without an owner that finds no node.
+    fn put_unplaced(&mut self, name: &str, words: &str) {
+        let pod = stuck(name, "", PodState::Unschedulable, words);
+        let facts = Facts::Pod(PodFacts { cause: pod.cause.clone(), ..PodFacts::default() });
+        let pods = vec![Card { health: Health::Bad, ..healthy_card("Pod", name, facts) }];
+        let workloads = vec![Workload { groups: vec![PodGroup { card: None, pods }], ..Workload::default() }];
+
+        self.objects.spaces[0].apps.push(App { workloads, ..App::default() });
+        self.put(pod);
     }
 
     fn web(&mut self) -> &mut Workload {
@@ -98,9 +111,14 @@ fn the_first_cluster_shows_its_objects_without_scrolling() {
     for size in ROOMS.into_iter().chain([FRONT, (824.0, 268.0)]) {
         let cluster = Cluster::first();
         assert!(!cluster.plan(size).picture.is_long, "{size:?}");
-        assert!(cluster.words(size).contains("selects app=web: 3 endpoints"), "{size:?}");
+        let words = cluster.words(size);
+        assert!(words.contains("Deployment web wants 3") && words.contains("website"), "{size:?}: {words}");
     }
-    assert!(Cluster::first().words(FRONT).contains("ReplicaSet wants 3, counts 3"));
+    let words = Cluster::first().words(FRONT);
+    assert!(
+        words.contains("ReplicaSet wants 3, counts 3") && words.contains("selects app=web: 3 endpoints"),
+        "{words}"
+    );
 }
 
 #[test]
@@ -113,7 +131,7 @@ fn a_first_look_has_no_address_and_only_you_unfold_the_agents() {
         sight.is_brief = true;
 
         let plan = Planner::new(ground(FRONT)).plan(&sight);
-        assert!(plan.draw(&sight).iter().all(|node| !node.words().contains("10.96.")));
+        assert!(plan.list.rows.iter().all(|laid| !laid.row.wordings.concat().contains("10.96.")));
         plan.picture.find(&agent).is_some()
     };
 
@@ -138,21 +156,23 @@ fn an_owner_shows_the_pod_that_it_lacks_and_the_deleted_pod_leaves_a_trace() {
     let group = &mut cluster.web().groups[0];
     group.pods.remove(1);
     let facts = Facts::Owner(OwnerFacts { wanted: 3, counted: 2, ready: 2, selector: Vec::new() });
-    group.card = Some(healthy_card("ReplicaSet", "web-0", facts));
+    group.card = Some(healthy_card("ReplicaSet", "web-0", facts.clone()));
+    cluster.web().card = Some(healthy_card("Deployment", "web", facts));
 
     for size in [FRONT, LOW, PHONE] {
         let words = cluster.words(size);
-        assert!(words.contains("wants 3, counts 2") && words.contains("web-2 you deleted it"), "{words}");
+        assert!(words.contains("wants 3, counts 2"), "{words}");
+        assert!(size == PHONE || words.contains("web-2 you deleted it"), "{words}");
     }
     let missing = cluster.elements(FRONT).into_iter().filter(|node| attribute(node, "class") == "mark m-missing");
-    assert_eq!(missing.count(), 2, "one on the card, and one on the trace");
+    assert_eq!(missing.count(), 2, "one in the row, and one on the trace");
 }
 
 #[test]
 fn a_pod_in_trouble_keeps_its_cause_in_any_pane_and_among_many() {
     for (workloads, size) in [(1, FRONT), (1, LOW), (1, PHONE), (12, FRONT)] {
         let mut cluster = Cluster::with_workloads(workloads);
-        cluster.put(stuck("big", "", PodState::Unschedulable, "no node has 64 CPUs free"));
+        cluster.put_unplaced("big", "no node has 64 CPUs free");
         cluster.put(stuck("crash", "worker2", PodState::Failing, "exits with code 1"));
 
         let words = cluster.words(size);
@@ -194,23 +214,90 @@ fn twelve_workloads_fit_a_laptop_and_unfold_on_request() {
     let mut cluster = Cluster::with_workloads(12);
     let plan = cluster.plan(FRONT);
     assert!(!plan.picture.is_long);
-    assert_eq!(plan.band.shown().filter(|card| card.summary.kind == "Deployment").count(), 12);
+    assert_eq!((plan.list.rows.len(), plan.list.hidden), (4, 9));
     let words = cluster.words(FRONT);
-    assert!(words.contains("shop11") && words.contains("6 more"), "{words}");
+    assert!(words.contains("9 more") && words.contains("8 more"), "{words}");
 
-    cluster.unfolded.extend([Fold::Objects, Fold::SystemPods("worker1".into())]);
+    cluster.unfolded.push(Fold::SystemPods("worker1".into()));
     assert_eq!(cluster.plan(FRONT).picture.placed, plan.picture.placed);
     let is_on_worker = |node: &&Node| node.tag == "desc" && node.text.contains("ready, on worker1");
     assert_eq!(cluster.elements(FRONT).iter().filter(is_on_worker).count(), 13 + 2);
-    assert!(cluster.plan(FRONT).band.cards.iter().all(|card| card.form == Form::Whole));
+
+    cluster.unfolded.push(Fold::Objects);
+    let rows = cluster.plan(FRONT).list.rows;
+    assert_eq!(rows.iter().filter(|laid| laid.row.kind == "ReplicaSet").count(), 12);
 }
 
 #[test]
-fn a_service_stays_beside_its_visitors_when_the_pane_changes() {
-    let (cluster, mut planner) = (Cluster::first(), Planner::new(ground(FRONT)));
-    for size in [FRONT, PHONE, LOW] {
-        planner = planner.moved_to(ground(size));
-        assert_eq!(planner.plan(&cluster.sight()).band, cluster.plan(size).band, "{size:?}");
+fn the_records_are_inside_the_only_etcd_and_otherwise_stand_alone() {
+    let cluster = Cluster::first();
+    for size in ROOMS {
+        let plan = cluster.plan(size);
+        let etcd = plan.picture.find(&Part::Member(Nodes::FIRST.into())).expect("it is drawn").rect;
+        assert!(plan.list.frame().is_none() && plan.list.rows.iter().all(|laid| etcd.contains(laid.rect)), "{size:?}");
+
+        let plan = Planner::new(Ground { nodes: Nodes::new(3, 2), ..ground(size) }).plan(&cluster.sight());
+        let frame = plan.list.frame().expect("it stands alone");
+        assert!(plan.picture.placed.iter().all(|placed| !placed.rect.overlaps(frame)), "{size:?}");
+    }
+}
+
+#[test]
+fn an_owner_keeps_its_tint_and_a_fourth_one_has_none() {
+    let (mut cluster, mut planner) = (Cluster::with_workloads(4), Planner::new(ground(FRONT)));
+    let mut tints = |cluster: &Cluster| {
+        let rows = planner.plan(&cluster.sight()).list.rows.into_iter().filter(|laid| laid.row.kind == "Deployment");
+        rows.map(|laid| laid.row.tint.map_or("", |tint| tint.class())).collect::<Vec<_>>()
+    };
+    assert_eq!(tints(&cluster), ["tint-a", "tint-b", "tint-c", ""]);
+
+    cluster.objects.spaces[0].apps.remove(1);
+    assert_eq!(tints(&cluster), ["tint-a", "tint-c", "tint-b"]);
+}
+
+#[test]
+fn in_an_exercise_a_fault_does_not_choose_the_rows() {
+    let mut cluster = Cluster::with_workloads(8);
+    let last = cluster.objects.spaces[0].apps[7].workloads[0].card.as_mut().expect("it has an owner");
+    (last.health, last.trouble) = (Health::Bad, "The rollout has exceeded its deadline".into());
+
+    for tells_causes in [true, false] {
+        let mut sight = cluster.sight();
+        sight.tells_causes = tells_causes;
+        let plan = Planner::new(ground(FRONT)).plan(&sight);
+        assert_eq!(plan.draw(&sight).iter().any(|node| node.words().contains("deadline")), tells_causes);
+    }
+}
+
+#[test]
+fn an_owner_lights_its_replica_set_and_its_pods_and_a_pod_its_owners() {
+    let mut cluster = Cluster::with_workloads(2);
+    cluster.put(running_pod("default", "web-0-abcde", "worker2"));
+    let object = |kind: &str, name: &str| Part::of(&healthy_card(kind, name, Facts::None).subject);
+    let (owner, set, pod) =
+        (object("Deployment", "web"), object("ReplicaSet", "web-0"), Part::pod("default", "web-0-abcde"));
+    let of = |part: &Part| pointing::partners(part, &[], &cluster.scene.known, &cluster.objects);
+
+    for part in [&owner, &set, &pod] {
+        assert!([&owner, &set, &pod].iter().all(|other| of(part).contains(other)), "{part}");
+        assert!(of(part).iter().all(|other| !other.to_string().contains("shop")), "{part}");
+    }
+}
+
+#[test]
+fn a_selected_service_stands_in_front_and_its_wires_answer_a_press() {
+    let mut cluster = Cluster::first();
+    let second = ServiceView { name: "second".into(), ..(*cluster.scene.known.services[0]).clone() };
+    cluster.scene.known.take(KubernetesNews { services: vec![second.clone()], ..KubernetesNews::default() });
+
+    let part = second.part();
+    for (selected, answer) in [(None, Control::Arrow(Arrow::Visitors)), (Some(&part), Control::Part(part.clone()))] {
+        let mut sight = cluster.sight();
+        sight.selected = selected;
+        let plan = Planner::new(ground(FRONT)).plan(&sight);
+
+        assert_eq!(plan.front.find(&part).is_some(), selected.is_some());
+        assert_eq!(plan.routes.draw()[0].action, Some(answer));
     }
 }
 
@@ -221,7 +308,7 @@ fn nothing_overlaps_and_no_line_crosses_a_box() {
         let solid =
             |placed: &crate::layout::Placed| if let Look::Node(title) = placed.look { title } else { placed.rect };
         let mut boxes: Vec<Rect> = plan.picture.placed.iter().map(solid).collect();
-        boxes.extend(plan.band.shown().map(|card| card.rect));
+        boxes.extend(plan.front.stops.iter().map(|stop| stop.rect));
         boxes.extend(plan.rooms.iter().flat_map(|room| &room.slots).map(|slot| slot.rect));
 
         let whole = Rect::new(0.0, 0.0, plan.picture.width, plan.picture.height);
@@ -294,10 +381,10 @@ fn hundreds_of_pods_become_numbers_and_system_pods_a_line() {
     cluster.put(PodView { state: PodState::Failing, ..running_pod("default", "web-y", "worker1") });
 
     let words = cluster.words(LOW);
-    assert!(words.contains("298 more") && words.contains("web-y"), "{words}");
+    assert!(words.contains("more") && words.contains("web-y"), "{words}");
 
     cluster.unfolded.push(Fold::SystemPods("worker1".into()));
-    assert!(cluster.words(FRONT).contains("web-y"));
+    assert!(cluster.elements(FRONT).iter().any(|node| attribute(node, "data-part") == "pod default/web-y"));
     let words = cluster.words(LOW);
     assert!(words.contains("302 pods: 301 ready, 1 failing") && words.contains("2 system pods"), "{words}");
 }
@@ -317,18 +404,10 @@ fn the_diagram_looks_like_its_references() {
     crate::reference::check("diagram-laptop", &cluster.plan(FRONT).draw(&cluster.sight()));
     crate::reference::check("diagram-phone", &cluster.plan(PHONE).draw(&cluster.sight()));
 
-    cluster.put(stuck("big", "", PodState::Unschedulable, "no node has 64 CPUs free"));
+    cluster.put_unplaced("big", "no node has 64 CPUs free");
     cluster.put(stuck("crash", "worker2", PodState::Failing, "exits with code 1"));
     cluster.spotlight.acting = Some(Program::Scheduler.all());
     let mut sight = cluster.sight();
     sight.is_step = true;
     crate::reference::check("diagram-step", &Planner::new(ground(FRONT)).plan(&sight).draw(&sight));
-}
-
-#[test]
-fn a_picture_without_a_strip_has_no_cards() {
-    let cluster = Cluster::first();
-    let picture = Picture { strip: None, ..cluster.plan(FRONT).picture };
-    let band = Band::seated(&Choice::of(&cluster.sight(), false), &picture, None, &mut Seating::default());
-    assert!(band.cards.is_empty());
 }

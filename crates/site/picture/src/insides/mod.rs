@@ -5,7 +5,7 @@ mod controllers;
 mod dns;
 mod elements;
 mod etcd;
-mod icons;
+pub(crate) mod icons;
 mod kubelet;
 mod lesson;
 mod names;

@@ -1,8 +1,8 @@
 //! The icons, marks and words of objects, for the diagram and for the view of the objects.
 
-use protocol::facts::{Facts, JobFacts, OwnerFacts};
+use protocol::facts::{Facts, JobFacts, OwnerFacts, ServiceAddress, ServiceFacts};
 use protocol::objects::{Card, CardRole, Health};
-use protocol::{PodState, PodView};
+use protocol::{CauseKind, PodState, PodView};
 
 /// The families of kinds: the kinds, the class with their color, and their icon in a square of 16 pixels.
 const FAMILIES: [(&str, &str, &str); 12] = [
@@ -43,9 +43,6 @@ pub struct Style {
 }
 
 impl Style {
-    /// A signpost.
-    pub const NAME_SERVER: Self = Self { color: "c-balancer", icon: "M7 1.5v13M2.5 3.5h9L14 6l-2.5 2.5h-9z" };
-
     pub fn of(kind: &str) -> Self {
         let found = FAMILIES.into_iter().find(|(kinds, ..)| kinds.split(' ').any(|one| one == kind));
         let (_, color, icon) = found.unwrap_or(OTHER);
@@ -88,6 +85,18 @@ impl Mark {
     pub fn of_card(card: &Card, known: &page::cluster::Known) -> Self {
         let pod = known.pod(&card.subject.namespace, &card.subject.name);
         pod.map_or(Self::of_health(card.health), Self::of_pod)
+    }
+
+    /// The state of a pod as etcd has it, whatever its node says.
+    pub fn of_stored(card: &Card) -> Self {
+        let Facts::Pod(pod) = &card.facts else { return Self::of_health(card.health) };
+        let is_unready = |kind| matches!(kind, CauseKind::Readiness | CauseKind::NodeLost);
+        match card.health {
+            Health::Bad if pod.node.is_none() => Self::Unplaced,
+            Health::Busy if pod.cause.as_ref().is_some_and(|cause| is_unready(cause.kind)) => Self::Unready,
+            Health::Idle if card.lines.first().is_some_and(|status| status == "Completed") => Self::Done,
+            health => Self::of_health(health),
+        }
     }
 
     /// For a pod of which only the card is known.
@@ -154,6 +163,25 @@ pub fn short_kind(kind: &str) -> &str {
 /// `1 pod`, `2 pods`
 pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+/// A name with its namespace, unless that is the usual one or leaves no room for the name.
+pub fn qualified(namespace: &str, name: &str) -> String {
+    if matches!(namespace, "" | "default") || namespace.len() + name.len() > 20 {
+        name.to_owned()
+    } else {
+        format!("{namespace}/{name}")
+    }
+}
+
+/// `10.96.0.12:80`
+pub fn address(facts: &ServiceFacts) -> String {
+    match (&facts.address, &facts.ports[..]) {
+        (ServiceAddress::ClusterIp(address), [only]) => format!("{address}:{}", only.port),
+        (ServiceAddress::ClusterIp(address), _) => address.clone(),
+        (ServiceAddress::Headless, _) => "headless".into(),
+        (ServiceAddress::Alias(name), _) => format!("alias of {name}"),
+    }
 }
 
 /// `wants 3, counts 2`

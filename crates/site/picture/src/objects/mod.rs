@@ -1,11 +1,4 @@
-//! The objects of a cluster as cards. The diagram has them in a band below the workers, because they belong to no node.
-//! The view of the objects shares their [`look`].
+//! What the diagram and the view of the objects share.
 
-pub mod band;
-pub mod choice;
-mod draw;
-mod fitted;
 pub mod geometry;
 pub mod look;
-pub mod seats;
-pub mod summary;

@@ -7,7 +7,7 @@ pub mod partners;
 pub mod summary;
 
 use crate::component::{Family, is_meant};
-use crate::{objects::summary::name_server_part, state::State};
+use crate::{front::name_server_part, state::State};
 use page::cluster::Scene;
 use protocol::{MemberView, Part, Power, Setup};
 

@@ -3,8 +3,9 @@
 
 use super::occupant::{Contents, Kind, Occupant};
 use super::words;
+use crate::front::Notice;
 use crate::labels::{SMALL, STRONG, fit, width, wrap};
-use crate::layout::{Picture, Point, Rect, Room};
+use crate::layout::{Picture, Rect, Room};
 use crate::workers::DOTS;
 use protocol::objects::Health;
 
@@ -16,8 +17,10 @@ const RAIL: f32 = 10.0;
 /// The height of a room for one row of tiles.
 pub const ONE_ROW: f32 = TILE + RAIL;
 /// The width of the mark before a name.
-pub const INDENT: f32 = 23.0;
+pub const INDENT: f32 = 21.0;
 pub const GAP: f32 = 6.0;
+/// The least space at the sides of a line.
+pub const MARGIN: f32 = 5.0;
 /// The room for the revision after a name.
 const BADGE: f32 = 26.0;
 /// With more pods than this, none has a tile of its own.
@@ -84,9 +87,7 @@ pub struct Filling {
     pub contents: Contents,
     /// The part of the room that is left for the pods by its caption.
     pub area: Rect,
-    /// Where the pods without a node have their caption, if there is room for it.
-    pub caption_at: Option<Point>,
-    /// The part that is left to say what is wrong with the node.
+    /// The part that is left for its [`Self::remark`].
     pub for_cause: Rect,
     /// Empty if the pods are too many for tiles.
     pub slots: Vec<Slot>,
@@ -102,7 +103,7 @@ fn cell(picture: &Picture) -> f32 {
     if picture.is_wide() { 15.0 } else { picture.target }
 }
 
-pub const WAITING: &str = "no node yet";
+const WAITING: &str = "no node yet";
 
 /// The words for the pods without a node.
 pub fn caption(contents: &Contents) -> String {
@@ -119,23 +120,12 @@ impl Filling {
     pub(super) fn empty(picture: &Picture, room: &Room, contents: Contents) -> Self {
         let (area, for_cause, slots) = (room.pods, Rect::default(), Vec::new());
         let Picture { target, is_excerpt, .. } = *picture;
-        let caption_at = Some((area.x + 2.0, area.y + 13.0));
-        Self {
-            room: room.clone(),
-            contents,
-            area,
-            caption_at,
-            for_cause,
-            slots,
-            cell: cell(picture),
-            target,
-            is_excerpt,
-        }
+        Self { room: room.clone(), contents, area, for_cause, slots, cell: cell(picture), target, is_excerpt }
     }
 
-    /// What is wrong with the node; empty unless all of it fits below the pods.
-    pub fn cause_lines(&self) -> Vec<String> {
-        let (cause, room) = (self.contents.cause.as_deref().unwrap_or_default(), self.for_cause);
+    /// The lines of its remark; empty unless all of it fits where the pods leave room.
+    pub fn remark_lines(&self) -> Vec<String> {
+        let (Some(Notice { words: cause, .. }), room) = (&self.remark(), self.for_cause) else { return Vec::new() };
         let lines = wrap(cause, STRONG, room.w - 4.0, usize::MAX);
         let has_whole_words = cause.split(' ').all(|word| width(word, STRONG) <= room.w - 4.0);
         if has_whole_words && LINE * lines.len() as f32 <= room.h { lines } else { Vec::new() }
@@ -262,7 +252,7 @@ impl Flow<'_> {
         let share = if detail == Detail::Wrapped { 0.6 } else { 1.0 };
         let widest = more.iter().map(|(words, _)| share * width(words, SMALL)).fold(status, f32::max) + INDENT + 6.0;
         let w = (((widest + GAP) / (column + GAP)).ceil().max(1.0) * (column + GAP) - GAP).min(self.area.w);
-        let room = w - text_indent(w) - 5.0;
+        let room = w - 2.0 * MARGIN;
 
         let mut lines = Vec::new();
         if has_status {
@@ -296,7 +286,7 @@ impl Flow<'_> {
     }
 }
 
-/// Where the lines below a name begin. In a narrow tile, they also use the room below the mark.
-pub fn text_indent(tile_width: f32) -> f32 {
-    if tile_width >= 150.0 { INDENT } else { 8.0 }
+/// Where a line below a name begins. A long one also uses the room below the mark.
+pub fn text_indent(words: &str, tile_width: f32) -> f32 {
+    if width(words, SMALL) + INDENT + 4.0 <= tile_width { INDENT } else { MARGIN }
 }

@@ -4,22 +4,35 @@ use super::arrange::{Filling, Form, INDENT, LINE, Slot, caption, text_indent};
 use super::occupant::{Contents, Kind, Occupant};
 use super::words;
 use crate::element::el;
-use crate::labels::{SMALL, STRONG, first_fitting, fit, width};
+use crate::labels::{SMALL, STRONG, first_fitting, width};
 use crate::layout::{Point, Rect, TWO_LINES};
 use crate::objects::look::{Mark, count, health_class};
 use crate::press::{Fold, Node};
+use crate::records::Tint;
 use crate::shapes::{button, fold, fold_width, part, path_at, rect, sign, text};
 use crate::state::State;
 use crate::workers::{DOTS, LABELS};
-use protocol::objects::Health;
 
-/// The least width of a tile with a badge for its revision.
-const BADGED: f32 = 140.0;
-/// A tile below this width has no room for the ending of a name.
-const NARROW: f32 = 104.0;
+/// The width of a mark in a row of them, and the most width of a bar that stands for many.
+const MARK: f32 = 13.0;
+const BAR: f32 = 56.0;
 
 pub fn mark(mark: Mark, at: Point) -> Node {
     path_at(&format!("mark {}", mark.class()), mark.shape(), at)
+}
+
+/// The width of [`marks`].
+pub fn marks_width(number: usize, most: usize) -> f32 {
+    if number <= most { MARK * number as f32 } else { BAR.min(MARK * most as f32) }
+}
+
+/// Marks that end at a point, or a bar with their shares if there are more than `most`.
+pub fn marks(all: &[Mark], most: usize, (right, y): Point) -> Vec<Node> {
+    let left = right - marks_width(all.len(), most);
+    if all.len() > most {
+        return shares(all.to_vec(), Rect::new(left + 1.0, y - 3.5, right - left - 2.0, 7.0));
+    }
+    (0_u8..).zip(all).map(|(index, own)| mark(*own, (left + MARK * (f32::from(index) + 0.5), y))).collect()
 }
 
 /// A bar with the share of each kind of mark.
@@ -38,12 +51,8 @@ impl Filling {
     pub fn draw(&self) -> Vec<Node> {
         let (room, occupants) = (&self.room, &self.contents.occupants);
         let mut drawn = Vec::new();
-        if room.node.is_empty() {
-            let has_frame = self.is_excerpt && room.pods.h > 0.0;
-            if occupants.is_empty() && self.contents.more == 0 && !has_frame {
-                return hints(room.pods);
-            }
-            drawn.extend(self.caption_at.map(|at| text("caption", at, &caption(&self.contents))));
+        if room.node.is_empty() && room.pods.h > 0.0 {
+            drawn.push(text("caption", (room.pods.x + 2.0, room.pods.y + 13.0), &caption(&self.contents)));
         }
         let Contents { system, folded_agents, is_unfolded, .. } = &self.contents;
         let has_fold = !system.is_empty() || !folded_agents.is_empty() || (*is_unfolded && !self.is_excerpt);
@@ -76,13 +85,13 @@ impl Filling {
     }
 
     fn cause(&self) -> Option<Node> {
-        let label = format!("{}: {}", self.room.node, self.contents.cause.as_ref()?);
-        let lines = Some(self.cause_lines()).filter(|lines| !lines.is_empty())?;
+        let (remark, lines) = (self.remark()?, Some(self.remark_lines()).filter(|lines| !lines.is_empty())?);
+        let (label, class) = (format!("{}: {}", self.room.node, remark.words), health_class(remark.health));
         let mut group = el("g", "").with("role", "img").with("aria-label", &label);
 
         let Rect { x, y, .. } = self.for_cause;
         for (index, words) in (0_u8..).zip(lines) {
-            group.kids.push(text("fact is-busy", (x + 2.0, y + 11.0 + LINE * f32::from(index)), &words));
+            group.kids.push(text(&format!("fact {class}"), (x + 2.0, y + 11.0 + LINE * f32::from(index)), &words));
         }
         Some(group)
     }
@@ -106,7 +115,7 @@ impl Filling {
         let words = first_fitting(&wordings.each_ref().map(String::as_str), SMALL, line.w - fold_width(""));
         let w = fold_width(words).max(self.target);
 
-        let at = Rect { x: line.right() - w, w, ..line };
+        let at = Rect { x: line.right() - w - if broken.is_some() { 8.0 } else { 0.0 }, w, ..line };
         fold(at, Fold::SystemPods(node.clone()), &label, words, self.contents.is_unfolded)
             .kids_after(broken.map(|(state, _)| sign(*state, (at.right() + 6.0, at.center().1))))
     }
@@ -188,12 +197,13 @@ impl Filling {
 
         let mut drawn = Vec::new();
         if occupants().all(|occupant| occupant.is_fenced) {
-            drawn.push(rect("fence", at.inset(-2.0), 13.0));
+            drawn.push(rect("fence", at.inset(-2.0), 7.0));
         }
 
         if let Some(name) = &slot.workload {
             let label = text("pod-name", (at.x + 8.0, at.center().1 + 4.5), name);
-            drawn.push(el("g", "shared").kid(rect("", at, 11.0)).kid(label));
+            let tint = occupants().find_map(|occupant| occupant.tint).map_or("", Tint::class);
+            drawn.push(el("g", &format!("shared {tint}")).kid(rect("", at, 5.0)).kid(label));
             let wide = self.cell * slot.occupants.len() as f32;
             let row = Rect::new(at.right() - 4.0 - wide, at.center().1 - self.cell / 2.0, wide + 1.0, self.cell);
             drawn.extend(self.marks(occupants(), row));
@@ -204,30 +214,15 @@ impl Filling {
     }
 }
 
-/// While no pod waits for a node, their place explains the diagram.
-fn hints(room: Rect) -> Vec<Node> {
-    let line = |(class, y, words): (&str, f32, &str)| text(class, (room.x + 4.0, room.y + y), words);
-    if room.h > 68.0 {
-        let lines = [
-            ("caption", 18.0, "Each arrow starts"),
-            ("caption", 33.0, "at the caller."),
-            ("click-hint", 52.0, "Click any part"),
-            ("click-hint", 67.0, "or arrow."),
-        ];
-        lines.map(line).into()
-    } else if room.w > 190.0 {
-        vec![text("click-hint end", (room.right() - 4.0, room.y + 18.0), "Select any part or arrow")]
-    } else {
-        Vec::new()
-    }
-}
-
 /// The group of an occupant, with its button if it has a panel.
 fn group(occupant: &Occupant, look: &str, at: Rect) -> Node {
     let Occupant { pod, mark, alarm, notes, .. } = occupant;
-    let body = rect("body", at, 11.0);
+    let body = rect("body", at, 5.0);
     let is_old = pod.revision < occupant.latest_revision;
     let mut class = format!("pod{look} {}{}", mark.class(), if is_old { " old" } else { "" });
+    if let Some(tint) = occupant.tint {
+        class = format!("{class} {}", tint.class());
+    }
     if pod.is_stand_in {
         class += " stand-in";
     }
@@ -254,39 +249,36 @@ fn tile(occupant: &Occupant, Slot { rect: at, lines, .. }: &Slot) -> Node {
     let pod = &occupant.pod;
     let is_low = at.h < TWO_LINES;
     let y = if is_low { at.center().1 } else { at.center().1 - 7.5 * lines.len() as f32 + 0.5 };
-    let mut group = group(occupant, " tile", *at).kid(mark(occupant.mark, (at.x + 12.5, y)));
+    let mut group = group(occupant, " tile", *at).kid(mark(occupant.mark, (at.x + 11.0, y)));
 
-    let mut room = at.w - INDENT - 4.0;
-    let has_cause_beside = is_low && !lines.is_empty();
-    if occupant.latest_revision > 0 && !has_cause_beside && at.w >= BADGED.min(width(&pod.workload, STRONG) + 95.0) {
-        let words = format!("v{}", pod.revision);
-        let wide = width(&words, STRONG) + 6.0;
-        let badge = Rect::new(at.right() - wide - 5.0, y - 7.5, wide, 15.0);
-        group = group.kid(rect("badge", badge, 5.0)).kid(text("revision", (badge.center().0, y + 4.5), &words));
+    let mut room = at.w - INDENT - 3.0;
+    let beside = lines.first().filter(|_| is_low).map(|(words, _)| width(words, SMALL) + 6.0);
+    room -= beside.unwrap_or(0.0);
+    let revision = format!("v{}", pod.revision);
+    let wide = width(&revision, STRONG) + 6.0;
+    if occupant.latest_revision > 0 && beside.is_none() && width(&pod.workload, STRONG) + wide + 4.0 <= room {
+        let badge = Rect::new(at.right() - wide - 4.0, y - 7.0, wide, 14.0);
+        group = group.kid(rect("badge", badge, 4.0)).kid(text("revision", (badge.center().0, y + 4.5), &revision));
         room -= wide + 2.0;
+    } else if let Some(restarts) = words::untold_restarts(pod, lines).filter(|_| !is_low) {
+        group.kids.push(text("pod-word end", (at.right() - 5.0, y + 4.5), &restarts));
+        room -= width(&restarts, SMALL) + 4.0;
     }
-    let name = if occupant.kind == Kind::Container {
-        fit(&pod.name, STRONG, room)
-    } else if (at.w < NARROW || has_cause_beside) && words::without_hash(pod).is_some() {
-        fit(&pod.workload, STRONG, room)
-    } else {
-        words::shortened(pod, occupant.shares_prefix, room)
-    };
-    let mut label = text("pod-name", (at.x + INDENT, y + 4.5), &name);
-    if words::without_hash(pod).is_some_and(|short| name.ends_with(&short)) {
-        label = label.with("data-shortened", "");
+
+    let (name, ending) = words::shortened(pod, occupant.shares_prefix, room);
+    let mut label = text("pod-name", (at.x + INDENT, y + 4.5), "").kid(el("tspan", "").text(&name));
+    if !ending.is_empty() {
+        label.kids.push(el("tspan", "ending").with("dx", "4").text(ending));
     }
-    group = group.kid(label);
+    group.kids.push(label);
 
     for (number, (words, health)) in (1_u8..).zip(lines) {
-        let class =
-            if *health == Health::Plain { "pod-word".into() } else { format!("pod-word {}", health_class(*health)) };
-        let used = width(&name, STRONG) + 6.0;
-        if !is_low {
-            group = group.kid(text(&class, (at.x + text_indent(at.w), y + 4.5 + LINE * f32::from(number)), words));
-        } else if room - used > 40.0 {
-            group = group.kid(text(&class, (at.x + INDENT + used, y + 4.5), &fit(words, SMALL, room - used)));
-        }
+        let class = format!("pod-word {}", health_class(*health));
+        group.kids.push(if is_low {
+            text(&format!("{class} end"), (at.right() - 5.0, y + 4.5), words)
+        } else {
+            text(&class, (at.x + text_indent(words, at.w), y + 4.5 + LINE * f32::from(number)), words)
+        });
     }
     group
 }

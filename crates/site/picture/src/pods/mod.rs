@@ -7,9 +7,10 @@ mod seats;
 mod words;
 
 pub use arrange::{Filling, Form, ONE_ROW, Slot};
-pub use draw::{mark, shares};
+pub use draw::{mark, marks, marks_width, shares};
 pub use occupant::{Census, Contents, Kind, Occupant};
-pub use seats::PITCH;
+pub use seats::pitch;
+pub use words::without_hash;
 
 use crate::layout::Picture;
 use protocol::{Part, PodView};
@@ -30,14 +31,12 @@ pub fn is_own(pod: &PodView) -> bool {
 pub struct Homes {
     /// By node name, in order; `None` if a node is too small for its pods.
     nodes: Vec<(String, Option<usize>)>,
-    /// For pods without a node, and of nodes that are not on the diagram.
-    elsewhere: Option<usize>,
 }
 
 impl Homes {
     pub fn of(picture: &Picture) -> Self {
         let room = |name: &str| picture.rooms.iter().position(|room| room.node == name);
-        let mut homes = Self { nodes: Vec::new(), elsewhere: room("") };
+        let mut homes = Self { nodes: Vec::new() };
         for placed in &picture.placed {
             if let Part::Node(name) = &placed.part
                 && let Err(at) = homes.find(name)
@@ -52,11 +51,11 @@ impl Homes {
         self.nodes.binary_search_by(|(name, _)| name.as_str().cmp(node))
     }
 
-    /// Groups the pods by space, in the order of the diagram's spaces.
+    /// Groups the pods by space, in the order of the diagram's spaces. One without a node is only a record.
     pub fn sort<'a>(&self, rooms: usize, pods: impl Iterator<Item = &'a Arc<PodView>>) -> Vec<Vec<Arc<PodView>>> {
         let mut sorted = vec![Vec::new(); rooms];
         for pod in pods {
-            let room = self.find(&pod.node).map_or(self.elsewhere, |at| self.nodes[at].1);
+            let room = self.find(&pod.node).ok().and_then(|at| self.nodes[at].1);
             if let Some(room) = room.and_then(|room| sorted.get_mut(room)) {
                 room.push(pod.clone());
             }

@@ -5,11 +5,12 @@ use crate::diagram::Sight;
 use crate::layout::{Room, TWO_LINES};
 use crate::objects::look::Mark;
 use crate::press::Fold;
+use crate::records::{Tint, Tints};
 use crate::state::State;
 use lesson::spotlight::{Detail, Target};
 use protocol::facts::Facts;
 use protocol::objects::{Card, Health, LinkState};
-use protocol::{CauseKind, ContainerView, Part, PodPhase, PodState, PodView, Power, Program, ServiceView};
+use protocol::{CauseKind, ContainerView, Part, PodPhase, PodState, PodView, Program, ServiceView};
 use std::sync::Arc;
 
 /// With more pods on a node, no tile has room for notes, so none are looked up.
@@ -31,6 +32,7 @@ pub struct Occupant {
     pub pod: Arc<PodView>,
     pub kind: Kind,
     pub mark: Mark,
+    pub tint: Option<Tint>,
     /// What is wrong with it, which stays when its tile shrinks.
     pub alarm: Option<(String, Health)>,
     /// Further lines, for a large tile.
@@ -65,6 +67,7 @@ pub struct Census<'a> {
     sight: &'a Sight<'a>,
     /// The Service whose lines are drawn.
     lead: Option<&'a ServiceView>,
+    tints: &'a Tints,
     /// For each workload, its pod with the highest revision.
     workloads: Vec<&'a PodView>,
     /// A pod of each workload that has several revisions.
@@ -82,7 +85,7 @@ fn waits_for_node(pod: &PodView) -> bool {
 }
 
 impl<'a> Census<'a> {
-    pub fn of(sight: &'a Sight<'a>, lead: Option<&'a ServiceView>) -> Self {
+    pub fn of(sight: &'a Sight<'a>, lead: Option<&'a ServiceView>, tints: &'a Tints) -> Self {
         let (mut workloads, mut rolling): (Vec<&PodView>, Vec<&PodView>) = Default::default();
         // Pods are sorted by name, so siblings are almost always neighbors.
         for pod in sight.scene.known.pods.iter().filter(|pod| !is_own(pod)) {
@@ -107,7 +110,7 @@ impl<'a> Census<'a> {
                 fenced.extend(policy.pods.iter().map(|pod| (namespace, pod.as_str(), name)));
             }
         }
-        Self { sight, lead, workloads, rolling, fenced }
+        Self { sight, lead, tints, workloads, rolling, fenced }
     }
 
     /// The contents of a room with these pods. A system pod has a tile if you ask for it, or if it fails on a worker.
@@ -154,6 +157,7 @@ impl<'a> Census<'a> {
         };
 
         Occupant {
+            tint: self.tints.of(&pod.namespace, &pod.workload),
             alarm: self.alarm(&pod, is_off),
             notes: if has_notes { self.notes(&pod) } else { Vec::new() },
             latest_revision: if self.rolling.iter().any(|other| are_siblings(other, &pod)) { latest } else { 0 },
@@ -180,7 +184,7 @@ impl<'a> Census<'a> {
     fn alarm(&self, pod: &PodView, is_off: bool) -> Option<(String, Health)> {
         let scene = self.sight.scene;
         if is_off && pod.state == PodState::Ready {
-            return Some(("no answer".into(), Health::Bad));
+            return Some((SILENT.into(), Health::Bad));
         }
 
         // The words from a pod's own status are shorter.
@@ -201,11 +205,7 @@ impl<'a> Census<'a> {
         let cause = pod.cause.as_ref().filter(|_| self.sight.tells_causes)?;
         // Every new pod waits a moment for the scheduler and for its kubelet. That only matters if they do not work.
         let is_usual = match cause.kind {
-            CauseKind::Unseen => scene.known.components.iter().any(|component| {
-                component.part.program() == Some(Program::Scheduler)
-                    && component.power == Power::Running
-                    && !component.cut_off
-            }),
+            CauseKind::Unseen => self.sight.has_scheduler(),
             CauseKind::Unclaimed => State::of(&Program::Kubelet.on(&pod.node), scene) == State::Running,
             CauseKind::Restarted | CauseKind::Init => true,
             _ => false,
@@ -224,7 +224,7 @@ impl<'a> Census<'a> {
             notes.push((cause.words.clone(), Health::Busy));
         }
         if self.is_unruled(pod) {
-            notes.push(("not in the rules: no traffic".into(), Health::Busy));
+            notes.push(("not in the rules".into(), Health::Busy));
         }
         if self.is_only_in_rules(pod) {
             notes.push(("still in the rules".into(), Health::Busy));
@@ -237,11 +237,18 @@ impl<'a> Census<'a> {
         let is_compared = self.lead.is_some_and(|service| self.needs_labels(service, pod));
         let [has_address, has_label] = match self.sight.cast() {
             Some(cast) => [cast.has(Detail::Addresses), cast.has(Detail::Labels)],
+            // Only the captions of a followed request name addresses.
+            None if self.sight.is_step && self.sight.scene.known.leg.is_none() => [false; 2],
             None => [self.sight.tells_labels && (self.is_subject(pod) || is_compared); 2],
         };
 
         let address = facts.address.iter().filter(|_| has_address);
-        let words = address.chain(facts.labels.first().filter(|_| has_label)).cloned().collect::<Vec<_>>().join(" · ");
+        let mut words: Vec<String> = address.chain(facts.labels.first().filter(|_| has_label)).cloned().collect();
+        // A small tile only has the first, and a Service without endpoints is a matter of labels.
+        if self.lead.is_some_and(|service| service.pods.is_empty()) {
+            words.reverse();
+        }
+        let words = words.join(BETWEEN);
         notes.extend((!words.is_empty()).then_some((words, Health::Plain)));
         notes
     }
@@ -291,6 +298,9 @@ impl<'a> Census<'a> {
     }
 }
 
+/// What separates the facts of one note.
+pub(super) const BETWEEN: &str = " · ";
+const SILENT: &str = "no answer";
 pub(super) const DELETED: &str = "you deleted it";
 
 impl Occupant {
@@ -300,6 +310,7 @@ impl Occupant {
             pod,
             kind,
             mark,
+            tint: None,
             alarm,
             notes,
             latest_revision: 0,
@@ -328,6 +339,17 @@ impl Occupant {
     /// `None` unless it is a pod that exists.
     pub fn part(&self) -> Option<Part> {
         (self.kind == Kind::Pod).then(|| self.pod.part())
+    }
+
+    /// Whether it has only stopped being ready because of its node, which shows its own trouble.
+    pub(super) fn is_stranded(&self) -> bool {
+        let is_silent = self.alarm.as_ref().is_some_and(|(words, _)| words == SILENT);
+        self.mark == Mark::Unready && (is_silent || (self.pod.state == PodState::NotReady && waits_for_node(&self.pod)))
+    }
+
+    /// The first thing that is wrong with it.
+    pub(super) fn trouble(&self) -> Option<&(String, Health)> {
+        self.alarm.iter().chain(&self.notes).find(|(_, health)| *health != Health::Plain)
     }
 
     /// Whether its status is left out. `kubectl` calls a deleted pod `Completed` for a moment, which sounds like a success.

@@ -1,27 +1,29 @@
 //! The pods of a room in the whole diagram, each on a seat that only depends on the size of the room.
 //!
-//! Once all wide seats are taken, a new pod gets the right half of one. On a node that you can unfold, the last half
-//! counts the pods that are left. Elsewhere, they are marks, for which the tiles get shorter.
+//! All tiles have one size. On a node that you can unfold, the last seat counts the pods that are left. Elsewhere, they are
+//! marks, for which the tiles get shorter.
 
-use super::arrange::{Filling, Form, GAP, LINE, Slot, TILE, WAITING, caption, text_indent};
-use super::occupant::{Contents, DELETED, Kind, Occupant};
+use super::arrange::{Filling, Form, GAP, LINE, MARGIN, Slot};
+use super::occupant::{BETWEEN, Contents, DELETED, Kind, Occupant};
 use super::words;
-use crate::labels::{SMALL, fit, width, wrap};
-use crate::layout::{Picture, Point, Rect, Room, TARGET, TWO_LINES};
+use crate::front::Notice;
+use crate::labels::{SMALL, fit, width};
+use crate::layout::{Picture, Rect, Room, TARGET, TWO_LINES};
 use crate::objects::look::Mark;
 use crate::seating::{Guest, Seating, Weight};
 use crate::workers::DOTS;
 use protocol::objects::Health;
 
-/// The least widths of a wide seat beside another one, and of half a seat.
-const WIDE: f32 = 164.0;
-const HALF: f32 = 74.0;
-/// The least width of a tile.
+/// The least and the most width of a tile, and the least one in a tall layout.
+const WIDTH: (f32, f32) = (116.0, 126.0);
+const NARROW: f32 = 76.0;
+/// The least width of a tile that has given room to marks.
 const TILE_MIN: f32 = 56.0;
-/// The distances from row to row: the least with two lines, the least with room for the traffic, and the most.
-const PITCH_MIN: f32 = 37.0;
-pub const PITCH: f32 = 41.0;
-const PITCH_MAX: f32 = 50.0;
+
+/// The least distance from row to row on a worker, with the lane for the traffic.
+pub fn pitch(picture: &Picture) -> f32 {
+    if picture.is_wide() { TWO_LINES + 8.0 } else { picture.target + 4.0 }
+}
 
 /// The seats of a room, in the order in which they are taken.
 #[derive(Default)]
@@ -34,35 +36,31 @@ struct Grid {
 
 impl Grid {
     fn of_tiles(room: &Room, picture: &Picture) -> Self {
-        let (mut area, target) = (room.pods, picture.target);
-        // The pods without a node have a caption below them, or beside them.
-        if room.node.is_empty() && area.h >= TWO_LINES + LINE {
-            area.h -= LINE;
-        } else if room.node.is_empty() {
-            area.w -= width(WAITING, SMALL) + 2.0 * GAP;
-        }
+        let area = room.pods;
+        let high = if picture.is_wide() && area.h >= TWO_LINES { TWO_LINES } else { picture.target.min(area.h) };
+        let (least, spare) = if room.trunk.is_some() { (pitch(picture), 0.5) } else { (high + 3.0, 3.5) };
+        let rows = ((area.h + spare) / least).floor().max(1.0);
+        let pitch = ((area.h + spare) / rows).min(least + 4.0);
 
-        let columns = ((area.w + GAP) / (WIDE + GAP)).floor().max(1.0);
-        // A second row is worth more than the space between rows, and in a small room, more than a second line.
-        let has_two = area.h >= 2.0 * if picture.is_wide() && room.fold.is_some() { PITCH_MIN } else { target + 1.0 };
-        let rows = (area.h / PITCH).floor().max(if has_two { 2.0 } else { 1.0 });
-        let (step, pitch) = ((area.w + GAP) / columns, (area.h / rows).min(PITCH_MAX));
-        let high = if pitch < PITCH_MIN { target.min(area.h) } else { (pitch - 6.0).clamp(TWO_LINES, TILE) };
+        let narrowest = if picture.is_wide() || rows >= 4.0 || area.w > 2.0 * WIDTH.0 + GAP { WIDTH.0 } else { NARROW };
+        let columns = ((area.w + GAP) / (narrowest + GAP)).floor().max(1.0);
+        let w = ((area.w + GAP) / columns - GAP).min(if picture.is_wide() { WIDTH.1 } else { area.w });
 
+        // The first seats are next to the traffic, so that its wires are short.
+        let is_from_right = room.trunk.is_some_and(|trunk| trunk > area.x);
         let mut grid = Self::default();
         for row in 0..rows as u8 {
             for column in 0..columns as u8 {
-                let (x, y) = (area.x + step * f32::from(column), area.y + pitch * f32::from(row));
-                grid.seats.push(Rect::new(x, y, step - GAP, high));
+                let offset = (w + GAP) * f32::from(column);
+                let x = if is_from_right { area.right() - w - offset } else { area.x + offset };
+                grid.seats.push(Rect::new(x, area.y + pitch * f32::from(row), w, high));
             }
         }
-        grid.wide = grid.seats.len();
-
-        let half = step / 2.0 - GAP;
-        for host in (0..grid.wide).filter(|_| half >= HALF) {
-            grid.seats.push(Rect { x: grid.seats[host].right() - half, w: half, ..grid.seats[host] });
-            grid.hosts.push(host);
+        // Low tiles are reached from the side.
+        if let Some(trunk) = room.trunk.filter(|_| high < TWO_LINES) {
+            grid.seats.sort_by_key(|seat| (seat.x - trunk).abs() as u32);
         }
+        grid.wide = grid.seats.len();
         grid
     }
 
@@ -76,7 +74,7 @@ impl Grid {
                 let column = if h < TARGET { number } else { columns - number };
                 for row in 0..(h / cell) as u8 {
                     self.seats.push(Rect::new(x + cell * f32::from(column), y + cell * f32::from(row), cell, cell));
-                    self.hosts.push(index % self.wide);
+                    self.hosts.push(index);
                 }
             }
         }
@@ -103,15 +101,18 @@ fn guest(occupant: &Occupant) -> Guest {
 }
 
 impl Filling {
-    /// The first cause for which the tile of its pod is too small, after the name of that pod.
-    pub fn cut_cause(&self) -> Option<(String, Health)> {
-        let may_cut = |slot: &&Slot| slot.form == Form::Mark || (slot.form == Form::Tile && !self.room.node.is_empty());
-        self.slots.iter().filter(may_cut).find_map(|slot| {
+    /// What is wrong with the node, or else the first cause that the tile of a pod does not say, after the name of that pod.
+    pub fn remark(&self) -> Option<Notice> {
+        if let Some(cause) = &self.contents.cause {
+            return Some(Notice { words: cause.clone(), health: Health::Busy });
+        }
+        self.slots.iter().filter(|slot| matches!(slot.form, Form::Mark | Form::Tile)).find_map(|slot| {
             let occupant = &self.contents.occupants[slot.occupants[0]];
-            let (cause, health) = occupant.alarm.as_ref().filter(|(cause, _)| cause != DELETED)?;
-            let said: Vec<&str> = slot.lines.iter().map(|(words, _)| words.as_str()).collect();
+            let (cause, health) =
+                occupant.trouble().filter(|(cause, _)| cause != DELETED && !occupant.is_stranded())?;
+            let is_said = slot.lines.iter().any(|(words, _)| words == cause);
             let name = words::without_hash(&occupant.pod).unwrap_or_else(|| occupant.pod.name.clone());
-            (slot.rect.h < TWO_LINES || !said.join(" ").contains(cause)).then(|| (format!("{name}: {cause}"), *health))
+            (!is_said).then(|| Notice { words: format!("{name}: {cause}"), health: *health })
         })
     }
 
@@ -125,7 +126,7 @@ impl Filling {
 
         let mut grid = Grid::of_tiles(room, picture);
         let mut slots = if room.fold.is_some() && !filling.contents.is_unfolded {
-            with_count(&grid, guests, seating)
+            with_count(&grid, &guests, seating)
         } else {
             grid.add_marks(filling.cell);
             with_summary(&grid, area, guests, seating)
@@ -134,38 +135,40 @@ impl Filling {
         let taken: Vec<Rect> = slots.iter().map(|slot| slot.rect).collect();
         for slot in &mut slots {
             let free = free_from(area, slot.rect, &taken);
-            let mut seat = Rect { w: slot.rect.w.min(free.w), ..slot.rect };
+            let seat = Rect { w: slot.rect.w.min(free.w), ..slot.rect };
             if slot.form != Form::Tile {
                 slot.rect = seat;
             } else if seat.w < TILE_MIN || seat.h < picture.target {
                 (slot.form, slot.rect) = (Form::Mark, Rect { w: filling.cell, h: filling.cell, ..seat });
             } else {
-                if room.fold.is_none() && free.h >= PITCH_MIN {
-                    seat.h = seat.h.max(TWO_LINES);
-                }
-                (slot.rect, slot.lines) = tile(&filling.contents.occupants[slot.occupants[0]], seat, free);
+                slot.rect = seat;
+                slot.lines.extend(line(&filling.contents.occupants[slot.occupants[0]], seat));
             }
         }
         for (index, own) in taken.iter().enumerate() {
             let row = slots.iter().filter(|slot| slot.rect.y == own.y);
             let bottom = row.map(|slot| slot.rect.bottom()).fold(0.0, f32::max);
-            slots[index].rail = bottom + (0.67 * (free_from(area, *own, &taken).bottom() - bottom)).min(8.0);
+            slots[index].rail = bottom + (free_from(area, *own, &taken).bottom() - bottom - 2.0).clamp(2.0, 8.0);
         }
 
-        let top = slots.iter().map(|slot| slot.rail + 2.0).fold(area.y, f32::max);
-        let for_cause = Rect { y: top, h: area.bottom() - top, ..area };
-        Self { caption_at: place_after(&slots, area, &caption(&filling.contents)), slots, for_cause, ..filling }
+        Self { for_cause: left_over(area, &slots), slots, ..filling }
     }
 }
 
-/// Where words have room below the pods, or beside them.
-fn place_after(slots: &[Slot], area: Rect, words: &str) -> Option<Point> {
-    let bottom = slots.iter().map(|slot| slot.rect.bottom()).fold(area.y, f32::max);
-    if bottom + LINE <= area.bottom() {
-        return Some((area.x + 8.0, bottom + 13.0));
+/// The free part of an area: below the pods, or else beside them.
+fn left_over(area: Rect, slots: &[Slot]) -> Rect {
+    let top = slots.iter().map(|slot| slot.rail + 2.0).fold(area.y, f32::max);
+    if top + LINE <= area.bottom() {
+        return Rect { y: top, h: area.bottom() - top, ..area };
     }
-    let right = slots.iter().map(|slot| slot.rect.right()).fold(area.x, f32::max) + GAP;
-    (right + width(words, SMALL) <= area.right()).then_some((right, area.y + 17.0))
+
+    let left = slots.iter().map(|slot| slot.rect.x).fold(area.right(), f32::min) - 2.0;
+    let right = slots.iter().map(|slot| slot.rect.right()).fold(area.x, f32::max) + 2.0;
+    if left - area.x > area.right() - right {
+        Rect { w: left - area.x, ..area }
+    } else {
+        Rect { x: right, w: area.right() - right, ..area }
+    }
 }
 
 fn slots_of(seats: &[Option<usize>], rects: &[Rect], form: Form) -> Vec<Slot> {
@@ -187,14 +190,10 @@ fn dots(area: Rect, guests: &[Guest], seating: &mut Seating) -> Vec<Slot> {
 }
 
 /// The seats that are taken, of which the last counts the pods that have none.
-fn with_count(grid: &Grid, mut guests: Vec<Guest>, seating: &mut Seating) -> Vec<Slot> {
+fn with_count(grid: &Grid, guests: &[Guest], seating: &mut Seating) -> Vec<Slot> {
     let mut rest: Vec<usize> = (0..guests.len()).filter(|at| guests[*at].weight > Weight::Spare).collect();
-
-    // Where some pods are folded anyway, one in trouble gets a wide seat for its cause.
     let is_full = rest.len() > grid.seats.len();
-    guests.iter_mut().for_each(|guest| guest.needs_width = is_full && guest.weight == Weight::Troubled);
-    let count = grid.seats.len() - usize::from(is_full);
-    let mut seats = seating.seat(&guests, grid.wide.min(count), &grid.hosts[..count.saturating_sub(grid.wide)]);
+    let mut seats = seating.seat(guests, grid.seats.len() - usize::from(is_full), &[]);
     seats.resize(grid.seats.len(), None);
     rest.retain(|index| !seats.contains(&Some(*index)));
     if rest.is_empty() {
@@ -225,37 +224,29 @@ fn with_summary(grid: &Grid, area: Rect, mut guests: Vec<Guest>, seating: &mut S
     slots
 }
 
-/// The outline and the lines of a pod. One that has more to say than its state grows into what is `free`.
-fn tile(occupant: &Occupant, seat: Rect, free: Rect) -> (Rect, Vec<(String, Health)>) {
-    let room = |rect: Rect| rect.w - text_indent(rect.w) - 4.0;
-    let (mut rect, widest) = (seat, Rect { w: free.w.min(2.0 * seat.w + GAP), ..seat });
-    let trouble = occupant.alarm.iter().chain(&occupant.notes).find(|(_, health)| *health != Health::Plain);
-    if seat.h < TWO_LINES {
-        return (if trouble.is_some() { widest } else { seat }, trouble.into_iter().cloned().collect());
+/// What a tile says besides its name: the status of a pod that does not run, or else what matters most about it.
+fn line(occupant: &Occupant, seat: Rect) -> Option<(String, Health)> {
+    let is_low = seat.h < TWO_LINES;
+    let room = if is_low { words::room_beside(&occupant.pod, seat.w) } else { seat.w - 2.0 * MARGIN };
+    let fits = |words: &str| width(words, SMALL) <= room;
+
+    let trouble = occupant.trouble();
+    let is_running = matches!(occupant.mark, Mark::Ready | Mark::Unready) || occupant.is_gone();
+    if let Some(trouble) = trouble.filter(|(words, _)| is_running && fits(words)) {
+        return Some(trouble.clone());
     }
 
-    let most = 1 + ((free.h - seat.h - 3.0) / LINE) as usize;
-    let mut lines = Vec::new();
-    if let Some((cause, health)) = trouble {
-        let both = if occupant.is_gone() { cause.clone() } else { format!("{}: {cause}", occupant.pod.status) };
-        if most == 1 && width(&both, SMALL) > room(rect) {
-            rect = widest;
-        }
-        let words = if most == 1 && width(&both, SMALL) <= room(rect) { &both } else { cause };
-        lines.extend(wrap(words, SMALL, room(rect), most).into_iter().map(|line| (line, *health)));
+    let is_well = occupant.mark == Mark::Ready && occupant.pod.restarts == 0;
+    if let Some((note, health)) = occupant.notes.first().filter(|_| is_well && trouble.is_none()) {
+        let first = note.split(BETWEEN).next().unwrap_or(note);
+        return (!is_low || fits(first)).then(|| (fit(if fits(note) { note } else { first }, SMALL, room), *health));
     }
 
-    if lines.len() < most && !occupant.is_gone() {
-        let is_well = occupant.mark == Mark::Ready && occupant.pod.restarts == 0;
-        let note = occupant.notes.first().filter(|_| trouble.is_none() && rect.w >= 2.0 * HALF);
-        let status = match note {
-            Some((note, _)) if most == 1 && is_well => format!("{} {note}", occupant.pod.status),
-            _ if occupant.kind == Kind::Pod => words::state(&occupant.pod, room(rect)),
-            _ => occupant.pod.status.clone(),
-        };
-        lines.insert(0, (fit(&status, SMALL, room(rect)), Health::Plain));
-        lines.extend(note.filter(|_| most > 1).map(|(note, health)| (fit(note, SMALL, room(rect)), *health)));
-    }
-    rect.h += LINE * lines.len().saturating_sub(1) as f32;
-    (rect, lines)
+    let status = match occupant.kind {
+        _ if occupant.is_gone() => return None,
+        Kind::Pod => words::state(&occupant.pod, room),
+        _ => fit(&occupant.pod.status, SMALL, room),
+    };
+    let health = if occupant.mark == Mark::Failing { Health::Bad } else { Health::Plain };
+    (!is_low || (!is_well && room > 56.0)).then_some((status, health))
 }

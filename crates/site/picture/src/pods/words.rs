@@ -1,7 +1,8 @@
 //! The name and the state of a pod, for the room that its tile has.
 
 use super::is_own;
-use crate::labels::{SMALL, STRONG, first_fitting, fit, width};
+use crate::labels::{REGULAR, SMALL, STRONG, first_fitting, fit, width};
+use protocol::objects::Health;
 use protocol::{PodState, PodView};
 
 /// The length of the suffix that distinguishes the pods of one owner: a dash and five letters.
@@ -32,31 +33,35 @@ pub fn without_hash(pod: &PodView) -> Option<String> {
     has_hash.then(|| format!("{workload}…{}", ending.trim_start_matches('-')))
 }
 
-/// A pod's name for a width. Omits the hash of the template first, then the namespace, then the first words if
-/// another workload shares them, or else the text before the suffix.
-pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> String {
+/// A pod's name for a width: that of its workload, and the ending that tells it from its siblings. Omits the namespace
+/// first, then the ending, and then the first words if another workload shares them.
+pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> (String, &str) {
     let PodView { name, workload, namespace, .. } = pod;
-    let size = STRONG;
-    let at = if namespace == "default" || is_own(pod) { String::new() } else { format!("{namespace}/") };
-    let (start, ending) = name.split_at_checked(name.len().saturating_sub(ENDING)).unwrap_or((name, ""));
-    let short = without_hash(pod).unwrap_or_else(|| name.clone());
-    let has_hash = short != *name;
-    let telling = if has_hash { workload } else { name };
-    let tails = telling
-        .match_indices('-')
-        .map(|(at, _)| &telling[at + 1..])
-        .filter(|tail| shares_prefix && (has_hash || tail.len() >= ENDING));
-    let cut = if let Some(tail) = tails.map(|tail| format!("…{tail}")).find(|tail| width(tail, size) <= room) {
-        let with_suffix = format!("{tail}{}", if has_hash { ending } else { "" });
-        first_fitting(&[telling, &with_suffix, &tail], size, room).to_owned()
-    } else if let Some(suffix) = ending.strip_prefix('-') {
-        fit(&format!("{start}-"), size, room - width(suffix, size)) + suffix
-    } else {
-        fit(name, size, room)
-    };
+    let is_generated = name.len() >= workload.len() + ENDING && name.starts_with(workload.as_str());
+    let ending = name.get(name.len().saturating_sub(ENDING)..).and_then(|ending| ending.strip_prefix('-'));
+    let (own, ending) = ending.filter(|_| is_generated).map_or((name, ""), |ending| (workload, ending));
+
+    // A static pod ends with the name of its node, which is around it.
+    let own = own.strip_suffix(&format!("-{}", pod.node)).filter(|_| is_own(pod)).unwrap_or(own);
+
     // By the number of letters, so that the pods of one workload look alike.
-    let full = if (at.len() + name.len()) as f32 * size * 0.62 <= room { name } else { &short };
-    first_fitting(&[&format!("{at}{full}"), &format!("{at}{short}"), &short, &cut], size, room).to_owned()
+    let beside = room - 0.56 * SMALL * ending.len() as f32 - if ending.is_empty() { 0.0 } else { 3.0 };
+    let whole = if namespace == "default" || is_own(pod) { own.to_owned() } else { format!("{namespace}/{own}") };
+    if let Some(start) = [whole.as_str(), own].into_iter().find(|start| width(start, STRONG) <= beside) {
+        return (start.to_owned(), ending);
+    }
+
+    let tails = own
+        .match_indices('-')
+        .map(|(at, _)| &own[at + 1..])
+        .filter(|tail| (shares_prefix || is_own(pod)) && tail.len() > 2);
+    let mut wordings = [own.to_owned()].into_iter().chain(tails.map(|tail| format!("…{tail}")));
+    (wordings.find(|words| width(words, STRONG) <= room).unwrap_or_else(|| fit(own, STRONG, room)), "")
+}
+
+/// The width that a tile of one line has after the name of its pod's workload.
+pub fn room_beside(pod: &PodView, tile_width: f32) -> f32 {
+    tile_width - super::arrange::INDENT - width(&shortened(pod, false, tile_width).0, STRONG) - 10.0
 }
 
 /// The columns READY, STATUS and RESTARTS of `kubectl get pods`, as far as they fit.
@@ -75,9 +80,18 @@ pub fn state(pod: &PodView, room: f32) -> String {
         }
     };
     let word = if pod.state == PodState::NotReady { format!("{ready}/{count} ready") } else { status.to_owned() };
-    let least = fit(&word, SMALL, room - width(&short, SMALL)) + &short;
     let whole = format!("{ready}/{count} {status}{long}");
-    first_fitting(&[&whole, &format!("{word}{long}"), &least], SMALL, room).to_owned()
+    let (with_long, with_short) = (format!("{word}{long}"), format!("{word}{short}"));
+    let best = first_fitting(&[&whole, &with_long, &with_short, &word], SMALL, room);
+    fit(best, REGULAR, room)
+}
+
+/// The number of a pod's restarts, unless one of the lines of its tile has it.
+pub fn untold_restarts(pod: &PodView, lines: &[(String, Health)]) -> Option<String> {
+    let short = format!("↻{}", pod.restarts);
+    let is_told =
+        lines.iter().any(|(words, _)| words.ends_with(&short) || words.contains(&format!("{} restart", pod.restarts)));
+    (pod.restarts > 0 && !is_told).then_some(short)
 }
 
 #[cfg(test)]
@@ -86,14 +100,18 @@ mod tests {
     use crate::poster::running_pod as pod;
 
     #[test]
-    fn a_shortened_pod_name_keeps_its_unique_suffix() {
-        let name = |namespace, room| shortened(&pod(namespace, "web-85d558b9c4-2cxyz", ""), false, room);
-        assert_eq!(name("default", 200.0), "web-85d558b9c4-2cxyz");
-        assert_eq!(name("shop", 130.0), "shop/web…2cxyz");
-        assert_eq!(name("shop", 84.0), "web…2cxyz");
-        assert_eq!(name("shop", 66.0), "w…2cxyz");
+    fn a_shortened_pod_name_keeps_its_workload() {
+        let name = |namespace, room| {
+            let pod = pod(namespace, "web-85d558b9c4-2cxyz", "");
+            let (own, ending) = shortened(&pod, false, room);
+            format!("{own} {ending}")
+        };
+        assert_eq!(name("default", 200.0), "web 2cxyz");
+        assert_eq!(name("shop", 130.0), "shop/web 2cxyz");
+        assert_eq!(name("shop", 84.0), "web 2cxyz");
+        assert_eq!(name("shop", 50.0), "web ");
         let of_chart = |name: &str, workload: &str| {
-            shortened(&PodView { workload: workload.into(), ..pod("default", name, "") }, true, 104.0)
+            shortened(&PodView { workload: workload.into(), ..pod("default", name, "") }, true, 104.0).0
         };
         assert_eq!(of_chart("argo-argocd-repo-server-85d558b9c4-989dx", "argo-argocd-repo-server"), "…repo-server");
         assert_eq!(of_chart("argo-argocd-redis-85d558b9c4-989dx", "argo-argocd-redis"), "…argocd-redis");

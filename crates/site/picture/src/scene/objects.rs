@@ -1,12 +1,12 @@
 //! The pods and the objects that a scene names. Nodes only get frames if it names them too.
 
-use crate::diagram::{Ground, Plan, Planner, Sight};
+use crate::diagram::{Ground, Plan, Planner, Sight, list_of};
 use crate::element::el;
-use crate::layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TARGET};
-use crate::objects::band::Band;
-use crate::objects::choice::{self, Choice};
+use crate::front::{self, Front, name_server_part, places::Below};
+use crate::layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TARGET, TWO_LINES};
 use crate::pods::{Census, Contents, Filling, Kind, ONE_ROW, Occupant};
 use crate::press::Node;
+use crate::records::{self, Memory, Scope};
 use crate::routes::Routes;
 use lesson::scene::Scene;
 use lesson::spotlight::{Spotlight, Target};
@@ -24,15 +24,18 @@ const LANE: f32 = 14.0;
 const PADDING: f32 = 6.0;
 /// The most height of a room. More pods get less detail.
 const ROOM_MAX: f32 = 240.0;
+/// The most rows of its list.
+const ROWS_MAX: usize = 8;
 /// The name of the room that has the pods of all nodes.
 const ANYWHERE: &str = "*";
 
-/// The greatest heights so far.
+/// The greatest heights so far, and the tints.
 #[derive(Default)]
 pub(super) struct Heights {
     pods: f32,
     waiting: f32,
     whole: f32,
+    memory: Memory,
 }
 
 /// `None` if nothing of the subject exists.
@@ -90,8 +93,9 @@ struct Layout<'a> {
 impl Layout<'_> {
     fn plan(&self, heights: &mut Heights) -> Plan {
         let sight = self.sight;
-        let lead = choice::lead(sight).filter(|service| sight.names(&service.part()) || sight.is_visited(service));
-        let census = Census::of(sight, lead);
+        let (mut records, tints) = heights.memory.read(sight, Scope::Named);
+        let lead = front::lead(sight).filter(|service| sight.names(&service.part()) || sight.is_visited(service));
+        let census = Census::of(sight, lead, &tints);
         let mut picture = Picture { width: self.width, target: TARGET, ..Picture::default() };
 
         let named: Vec<String> = self.node_names().filter(|name| sight.names(&Part::Node(name.clone()))).collect();
@@ -102,29 +106,41 @@ impl Layout<'_> {
         };
 
         // Beside another picture, there is only room for the pods.
-        let has_cards = self.width == WIDTH || picture.rooms.is_empty();
-        let choice = if has_cards { Choice::of(sight, false).only_subject() } else { Choice::default() };
-        let strip = Rect::new(EDGE, if picture.rooms.is_empty() { EDGE } else { bottom + ABOVE }, self.width, 0.0);
-        let band = Band::arrange(&choice, &picture, f32::MAX, false).moved_to(strip);
+        let is_whole = self.width == WIDTH;
+        if !is_whole && !picture.rooms.is_empty() {
+            records.clear();
+        }
+        let has_name_server = is_whole && sight.names(&name_server_part());
+        let lead = lead.filter(|_| is_whole);
 
-        let arrows = band.arrows.iter().flat_map(|arrow| &arrow.way).map(|point| point.1);
-        picture.height = band.shown().map(|card| card.rect.bottom()).chain(arrows).fold(bottom, f32::max) + EDGE;
-        picture.strip = Some(strip);
+        let area =
+            Rect::new(EDGE, if picture.rooms.is_empty() { EDGE } else { bottom + ABOVE }, self.width - 2.0 * EDGE, 0.0);
+        let rows = records::rows_for(&records, area.w).min(ROWS_MAX);
+        let service = if lead.is_some() { TWO_LINES } else { 0.0 };
+        let below = Below { rows, service, has_foot: has_name_server, tools: 0.0, pitch: TARGET };
+        let end = below.place(&mut picture, area);
+        picture.height = if end > area.y { end } else { bottom } + EDGE;
+
+        let mut front = Front::new(sight, &picture, lead, has_name_server);
+        let list = list_of(&records, &picture, &front, sight);
+        if let Some(notice) = front.unsaid.clone().filter(|notice| !list.says(&notice.words)) {
+            front.add_notice(notice, &picture, false);
+        }
 
         let rooms = picture.rooms.iter().zip(contents);
         let mut rooms: Vec<Filling> = rooms.map(|(room, contents)| Filling::of(&picture, room, contents)).collect();
 
         // The lines to a single row need no lane beside it.
         let is_one_row = |room: &Filling| room.slots.iter().all(|slot| slot.rect.y == room.area.y);
-        if let ([room], Some(card)) = (&mut rooms[..], lead.and_then(|service| band.find(&service.part())))
+        if let ([room], Some(stop)) = (&mut rooms[..], lead.and_then(|service| front.find(&service.part())))
             && room.room.node == ANYWHERE
             && is_one_row(room)
         {
-            room.room.trunk = Some(card.rect.center().0);
+            room.room.trunk = Some(stop.rect.center().0);
         }
 
-        let routes = Routes::of(sight, &picture, &rooms, &band, lead);
-        Plan { picture, rooms, band, routes }
+        let routes = Routes::of(sight, &picture, &rooms, &front, lead);
+        Plan { picture, rooms, list, front, routes }
     }
 
     fn node_names(&self) -> impl Iterator<Item = String> {

@@ -3,12 +3,15 @@
 use super::roster::{Host, is_caller};
 use super::sheet::Sheet;
 use crate::layout::{Look, Rect};
+use crate::records::{self, Place};
 use protocol::{Part, Program};
 
 /// The width that a component would like to have, the least one for its short name, and yours.
 const CHIP: f32 = 172.0;
 const CHIP_MIN: f32 = 72.0;
-const LEARNER: f32 = 64.0;
+const LEARNER: f32 = 88.0;
+/// The width of etcd with the list of records.
+const STORE: f32 = records::WIDTH - 20.0;
 /// The space between two components without an arrow.
 const GAP: f32 = 8.0;
 /// The space above etcd members for the line between those that are not neighbors.
@@ -33,10 +36,28 @@ impl Sheet<'_> {
             [host] => {
                 let (row, bar) = self.arrange(host);
                 let chip = if bar.is_some() { 0.8 * CHIP } else { CHIP };
-                self.learner_column() + chip * row.len() as f32 + self.gaps(&row).iter().sum::<f32>()
+                let (others, store) = self.share(&row);
+                self.learner_column()
+                    + chip.min(if store > 0.0 { 0.8 * CHIP } else { CHIP }) * others
+                    + store
+                    + self.gaps(&row).iter().sum::<f32>()
             }
             hosts => hosts.iter().map(|host| CHIP.max(84.0 * self.arrange(host).0.len() as f32) + 2.0 * GAP).sum(),
         }
+    }
+
+    /// The number of components in a row that share its width, and the width that etcd takes with its list.
+    fn share(&self, row: &[Part]) -> (f32, f32) {
+        if self.listing.is_in_etcd { (row.len() as f32 - 1.0, STORE) } else { (row.len() as f32, 0.0) }
+    }
+
+    /// Whether a picture of this width has room for the list inside etcd.
+    pub fn can_hold_list(&self, width: f32) -> bool {
+        self.roster.control_plane.first().is_some_and(|host| {
+            let (row, _) = self.arrange(host);
+            let others = 1.5 * CHIP_MIN * (row.len() - 1) as f32 + self.gaps(&row).iter().sum::<f32>();
+            self.learner_column() + others + STORE + 4.0 * GAP <= width
+        })
     }
 
     /// Returns where the row ends.
@@ -191,24 +212,35 @@ impl Sheet<'_> {
 
     fn place_components(&mut self, host: &Host, area: Rect) -> f32 {
         let (row, bar) = self.arrange(host);
-        let line = Rect { h: self.spacing.chip, ..area };
+        let mut line = Rect { h: self.spacing.chip, ..area };
         let gaps = self.gaps(&row);
-        let room = area.w - gaps.iter().sum::<f32>();
-        if room < CHIP_MIN * row.len() as f32 {
+        let (others, store) = self.share(&row);
+        let room = area.w - store - gaps.iter().sum::<f32>();
+        if room < CHIP_MIN * others && store == 0.0 {
             return self.place_list(row.iter().chain(&bar), line);
         }
 
-        let widest = if self.roster.control_plane.len() > 1 { 96.0 } else { 1.2 * CHIP };
-        let each = (room / row.len().max(1) as f32).min(widest);
-        let spare = room - each * row.len() as f32;
+        let (rows, pitch) = (self.listing.rows, self.picture.target);
+        let high = if store > 0.0 { Place::height(rows, pitch) + 4.0 } else { line.h };
+        // The others are near the bar that they call, or else level with the middle of etcd.
+        line.y += (high - line.h) * if bar.is_some() { 1.0 } else { 0.5 };
+
+        let widest = if self.roster.control_plane.len() > 1 { 104.0 } else { 1.2 * CHIP };
+        let each = (room / others.max(1.0)).min(widest);
+        let spare = room - each * others;
         let mut x = area.x + if row.iter().any(is_server) { 0.0 } else { spare / 2.0 };
         for (part, gap) in row.iter().zip(gaps.into_iter().chain([0.0])) {
-            let w = if is_server(part) { each + spare } else { each };
-            self.put(part, Rect { x, w, ..line });
-            x += w + gap;
+            let mut rect = Rect { x, w: if is_server(part) { each + spare } else { each }, ..line };
+            if store > 0.0 && part.member().is_some() {
+                rect = Rect::new(x, area.y, store, high);
+                self.picture.put_holder(part, rect, Place::within(rect, rows, pitch));
+            } else {
+                self.put(part, rect);
+            }
+            x += rect.w + gap;
         }
 
-        let mut bottom = if row.is_empty() { area.y } else { line.bottom() };
+        let mut bottom = if row.is_empty() { area.y } else { area.y + high };
         if let Some(server) = &bar {
             let y = if row.is_empty() { bottom } else { bottom + self.spacing.down };
             self.put(server, Rect { y, ..line });

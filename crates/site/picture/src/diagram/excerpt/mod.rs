@@ -9,15 +9,15 @@ mod sheet;
 #[cfg(test)]
 mod tests;
 
-use super::{Ground, Plan, Sight};
-use crate::layout::{EDGE, Picture};
-use crate::objects::band::Band;
-use crate::objects::choice::{self, Choice};
+use super::{Ground, Plan, Sight, list_of};
+use crate::front::{self, Front};
+use crate::layout::Picture;
 use crate::pods::{Census, Contents, Filling, Kind, Occupant};
+use crate::press::Fold;
+use crate::records::{self, Memory, Scope};
 use crate::routes::Routes;
-use crate::state::State;
 use lesson::spotlight::Target;
-use protocol::{Part, PodState, PodView, Program};
+use protocol::{Part, PodState, PodView};
 use roster::Roster;
 use sheet::{Needs, Sheet};
 
@@ -34,16 +34,17 @@ impl Excerpt {
     /// `None` if the ground needs the whole diagram.
     pub fn new(ground: &Ground) -> Option<Self> {
         let roster = Roster::new(ground)?;
-        let needs = Needs { band: 0.0, has_queue: roster.has_queue };
+        let needs = Needs { rows: None, has_queue: roster.has_queue };
         let picture = Sheet::fitted(&roster, ground, needs);
         Some(Self { roster, needs, picture, order: Vec::new() })
     }
 
-    pub fn plan(&mut self, ground: &Ground, sight: &Sight) -> Plan {
-        let band = self.cards(ground, sight);
+    pub fn plan(&mut self, ground: &Ground, sight: &Sight, memory: &mut Memory) -> Plan {
+        let (records, tints) = memory.read(sight, if self.roster.has_objects { Scope::Named } else { Scope::Yours });
+        let width = self.picture.list.map_or(0.0, |list| list.first.w + 2.0 * records::RIM);
         let mut pods = sight.scene.known.pods.iter();
         let needs = Needs {
-            band: self.needs.band.max(band.height),
+            rows: sight.unfolded.contains(&Fold::Objects).then(|| records::rows_for(&records, width)),
             has_queue: self.needs.has_queue || pods.any(|pod| is_stuck(pod, sight) && is_drawn(pod, sight)),
         };
         if needs != self.needs {
@@ -52,10 +53,8 @@ impl Excerpt {
         }
 
         let picture = self.picture.clone();
-        let band = band.moved_to(picture.strip.unwrap_or_default());
-
-        let lead = choice::lead(sight).filter(|service| sight.names(&service.part()));
-        let census = Census::of(sight, lead);
+        let lead = front::lead(sight).filter(|service| sight.names(&service.part()));
+        let census = Census::of(sight, lead, &tints);
         let mut rooms = Vec::new();
         for room in &picture.rooms {
             let mut contents = Contents::default();
@@ -76,30 +75,23 @@ impl Excerpt {
         let with_tiles = rooms.iter().filter(|filling| !filling.slots.is_empty());
         self.order = with_tiles.flat_map(|filling| &filling.contents.occupants).map(|it| it.pod.part()).collect();
 
-        let routes = Routes::of(sight, &picture, &rooms, &band, lead);
-        Plan { picture, rooms, band, routes }
+        let mut front =
+            Front::new(sight, &picture, lead.filter(|_| self.roster.has_service), self.roster.has_name_server);
+        let list = list_of(&records, &picture, &front, sight);
+        if let Some(notice) = front.unsaid.clone().filter(|notice| !list.says(&notice.words)) {
+            front.add_notice(notice, &picture, false);
+        }
+        let routes = Routes::of(sight, &picture, &rooms, &front, lead);
+        Plan { picture, rooms, list, front, routes }
     }
 
     fn position(&self, occupant: &Occupant) -> usize {
         let part = occupant.pod.part();
         self.order.iter().position(|known| *known == part).unwrap_or(self.order.len())
     }
-
-    fn cards(&self, ground: &Ground, sight: &Sight) -> Band {
-        let Some(strip) = self.picture.strip.filter(|_| self.roster.has_cards) else { return Band::default() };
-        let choice = Choice::of(sight, ground.assembled.is_some()).only_subject();
-        let room = Picture {
-            width: strip.w + 2.0 * EDGE,
-            target: self.picture.target,
-            is_excerpt: true,
-            ..Picture::default()
-        };
-
-        Band::arrange(&choice, &room, strip.h, sight.unfolded.contains(&crate::press::Fold::Objects))
-    }
 }
 
-/// Whether the author has named a pod, its owner, or a Service that leads to it. CoreDNS has a card instead of its pods.
+/// Whether the author has named a pod, its owner, or a Service that leads to it. CoreDNS has one tile instead of its pods.
 fn is_drawn(pod: &PodView, sight: &Sight) -> bool {
     let part = pod.part();
     let names = |target: &Target| !matches!(target, Target::Part(Part::Other(_))) && target.contains(&part);
@@ -111,9 +103,5 @@ fn is_drawn(pod: &PodView, sight: &Sight) -> bool {
 
 /// Every new pod is without a node for a moment, which is not worth a place of its own.
 fn is_stuck(pod: &PodView, sight: &Sight) -> bool {
-    let parts = sight.scene.known.components.iter().map(|component| &component.part);
-    let mut schedulers = parts.filter(|part| part.program() == Some(Program::Scheduler));
-
-    pod.node.is_empty()
-        && (pod.state == PodState::Unschedulable || !schedulers.any(|it| State::of(it, sight.scene) == State::Running))
+    pod.node.is_empty() && (pod.state == PodState::Unschedulable || !sight.has_scheduler())
 }

@@ -1,7 +1,7 @@
 //! Which nodes and components the words of an author stand for.
 
 use crate::diagram::Ground;
-use crate::objects::summary::name_server_part;
+use crate::front::name_server_part;
 use lesson::spotlight::{CONTAINERS, Target, is_meant, named};
 use protocol::{Nodes, Part, Program};
 
@@ -28,7 +28,11 @@ pub struct Roster {
     pub has_pods: bool,
     /// Whether pods without a node have a place from the start.
     pub has_queue: bool,
-    pub has_cards: bool,
+    /// Whether it names objects besides nodes and pods.
+    pub has_objects: bool,
+    /// Whether it has one etcd, and no other.
+    pub has_store: bool,
+    pub has_name_server: bool,
     pub has_service: bool,
 }
 
@@ -74,7 +78,9 @@ impl Roster {
             has_balancer: parts.contains(&Part::Balancer) && ground.nodes.is_highly_available(),
             has_pods,
             has_queue: has_pods && (has_scheduler || framed.is_empty()),
-            has_cards: parts.contains(&name_server_part()) || kinds.iter().any(|kind| !matches!(*kind, "Node" | "Pod")),
+            has_store: matches!(&control_plane[..], [host] if host.parts.iter().filter_map(Part::member).count() == 1),
+            has_name_server: parts.contains(&name_server_part()),
+            has_objects: kinds.iter().any(|kind| !matches!(*kind, "Node" | "Pod")),
             has_service: kinds.contains(&"Service"),
             control_plane,
             nodes,

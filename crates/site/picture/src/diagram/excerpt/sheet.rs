@@ -1,30 +1,39 @@
-//! The scale of an excerpt, and its rows: the control plane, the other nodes, and the cards.
+//! The scale of an excerpt, and its rows: the control plane, the other nodes, and what is below them.
 
 use super::roster::Roster;
 use crate::diagram::Ground;
+use crate::front::places::Below;
 use crate::labels::{STRONG, first_fitting};
-use crate::layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TARGET, ZOOM_MIN};
+use crate::layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TARGET, TWO_LINES, ZOOM_MIN};
 use crate::pods::ONE_ROW;
 use crate::{kubernetes, outline};
 use protocol::{Part, Program};
 
-/// The width of a picture with little in it, which limits its scale. With cards, it has room for two in a row.
+/// The width of a picture with little in it, which limits its scale. With a Service, it has room for the list beside that.
 const WIDTH_MIN: f32 = 520.0;
-const WIDTH_WITH_CARDS: f32 = 660.0;
+const WIDTH_WITH_SERVICE: f32 = 660.0;
 /// The room for pods does not grow beyond this.
 const TRAY_MAX: f32 = 136.0;
 /// The space between the edge of a tray and its pods.
 const TRAY_PADDING: f32 = 4.0;
-/// The height that is kept free for cards: a row of them with three lines.
-const BAND: f32 = 60.0;
+/// The most rows of a list that is not unfolded.
+const ROWS: usize = 4;
 
 /// What depends on the cluster.
 #[derive(Clone, Copy, PartialEq)]
 pub struct Needs {
-    /// The height of the cards.
-    pub band: f32,
+    /// The rows of the list, if you have unfolded it.
+    pub rows: Option<usize>,
     /// Whether pods without a node have a place.
     pub has_queue: bool,
+}
+
+/// How an excerpt has the list of records.
+#[derive(Clone, Copy, Default)]
+pub struct Listing {
+    /// 0 if it has none.
+    pub rows: usize,
+    pub is_in_etcd: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -48,6 +57,7 @@ const FLAT: Spacing = Spacing { chip: 26.0, down: 12.0, ..TIGHT };
 pub struct Sheet<'a> {
     pub roster: &'a Roster,
     pub needs: Needs,
+    pub listing: Listing,
     pub spacing: Spacing,
     /// The height of the room for pods.
     pub tray: f32,
@@ -57,18 +67,15 @@ pub struct Sheet<'a> {
 impl<'a> Sheet<'a> {
     /// The layout for a pane. If even the flattest one is too high, the whole picture gets smaller.
     pub fn fitted(roster: &'a Roster, ground: &Ground, needs: Needs) -> Picture {
-        let (spacing, zoom) = Self::scale(roster, ground, needs);
+        let listing = Self::listing(roster, ground, needs);
+        let (spacing, zoom) = Self::scale(roster, ground, needs, listing);
         let (width, height) = ((ground.size.0 / zoom).max(360.0), ground.size.1 / zoom);
 
-        let mut sheet = Self::new(roster, needs, spacing, zoom);
+        let mut sheet = Self::new(roster, needs, listing, spacing, zoom);
         let margin = if zoom > 1.0 { 2.0 * spacing.padding } else { 2.0 * EDGE };
         let used = (width - margin).min(1.2 * sheet.natural_width());
         let trays = if roster.has_own_pods && !roster.nodes.is_empty() { 2.0 } else { 1.0 };
         sheet.tray = (sheet.tray + (height - margin - sheet.height(used)) / trays).clamp(FLAT.tray, TRAY_MAX);
-
-        // Cards that need more only move the lower edge of the nodes.
-        sheet.needs.band = needs.band.max(BAND);
-        sheet.tray = (sheet.tray - (sheet.needs.band - BAND) / trays).max(FLAT.tray);
 
         let high = sheet.height(used);
         sheet.picture.width = width;
@@ -83,17 +90,34 @@ impl<'a> Sheet<'a> {
         picture.labelled()
     }
 
-    fn new(roster: &'a Roster, needs: Needs, spacing: Spacing, zoom: f32) -> Self {
+    fn new(roster: &'a Roster, needs: Needs, listing: Listing, spacing: Spacing, zoom: f32) -> Self {
         let picture = Picture { target: (TARGET / zoom).ceil().max(TARGET), is_excerpt: true, ..Picture::default() };
-        Self { roster, needs: Needs { band: BAND, ..needs }, spacing, tray: spacing.tray, picture }
+        Self { roster, needs, listing, spacing, tray: spacing.tray, picture }
+    }
+
+    /// As many rows as the pane can spare, whatever is stored, so that a new record moves nothing.
+    fn listing(roster: &'a Roster, ground: &Ground, needs: Needs) -> Listing {
+        if !roster.has_objects && !roster.has_store {
+            return Listing::default();
+        }
+        let (width, height) = (ground.size.0 / ZOOM_MIN - 2.0 * EDGE, ground.size.1 / ZOOM_MIN - 2.0 * EDGE);
+        let is_in_etcd =
+            roster.has_store && Self::new(roster, needs, Listing::default(), TIGHT, ZOOM_MIN).can_hold_list(width);
+
+        let attempts = [(ROWS, Spacing { tray: EASY.tray, ..TIGHT }), (3, TIGHT), (2, FLAT), (1, FLAT)];
+        let fits = |(rows, spacing): &(usize, Spacing)| {
+            Self::new(roster, needs, Listing { rows: *rows, is_in_etcd }, *spacing, ZOOM_MIN).height(width) <= height
+        };
+        let rows = attempts.iter().find(|it| fits(it)).map_or(usize::from(roster.has_objects), |(rows, _)| *rows);
+        Listing { rows: rows.max(needs.rows.unwrap_or(0)), is_in_etcd: is_in_etcd && rows > 0 }
     }
 
     /// The most generous spacing that fits, and the pixels for each unit.
-    fn scale(roster: &'a Roster, ground: &Ground, needs: Needs) -> (Spacing, f32) {
+    fn scale(roster: &'a Roster, ground: &Ground, needs: Needs, listing: Listing) -> (Spacing, f32) {
         let (width, height) = ground.size;
         let low = Spacing { across: EASY.across, ..TIGHT };
         for spacing in [EASY, Spacing { tray: EASY.tray, ..low }, low] {
-            let sheet = Self::new(roster, needs, spacing, 1.0);
+            let sheet = Self::new(roster, needs, listing, spacing, 1.0);
             let (natural, margin) = (sheet.natural_width(), 2.0 * spacing.padding);
             let zoom = (width / (natural + margin)).min(height / (sheet.height(natural) + margin));
             if zoom > 1.0 {
@@ -101,12 +125,12 @@ impl<'a> Sheet<'a> {
             }
         }
 
-        let tight = Self::new(roster, needs, TIGHT, ZOOM_MIN).height(width / ZOOM_MIN - 2.0 * EDGE);
+        let tight = Self::new(roster, needs, listing, TIGHT, ZOOM_MIN).height(width / ZOOM_MIN - 2.0 * EDGE);
         (if tight + 2.0 * EDGE <= height / ZOOM_MIN { TIGHT } else { FLAT }, ZOOM_MIN)
     }
 
     fn natural_width(&self) -> f32 {
-        let least = if self.roster.has_cards { WIDTH_WITH_CARDS } else { WIDTH_MIN };
+        let least = if self.roster.has_service { WIDTH_WITH_SERVICE } else { WIDTH_MIN };
         least.max(self.width_of_control_plane()).max(self.width_of_nodes())
     }
 
@@ -124,10 +148,16 @@ impl<'a> Sheet<'a> {
             bottom = self.place_nodes(Rect { y, ..area });
         }
 
-        // The cards may take what the pods can spare.
-        let most = self.needs.band + self.tray - FLAT.tray;
-        self.picture.strip = Some(Rect { y: bottom + ABOVE, h: most, ..area });
-        if self.roster.has_cards { bottom + ABOVE + self.needs.band } else { bottom }
+        let rows = if self.listing.is_in_etcd { 0 } else { self.listing.rows };
+        let service = if self.roster.has_service { TWO_LINES } else { 0.0 };
+        let below =
+            Below { rows, service, has_foot: self.roster.has_name_server, tools: 0.0, pitch: self.picture.target };
+        if below.height(area.w) == 0.0 {
+            // The pods' calls need a lane.
+            self.picture.strip = Some(Rect { y: bottom + ABOVE, h: 0.0, ..area });
+            return bottom;
+        }
+        below.place(&mut self.picture, Rect { y: bottom + ABOVE, ..area })
     }
 
     /// Places a component, with the longest name that fits.

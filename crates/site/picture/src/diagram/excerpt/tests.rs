@@ -75,13 +75,23 @@ fn a_subject_that_grows_moves_nothing() {
     scene.known.take(KubernetesNews { pods: vec![running_pod("default", "cart-1", "worker2")], ..Default::default() });
     let after = planner.plan(&Sight::new(&scene, &objects, None, &spotlight, &[]));
 
-    let corner = |plan: &Plan| (plan.band.cards[0].rect.x, plan.band.cards[0].rect.y);
     let pods: Vec<&str> = after.rooms[1].contents.occupants.iter().map(|it| &*it.pod.name).collect();
-    assert_eq!(after.band.shown().count(), 2);
+    assert_eq!(after.list.rows.iter().filter(|laid| laid.row.kind == "Deployment").count(), 2);
     assert_eq!(after.picture, before.picture);
-    assert_eq!(corner(&after), corner(&before));
+    assert_eq!(after.list.rows[0].rect, before.list.rows[0].rect);
     assert_eq!(pods, ["web-3", "cart-1"]);
     assert_eq!(after.rooms[1].slots[0], before.rooms[1].slots[0]);
+}
+
+#[test]
+fn the_records_are_inside_etcd_if_it_is_drawn_and_has_room() {
+    let list =
+        |words, size| plan(&showing(words), &first_scene().0, ground(size)).picture.list.map(|list| list.is_alone);
+
+    assert_eq!(list("machine, kube-apiserver, etcd", LAPTOP), Some(false));
+    assert_eq!(list("machine, kube-apiserver, etcd", PANES[1]), Some(true));
+    assert_eq!(list("kube-apiserver, Deployment", LAPTOP), Some(true));
+    assert_eq!(list("kube-apiserver, pods", LAPTOP), None);
 }
 
 #[test]
