@@ -12,6 +12,7 @@ pub mod fault_line;
 pub mod files;
 pub mod help;
 pub mod hooks;
+pub mod icon;
 pub mod insides;
 pub mod lending;
 pub mod mechanism;

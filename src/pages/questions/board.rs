@@ -1,5 +1,6 @@
 //! The picture of a question: a button for each part and each place, with the arrows above them.
 
+use crate::views::icon::program_icon;
 use leptos::{either::Either, prelude::*};
 use page::question::Event;
 use picture::question::{Area, Arrow, Board, Frame, Look, Tile, Tone, WIDTH};
@@ -93,7 +94,7 @@ fn AreaView(area: Area, board: Memo<Board>, is_open: Signal<bool>, on_event: Cal
 
 #[component]
 fn TileView(tile: Memo<Tile>, is_open: Signal<bool>, on_press: Callback<()>) -> impl IntoView {
-    let Tile { name, family, .. } = tile.get_untracked();
+    let Tile { name, family, icon, .. } = tile.get_untracked();
     let look = move || match tile.read().look {
         Look::Plain => "plain",
         Look::Filled => "filled",
@@ -124,6 +125,7 @@ fn TileView(tile: Memo<Tile>, is_open: Signal<bool>, on_press: Callback<()>) -> 
             on:click=move |_| on_press.run(())
             {..placed(Memo::new(move |_| tile.read().frame))}
         >
+            {icon.map(program_icon)}
             <span>{name}</span>
             " "
             <small>{move || tile.read().remark}</small>

@@ -9,9 +9,11 @@ use crate::base::{
     paint::{takes_as_press, use_painter},
 };
 use crate::link::world_link::InsidesFacet;
+use crate::views::icon::program_icon;
 use crate::views::player::{PlayerBar, PlayerLink, SaveMenu};
 use leptos::{html, prelude::*};
 use page::player::Event;
+use picture::icon::Icon;
 use picture::insides::slide::{self, Body, Pager, Sentence};
 use picture::insides::{Action, LAST_STAGE, add_status_dots, profile::profile, split_at_names};
 use picture::selecting::marked;
@@ -70,6 +72,7 @@ pub fn Slide(
                 {children.map(|children| children())}
                 <p class="in-title">
                     <button type="button" translate="no" on:click=move |_| shown.click(inside.part(component.get_untracked()))>
+                        {move || program_icon(Icon::of_component(component.get()))}
                         <strong>{move || profile(component.get()).name}</strong>
                     </button>
                     <span>{move || format!(" {}", profile(component.get()).job)}</span>

@@ -13,6 +13,7 @@ use crate::link::world_link::{Narrator, PanelFacet, Scene};
 use crate::views::{
     about::About,
     closeup::CloseupButton,
+    icon::program_icon,
     insides::lazy_latest_decision,
     mechanism::Offers,
     objects::Command,
@@ -20,6 +21,7 @@ use crate::views::{
 };
 use leptos::{either::EitherOf4, prelude::*};
 use page::shown::Brief;
+use picture::icon::Icon;
 use picture::insides::suggestions::Situation;
 use picture::panel::{away, commands::Section, is_group, summary};
 use protocol::{Part, Program, decisions::Component};
@@ -66,7 +68,8 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
     let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));
     let is_object = subject.is_some();
     let short_title = subject.as_ref().map_or_else(|| title(&name), |it| format!("{} {}", it.kind, it.name));
-    let heading = move || short_title.clone();
+    let icon = Icon::of(&name);
+    let heading = move || (icon.map(program_icon), short_title.clone());
     let content = move || match (subject.clone(), section.get()) {
         _ if shows_more.get() => EitherOf4::A(view! { <RareFaults faults /> }),
         (None, _) | (_, Section::Status) => {

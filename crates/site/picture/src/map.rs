@@ -4,6 +4,7 @@ pub mod mastery;
 
 use crate::component::{Family, target_of};
 use crate::element::{Node, el};
+use crate::icon::Icon;
 use crate::insides::profile::profile;
 use protocol::decisions::Component;
 use protocol::{Part, Program};
@@ -99,6 +100,12 @@ impl Place {
         }
     }
 
+    /// The icon of a component, on the corner of its box.
+    fn icon(self) -> Option<Node> {
+        let (left, top, _) = self.frame();
+        Some(Icon::of_component(self.component()?).draw((left as f32 + 3.0, top as f32 + 2.0), 13.0))
+    }
+
     /// The connection to its parent, as the data of a path.
     fn wire(self) -> Option<String> {
         let (left, top, width) = self.frame();
@@ -175,12 +182,10 @@ impl Map {
         let height = if place == Place::You { BOX_HEIGHT - 4 } else { BOX_HEIGHT };
         let radius = if place.component().is_some() { 7 } else { height / 2 };
 
-        el("g", &format!("map-part {}{state}", family.class())).kid(rectangle("", frame, height, radius)).kid(label(
-            "",
-            left + width / 2,
-            top + height / 2,
-            name,
-        ))
+        el("g", &format!("map-part {}{state}", family.class()))
+            .kid(rectangle("", frame, height, radius))
+            .kid(label("", left + width / 2, top + height / 2, name))
+            .kids_after(place.icon())
     }
 }
 

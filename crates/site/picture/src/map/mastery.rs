@@ -37,7 +37,7 @@ fn part(place: Place, component: Component, standing: Standing) -> Node {
 
     let class = format!("map-part {} {}", profile.family.class(), standing.class());
     let name = label("", left + width / 2, top + BOX_HEIGHT / 2, profile.short_name);
-    el("g", &class).kid(rectangle("", frame, BOX_HEIGHT, 7)).kid(name)
+    el("g", &class).kid(rectangle("", frame, BOX_HEIGHT, 7)).kid(name).kids_after(place.icon())
 }
 
 /// A ring that is half full or has a tick, so that color is not the only sign.

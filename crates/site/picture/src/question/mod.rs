@@ -7,6 +7,7 @@ pub mod words;
 pub use layout::{Area, Frame, Shape, WIDTH};
 
 use crate::component::{Family, short_title};
+use crate::icon::Icon;
 use layout::Layout;
 use lesson::question::{Kind, Question};
 use page::question::{Answer, Asking, Call, Diagram, Mistake, Truth, Verdict, Way, Zone};
@@ -32,6 +33,7 @@ pub struct Board {
 pub struct Tile {
     pub name: String,
     pub family: Family,
+    pub icon: Option<Icon>,
     pub frame: Frame,
     /// Whether it waits in the tray below another part.
     pub is_covered: bool,
@@ -174,6 +176,7 @@ fn tile(asking: &Asking, index: usize, frame: Frame) -> Tile {
     let mut tile = Tile {
         name: short_title(part),
         family: Family::of(part),
+        icon: Icon::of(part),
         frame,
         is_covered: false,
         look: Look::Plain,
