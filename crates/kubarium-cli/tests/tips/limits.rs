@@ -46,7 +46,7 @@ fn wait(world: &mut World, seconds: u64) {
 fn a_failure_without_a_tip_is_quoted() {
     let world = &mut kubernetes();
     enter(world, "kubectl wait --for=delete node/worker1 --timeout=1s");
-    check_why(world, "it reported|timed out waiting|does not know the cause|kubectl get events");
+    check_why(world, "it reported|timed out waiting|does not know the cause|the latest events");
 
     for harmless in ["kubectl get pods | grep nothing", "timeout 1 kubectl get pods -w"] {
         enter(world, harmless);
