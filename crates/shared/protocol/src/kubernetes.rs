@@ -95,6 +95,8 @@ pub struct PodView {
     pub workload: String,
     /// Whether it has an image that Kubarium does not know.
     pub is_stand_in: bool,
+    /// Whether only its node has it, and etcd has no record of it.
+    pub is_unstored: bool,
     /// The revision of its ReplicaSet, as `kubectl rollout history` prints it; 0 if no Deployment owns the pod.
     pub revision: u32,
     /// How often its containers were restarted.

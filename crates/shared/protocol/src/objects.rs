@@ -64,6 +64,18 @@ pub struct ObjectsView {
     pub selected: Option<Subject>,
     /// Those of the selected object; `None` if it does not exist.
     pub details: Option<ObjectDetails>,
+    /// Only in a view that [is calm](ObjectsQuery::is_calm).
+    pub own_keys: Vec<OwnKey>,
+}
+
+/// A key that you have put into Kubernetes' etcd yourself.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnKey {
+    pub key: String,
+    /// The start of its value, without control characters.
+    pub value: String,
+    /// The revision of its last change.
+    pub revision: i64,
 }
 
 /// A namespace, or the objects that are in none.

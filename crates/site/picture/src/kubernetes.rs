@@ -17,8 +17,8 @@ pub const GAP: f32 = 8.0;
 /// The height of the room for the pods of a control plane node.
 const OPEN: f32 = 2.0 * TWO_LINES + 4.0;
 /// While that room is folded, your pods are beside the node's name: the width for them, and that of a whole title.
-const SHELF: f32 = 64.0;
-const TITLE: f32 = 160.0;
+const SHELF: f32 = 56.0;
+const TITLE: f32 = 168.0;
 /// The most width of a further etcd member, and what such members leave of a title.
 const MEMBER: f32 = 88.0;
 pub const TITLE_MIN: f32 = 130.0;
@@ -157,7 +157,7 @@ impl Town<'_> {
     /// `room` of its frame. Returns where they end. The box gets its height from [`Self::close`].
     fn head(&mut self, node: &str, (label, job): (&str, &'static str), frame: Rect, room: f32) -> f32 {
         let fold = match room {
-            340.0.. => 112.0,
+            340.0.. => 107.0,
             300.0.. => 76.0,
             _ => 36.0,
         };
@@ -270,7 +270,7 @@ impl Town<'_> {
         // Unfolded pods get the whole width.
         let is_open = self.wants.open.iter().any(|open| open == node);
         let room = if is_open { inner.right() + GAP - BYPASS.0 } else { x } - frame.x;
-        let y = self.head(node, ("Control plane", ""), frame, room) + if gap > 5.0 { gap - 4.0 } else { 0.0 };
+        let y = self.head(node, ("Control plane", "node"), frame, room) + if gap > 5.0 { gap - 4.0 } else { 0.0 };
 
         let head = self.picture.target + (gap - 3.0).min(6.0);
         let store = Rect::new(
@@ -291,7 +291,7 @@ impl Town<'_> {
         let (target, rows) = (self.picture.target, self.wants.rows);
         let has_tab = !self.wants.has_agents;
         let room = inner.right() - frame.x - if has_tab { TAB - 5.0 } else { BYPASS.0 };
-        let mut y = self.head(node, ("Control plane", ""), frame, room);
+        let mut y = self.head(node, ("Control plane", "node"), frame, room);
         if !self.is_wide && self.wants.has_agents {
             y = workers::own(&mut self.picture, node, Rect { y, w: inner.w - BYPASS.0, h: target, ..inner }) + gap;
         }

@@ -197,8 +197,9 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
     let mut used = width(&shown, STRONG);
     let span = |class: &str, words: &str| el("tspan", class).with("dx", "7").text(words);
     let mut words = text("title", (line.x + 6.0, line.center().1 + 4.5), "").kid(el("tspan", "").text(&shown));
-    if !placed.job.is_empty() && room > 260.0 {
-        used += width(placed.job, SMALL) + 7.0;
+    let all = used + width(placed.job, REGULAR) + 7.0 + width(status.unwrap_or_default(), STRONG);
+    if !placed.job.is_empty() && all <= room + 3.0 {
+        used += width(placed.job, REGULAR) + 7.0;
         words = words.kid(span("soft", placed.job));
     }
     if let Some(status) = status.filter(|_| has_api || is_off) {

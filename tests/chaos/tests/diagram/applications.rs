@@ -92,3 +92,26 @@ fn a_stopped_etcd_keeps_its_rows_and_your_key_while_a_node_fails() {
     assert!(after.list.is_frozen && after.visible_words().contains("no answer"), "{}", after.visible_words());
     assert_eq!(after.list.rows, before.list.rows);
 }
+
+#[test]
+fn a_pod_that_only_its_node_knows_says_that_it_has_no_record() {
+    let mut session = Session::open(sample::seed());
+    session.run("kubectl run solo --image=nginx --overrides='{\"spec\":{\"nodeName\":\"worker1\"}}'");
+    session.wait(8 * SECOND);
+    assert!(!draw(&session, PANES[2]).visible_words().contains("no record"));
+
+    session.fault("kubelet worker1", Fault::Stop);
+    session.run("kubectl delete pod solo --force");
+    session.wait(30 * SECOND);
+    let words = draw(&session, PANES[2]).visible_words();
+    assert!(words.contains("solo") && words.contains("no record"), "{words}");
+}
+
+#[test]
+fn a_phone_keeps_the_service_and_its_visitors_in_a_stuck_rollout() {
+    let mut session = Session::open(sample::seed());
+    session.run("kubectl set image deployment web nginx=nginx:nope");
+    session.wait(20 * SECOND);
+    let words = draw(&session, PANES[0]).visible_words();
+    assert!(["nginx:nope", "website", "all OK now"].iter().all(|it| words.contains(it)), "{words}");
+}

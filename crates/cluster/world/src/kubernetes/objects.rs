@@ -62,6 +62,7 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
         cause: None,
         workload: workload(&pod),
         is_stand_in: stand_ins(&pod).next().is_some(),
+        is_unstored: false,
         revision: 0,
         restarts: u32::try_from(summary.restarts).unwrap_or(0),
     };

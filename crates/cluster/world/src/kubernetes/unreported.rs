@@ -59,7 +59,8 @@ impl Corrections {
 
             // In a cluster with more pods than are listed, the others may well be stored.
             for sandbox in sandboxes.iter().filter(|sandbox| sandbox.is_ready && registry.more == 0) {
-                let pod = corrected(unstored(sandbox, node), sandbox);
+                // Before a cluster has etcd, no record is missing.
+                let pod = PodView { is_unstored: !registry.is_unread(), ..corrected(unstored(sandbox, node), sandbox) };
                 if registry.pod(&pod.part()).is_none() {
                     corrections.insert(pod.part(), Some(pod));
                     let address = sandbox.address.as_ref().and_then(|address| address.parse().ok());

@@ -169,7 +169,9 @@ impl Planner {
         let mut front = Front::new(sight, &picture, lead, !(is_early && self.ground.assembled.is_some()));
         let list = list_of(&records, &picture, &front, sight);
         if let Some(notice) = notice(&rooms, &list, &front, sight) {
-            front.add_notice(notice, &picture, !sight.is_step);
+            // Whether the visitors are served matters more than a second word on a trouble.
+            let is_told = sight.is_step || list.rows.iter().any(|laid| laid.row.health == Health::Bad);
+            front.add_notice(notice, &picture, !is_told);
         }
 
         // Beside a lesson, it shrinks instead of scrolling, as long as it stays legible.

@@ -142,6 +142,9 @@ impl Stop {
 
         stop.caption = "rules on every node".into();
         if let Some(Facts::Service(facts)) = card.map(|card| &card.facts) {
+            if (1..facts.endpoint_count as usize).contains(&receivers) {
+                stop.caption = format!("leads to {receivers} of {} pods", facts.endpoint_count);
+            }
             // The captions of a followed request name the address. Without one, there are no rules.
             let is_asked = sight.is_step && !sight.is_brief && sight.scene.known.leg.is_some();
             if is_asked || !matches!(facts.address, ServiceAddress::ClusterIp(_)) {

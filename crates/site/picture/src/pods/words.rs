@@ -7,6 +7,8 @@ use protocol::{PodState, PodView};
 
 /// The length of the suffix that distinguishes the pods of one owner: a dash and five letters.
 const ENDING: usize = 6;
+/// Said of a pod that runs although `kubectl` does not list it.
+const NO_RECORD: &str = "no record";
 
 /// The state of a pod for screen readers.
 pub fn describe(pod: &PodView) -> String {
@@ -18,6 +20,9 @@ pub fn describe(pod: &PodView) -> String {
     }
     if pod.state == PodState::NotReady {
         about += ", not ready for traffic";
+    }
+    if pod.is_unstored {
+        about += &format!(", {NO_RECORD} in etcd");
     }
     if pod.restarts > 0 {
         about += &format!(", restarts: {}", pod.restarts);
@@ -44,8 +49,9 @@ pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> (String, &str
     // A static pod ends with the name of its node, which is around it.
     let own = own.strip_suffix(&format!("-{}", pod.node)).filter(|_| is_own(pod)).unwrap_or(own);
 
-    // By the number of letters, so that the pods of one workload look alike.
-    let beside = room - 0.56 * SMALL * ending.len() as f32 - if ending.is_empty() { 0.0 } else { 3.0 };
+    // A narrow ending counts as a usual one, so that the pods of one workload look alike.
+    let usual = 0.56 * SMALL * ending.len() as f32;
+    let beside = room - usual.max(width(ending, REGULAR)) - if ending.is_empty() { 0.0 } else { 3.0 };
     let whole = if namespace == "default" || is_own(pod) { own.to_owned() } else { format!("{namespace}/{own}") };
     if let Some(start) = [whole.as_str(), own].into_iter().find(|start| width(start, STRONG) <= beside) {
         return (start.to_owned(), ending);
@@ -67,6 +73,9 @@ pub fn room_beside(pod: &PodView, tile_width: f32) -> f32 {
 /// The columns READY, STATUS and RESTARTS of `kubectl get pods`, as far as they fit.
 pub fn state(pod: &PodView, room: f32) -> String {
     let (ready, count) = pod.ready;
+    if pod.is_unstored {
+        return first_fitting(&[&format!("{}, {NO_RECORD}", pod.status), NO_RECORD], SMALL, room).to_owned();
+    }
     if pod.state == PodState::NotReady && ready == count {
         // Its containers were fine when its kubelet last reported, and `kubectl` still prints that.
         return first_fitting(&["not ready, no traffic", "not ready"], SMALL, room).to_owned();

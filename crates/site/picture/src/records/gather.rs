@@ -8,9 +8,6 @@ use protocol::facts::Facts;
 use protocol::objects::{App, Card, CardRole, Health, Workload};
 use protocol::{Part, PodState};
 
-/// The kind of the cards that stand for your own keys (`crates/cluster/world/src/kubernetes/graph/own_keys.rs`).
-const KEY: &str = "etcd key";
-
 /// Which records a picture is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
@@ -39,7 +36,7 @@ pub fn gather(sight: &Sight, scope: Scope, tints: &Tints) -> Vec<Record> {
 
     // Most objects outside namespaces are the permissions of add-ons.
     let matters = |card: &Card| match card.subject.kind.as_str() {
-        "PersistentVolume" | KEY => true,
+        "PersistentVolume" => true,
         "Node" => false,
         _ => sight.names(&Part::of(&card.subject)),
     };
@@ -49,6 +46,7 @@ pub fn gather(sight: &Sight, scope: Scope, tints: &Tints) -> Vec<Record> {
         }
     }
 
+    gatherer.own_keys();
     if scope == Scope::Yours {
         gatherer.strays();
     }
@@ -102,7 +100,11 @@ impl Gatherer<'_> {
             self.workload(workload);
         }
         for card in app.services.iter().filter(is_object).filter(|card| card.subject.kind == "Service") {
-            self.add(Record::of_service(card, self.sight));
+            let mut record = Record::of_service(card, self.sight);
+            if record.head.part() == self.lead.as_ref() {
+                record.rank = Rank::Implied;
+            }
+            self.add(record);
         }
         for card in app.entries.iter().filter(is_object) {
             self.add(Record::of(card, if card.subject.kind == "Secret" { Rank::Minor } else { Rank::Supporting }));
@@ -136,13 +138,11 @@ impl Gatherer<'_> {
         }
     }
 
-    /// Adds objects that others use, and your keys.
+    /// Adds objects that others use.
     fn chain(&mut self, cards: &[Card]) {
         for card in cards {
             let is_over = card.reading.zip(card.mark).is_some_and(|(reading, target)| reading > target);
             let record = match card.subject.kind.as_str() {
-                KEY if self.is_written_later(card) => continue,
-                KEY => Record::of_key(card),
                 _ if matches!(card.facts, Facts::Autoscaler(_)) && is_over => Record::of(card, Rank::Changing),
                 "PersistentVolumeClaim" | "PersistentVolume" | "NetworkPolicy" | "HorizontalPodAutoscaler" => {
                     Record::of(card, Rank::Supporting)
@@ -153,10 +153,14 @@ impl Gatherer<'_> {
         }
     }
 
-    /// A followed `etcdctl` has the present keys, but the members of its step.
-    fn is_written_later(&self, key: &Card) -> bool {
+    fn own_keys(&mut self) {
+        // A followed `etcdctl` has the present keys, but the members of its step.
         let stored = self.sight.scene.members.iter().map(|member| member.revision).max();
-        self.sight.is_step && key.reading.map(i64::from) > stored
+        for key in &self.sight.objects.own_keys {
+            if !self.sight.is_step || Some(key.revision) <= stored {
+                self.add(Record::of_key(key));
+            }
+        }
     }
 
     /// Adds the pods that find no node and that no row counts yet, such as those of CoreDNS.

@@ -6,7 +6,7 @@ use crate::labels::cut;
 use crate::objects::look::{self, Mark, count, qualified};
 use crate::press::Control;
 use protocol::facts::{Facts, OwnerFacts, PodFacts, ServiceFacts};
-use protocol::objects::{Card, CardRole, Health, PodGroup, Workload};
+use protocol::objects::{Card, CardRole, Health, OwnKey, PodGroup, Workload};
 use protocol::{CauseKind, Part, PodCause, PodView};
 use std::iter::repeat_n;
 
@@ -32,7 +32,7 @@ pub enum Rank {
     Main,
     /// It shapes pods or traffic.
     Supporting,
-    /// The only ReplicaSet of a Deployment.
+    /// The only ReplicaSet of a Deployment, or the Service that also stands in front of the nodes.
     Implied,
     /// Settings and permissions.
     Minor,
@@ -174,10 +174,9 @@ impl Record {
     }
 
     /// A key that is not Kubernetes'.
-    pub(super) fn of_key(card: &Card) -> Self {
-        let (key, value) = (&card.subject.name, card.lines.concat());
+    pub(super) fn of_key(OwnKey { key, value, .. }: &OwnKey) -> Self {
         let mut head = Row::new(Some(Control::Key(key.clone())), "Your key", key.clone());
-        (head.wordings, head.about) = (vec![value.clone()], value);
+        (head.wordings, head.about) = (vec![value.clone()], value.clone());
         Self::new(head, Rank::Main)
     }
 
@@ -281,6 +280,9 @@ impl Record {
 
                 let is_settled = owner.counted == owner.wanted && owner.ready == owner.wanted;
                 head.wordings = if is_settled || groups.is_empty() { vec![state.clone()] } else { tallies(owner) };
+                if is_settled && state == wants {
+                    head.wordings.insert(0, format!("wants {}", count(owner.wanted as usize, "pod")));
+                }
                 head.wordings.push(wants.clone());
                 own_words = Some(vec![state.clone(), wants]);
                 head.about = state;

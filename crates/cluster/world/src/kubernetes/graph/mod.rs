@@ -27,7 +27,7 @@ use super::routing::Rules;
 use crate::World;
 use calendar::micros::SECOND;
 use protocol::decisions::ObjectName;
-use protocol::objects::{Card, ObjectsQuery, ObjectsView, Packed};
+use protocol::objects::{ObjectsQuery, ObjectsView, OwnKey, Packed};
 use protocol::{Subject, Subscription};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -77,7 +77,7 @@ pub(super) struct Viewer {
     /// The version of the rules in the graph, and the pods in it that etcd does not have.
     routed: (u64, Vec<(Ipv4Addr, ObjectName)>),
     /// Your own keys, which only a calm view has.
-    keys: Vec<Card>,
+    keys: Vec<OwnKey>,
     sent: Packed<ObjectsView>,
     calls: meters::Calls,
     rollouts: rollouts::Rollouts,
@@ -171,7 +171,7 @@ impl Viewer {
             self.causes = causes::Causes::default();
         }
         if query.is_calm {
-            own_keys::add(&mut view, &self.keys);
+            view.own_keys.clone_from(&self.keys);
         }
         let packed = Packed::of(&view);
         (packed != self.sent).then(|| {
