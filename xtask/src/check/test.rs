@@ -121,8 +121,9 @@ fn format() -> Result<Outcome> {
 
 fn clippy() -> Result<Outcome> {
     setup::for_code()?;
-    let words = ["clippy", "--workspace", "--all-targets", "--locked", "--quiet", "--", "-D", "warnings"];
-    one(sh::cargo().args(words).run())
+    let clippy = sh::cargo().args(["clippy", "--workspace", "--all-targets", "--locked", "--quiet"]);
+    // In a folder of its own, it does not wait for other builds, nor they for it.
+    one(clippy.arg("--target-dir").arg(sh::target_dir().join("clippy")).args(["--", "-D", "warnings"]).run())
 }
 
 fn tests() -> Result<Outcome> {
