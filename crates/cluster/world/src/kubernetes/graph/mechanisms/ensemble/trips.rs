@@ -5,9 +5,9 @@ use crate::kubernetes::graph::{name_server, route_rules, routes, serves};
 use crate::kubernetes::traffic::{self, Request};
 use calendar::micros::SECOND;
 use kube_runtime::journal::{End, Fate, Question};
-use protocol::Subject;
 use protocol::facts::{Lookup, LookupResult};
 use protocol::mechanisms::{Answer, Ensemble, Item, Trip, Way};
+use protocol::{CommandState, CommandView, Subject};
 use std::collections::BTreeMap;
 
 /// The kinds that decide where a request goes. Once one of them changes, earlier requests prove nothing.
@@ -43,23 +43,24 @@ impl Trips {
             self.since = looked_at;
         }
 
+        let commands = &reader.world.commands();
         let mut requests = traffic::requests(&reader.world.cluster, self.since);
         // The address that an application calls in vain can be the answer to a lab.
         if reader.world.history.as_ref().is_some_and(|history| history.is_lab) {
             requests.retain(|it| it.client().is_none() || it.is_routed() || is_from_bare_pod(it, items));
         }
-        if let Some(visit) = requests.iter().rfind(|request| command(request) != 0 && is_visit(request)) {
+        if let Some(visit) = requests.iter().rfind(|request| command(request, commands) != 0 && is_visit(request)) {
             self.visited_at = self.visited_at.max(visit.at());
         }
 
-        ensemble.lookup = latest_lookup(reader, &requests, items);
+        ensemble.lookup = latest_lookup(reader, &requests, items, commands);
         if ensemble.lookup.is_none() {
-            ensemble.trip = latest_trip(reader, &requests, items);
+            ensemble.trip = latest_trip(reader, &requests, items, commands);
         }
     }
 }
 
-fn latest_trip(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<Trip> {
+fn latest_trip(reader: &Reader, requests: &[Request], items: &[Item], commands: &[CommandView]) -> Option<Trip> {
     let stops_of = |index: usize| -> Vec<usize> {
         let passed = passed(reader, &requests[index], &requests[index + 1..]);
         passed.into_iter().flatten().filter_map(|stored| index_of(items, stored)).collect()
@@ -67,8 +68,8 @@ fn latest_trip(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<
     let ended = || requests.iter().enumerate().filter(|(_, it)| is_visit(it) && it.outcome(reader.now).is_some());
 
     // A request of yours that misses every object still ends the one before it.
-    let (last_index, last) = ended().rfind(|(index, it)| command(it) != 0 || !stops_of(*index).is_empty())?;
-    let is_counted = command(last) != 0 || last.client().is_some() && last.at() + PAUSE < reader.now;
+    let (last_index, last) = ended().rfind(|(index, it)| command(it, commands) != 0 || !stops_of(*index).is_empty())?;
+    let is_counted = command(last, commands) != 0 || last.client().is_some() && last.at() + PAUSE < reader.now;
     let is_client_deleted = is_from_deleted_pod(reader, last);
     let mut trip = Trip { client: client(last), is_client_deleted, address: address(last), ways: Vec::new() };
 
@@ -76,7 +77,8 @@ fn latest_trip(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<
     let mut began_at = last.at();
     for (index, request) in ended().rev().skip_while(|(index, _)| *index > last_index) {
         let has_begun = if is_counted { request.at() + PAUSE > began_at } else { request.at() + RECENT > last.at() };
-        let belongs = command(request) == command(last) && (command(last) != 0 || has_begun);
+        let belongs =
+            command(request, commands) == command(last, commands) && (command(last, commands) != 0 || has_begun);
         if belongs && client(request) == trip.client && address(request) == trip.address {
             began_at = request.at();
             *counts.entry((stops_of(index), answer(request))).or_default() += 1;
@@ -89,9 +91,10 @@ fn latest_trip(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<
 }
 
 /// Your latest request, if it has gone no further than the name server.
-fn latest_lookup(reader: &Reader, requests: &[Request], items: &[Item]) -> Option<Lookup> {
+fn latest_lookup(reader: &Reader, requests: &[Request], items: &[Item], commands: &[CommandView]) -> Option<Lookup> {
     // The pod of `kubectl run --rm` is gone by the time you look.
-    let is_yours = |it: &Request| command(it) != 0 || is_from_bare_pod(it, items) || is_from_deleted_pod(reader, it);
+    let is_yours =
+        |it: &Request| command(it, commands) != 0 || is_from_bare_pod(it, items) || is_from_deleted_pod(reader, it);
     let index = requests.iter().rposition(is_yours)?;
     let client = Some(&requests[index]).filter(|request| request.is_query()).map(client)?;
     let lookup =
@@ -119,8 +122,15 @@ fn is_from_deleted_pod(reader: &Reader, request: &Request) -> bool {
     request.client().is_some_and(|it| reader.stock.get("Pod", &it.namespace, &it.pod).is_none())
 }
 
-fn command(request: &Request) -> u64 {
-    request.first.passage.command
+/// The command of yours that has sent it; 0 for none. What a machine sends after that command has ended comes from a
+/// service or a job that it has left behind.
+fn command(request: &Request, commands: &[CommandView]) -> u64 {
+    let id = request.first.passage.command;
+    let has_sent_it = |command: &CommandView| match command.state {
+        CommandState::Ended { at, .. } => command.id == id && request.at() <= at,
+        _ => command.id == id,
+    };
+    if request.client().is_some() || commands.iter().any(has_sent_it) { id } else { 0 }
 }
 
 fn client(request: &Request) -> Subject {
