@@ -135,7 +135,11 @@ impl<B: Browser> Cluster<'_, B> {
         let mut paths: Vec<String> = parcel.files.iter().map(|file| file.path.clone()).collect();
         paths.retain(|path| from == to || !own.files.iter().any(|file| file.path == *path));
         if !paths.is_empty() || !left_out.is_empty() {
-            self.state.notice = Some(wording::kept_files(self.state.notice.take(), &paths, &left_out));
+            let mut shown = self.state.notice.take();
+            if from != to && shown.is_none() {
+                shown = Some(wording::began_with_solutions());
+            }
+            self.state.notice = Some(wording::kept_files(shown, &paths, &left_out));
         }
 
         if !parcel.files.is_empty() {

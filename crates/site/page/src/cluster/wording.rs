@@ -83,6 +83,10 @@ pub(super) fn started_fresh() -> Notice {
     with_aside("A new cluster was started.", Some("The one before is in Your clusters.")).about(Topic::NewCluster)
 }
 
+pub(super) fn began_with_solutions() -> Notice {
+    Notice::plain("Each chapter starts from our solutions.").about(Topic::NewCluster)
+}
+
 /// Adds to the notice that is shown which files are now in `~/earlier`. All paths are relative to the home directory.
 pub(super) fn kept_files(shown: Option<Notice>, kept: &[String], left_out: &[String]) -> Notice {
     let mut notice = shown.unwrap_or_else(|| Notice::plain("").about(Topic::NewCluster));

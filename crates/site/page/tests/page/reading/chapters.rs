@@ -345,7 +345,7 @@ fn your_files_follow_you_to_new_chapters_and_to_the_single_page() {
         assert!(!has_earlier_files(reader.tab.core().session()), "a look at a chapter stores no copy");
     }
     reader.enter("cat earlier/one.txt");
-    assert_eq!(reader.tab.notice(), "Your files are in ~/earlier: one.txt.");
+    assert_eq!(reader.tab.notice(), "Each chapter starts from our solutions. Your files are in ~/earlier: one.txt.");
     assert!(has_earlier_files(reader.tab.core().session()));
     assert!(reader.console.ends_with("mine\n"), "{}", reader.console);
 
