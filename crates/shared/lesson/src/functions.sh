@@ -22,8 +22,10 @@ selects_template() {
 }
 
 dead_end() {
-  if test -n "$KUBECONFIG"; then kubectl get namespace default --request-timeout=2s; else etcdctl get / --command-timeout=2s; fi > /dev/null 2>&1 &&
-    printf 'Dead end: '
+  if test "$1" = --always; then shift
+  elif test -n "$KUBECONFIG"; then kubectl get namespace default --request-timeout=2s
+  else etcdctl get / --command-timeout=2s
+  fi > /dev/null 2>&1 && printf 'Dead end: '
   echo "$*"
   exit 1
 }
