@@ -138,9 +138,17 @@ fn all_at_once(lines: &[&str]) -> Option<String> {
 
     let mut commands = String::new();
     for line in lines.iter().filter(|line| !line.trim_start().starts_with("until ")) {
-        commands += &if is_disruption(line) { format!("{line} &\n") } else { format!("{line}\n") };
+        commands += &if line.contains("systemctl restart ") {
+            // A restart is so quick that those in the background would still take turns.
+            let [stop, start] = [" stop ", " start "].map(|verb| line.trim().replace(" restart ", verb));
+            format!("({stop}; sleep 3; {start}) &\n")
+        } else if is_disruption(line) {
+            format!("{line} &\n")
+        } else {
+            format!("{line}\n")
+        };
     }
-    Some(commands + "sleep 1")
+    Some(commands + "sleep 4")
 }
 
 #[cfg(test)]
@@ -149,6 +157,8 @@ mod tests {
 
     #[test]
     fn each_line_gets_the_harmful_variants_that_fit_it() {
+        let both = "(systemctl stop a; sleep 3; systemctl start a) &\n\
+                    (systemctl stop b; sleep 3; systemctl start b) &\nsleep 4";
         for (script, expected) in [
             ("kubectl delete pod web -n shop", &["kubectl -n shop delete pod --all --wait=false"][..]),
             ("etcdctl --user a:b del fruit/fig", &["etcdctl --user a:b del '' --prefix"]),
@@ -156,7 +166,7 @@ mod tests {
             ("echo A=1 >> /etc/default/a", &["echo A=1 > /etc/default/a"]),
             ("sed -i s/a/b/ /etc/a", &["rm /etc/a"]),
             ("kubectl set image deploy/web app=nginx", &["kubectl delete deploy/web --wait=false"]),
-            ("systemctl restart a\nsystemctl restart b", &["systemctl restart a &\nsystemctl restart b &\nsleep 1"]),
+            ("systemctl restart a\nsystemctl restart b", &[both]),
             ("kubectl rollout status deployment web\nsystemctl restart a", &[]),
         ] {
             let found = variants(&Vec::from_iter(script.lines()));
