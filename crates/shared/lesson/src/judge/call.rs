@@ -205,16 +205,13 @@ pub(super) fn all_of_script(text: &str) -> Vec<Call> {
 }
 
 fn of_command(command: &script::Command) -> Vec<Call> {
-    let (host, commands) = match &command.words[..] {
+    match &command.words[..] {
         [ssh, host, remote @ ..] if ssh == "ssh" && !host.starts_with('-') => {
-            (host.rsplit('@').next().unwrap_or(host), script::commands(&remote.join(" ")))
+            let host = host.rsplit('@').next().unwrap_or(host);
+            script::commands(&remote.join(" ")).iter().flat_map(|remote| of_words(&remote.words, host)).collect()
         }
-        _ if command.program() == "kubectl" && !command.document.is_empty() => {
-            return kubectl::of_manifests(&command.document);
-        }
-        words => return of_words(words, ""),
-    };
-    commands.iter().flat_map(|remote| of_words(&remote.words, host)).collect()
+        words => of_words(words, ""),
+    }
 }
 
 fn of_words(mut words: &[String], host: &str) -> Vec<Call> {

@@ -51,7 +51,7 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         compare_formats(deed, model, brief),
         compare_reach(deed, model),
         compare_consistency(own, model, brief),
-        compare_options(own, model, brief),
+        compare_revisions(own, model, brief),
         subject,
     ];
     let contradiction = differences.iter().flatten().find(|fit| matches!(fit, Fit::Contradicts(_))).cloned();
@@ -69,10 +69,10 @@ fn compare_keys(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
         (false, false) if key == wanted => None,
         (true, _) if wanted.starts_with(key) => None,
         (true, true) if key.starts_with(wanted) => Some(Fit::Possible),
-        (false, true) if key.starts_with(wanted.trim_end_matches('/')) => Some(match model.is_look() {
-            true => Fit::Contradicts(format!("You read only the key {}, not all keys that begin like it.", code(key))),
-            false => Fit::Differs(format!("Your command only covers the key {}, not a range of keys.", code(key))),
-        }),
+        (false, true) if key.starts_with(wanted.trim_end_matches('/')) && model.is_look() => {
+            Some(Fit::Contradicts(format!("You read only the key {}, not all keys that begin like it.", code(key))))
+        }
+        (false, true) if key.starts_with(wanted.trim_end_matches('/')) => Some(Fit::Possible),
         // The task may leave the key to the learner.
         _ if !model.is_look() && !brief.names(wanted) => Some(Fit::Possible),
         (has_prefix, _) => {
@@ -195,7 +195,7 @@ fn compare_consistency(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
     Some(Fit::differing(sentence.to_owned(), brief.names(wanted)))
 }
 
-fn compare_options(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
+fn compare_revisions(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
     let sentence = match (own.option("rev"), model.option("rev")) {
         (None, Some(_)) => "You asked for the current revision, not for an earlier one.".to_owned(),
         (Some(used), None) => format!("You asked for the revision {}, not for the current one.", code(used)),
@@ -203,13 +203,7 @@ fn compare_options(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
             let sentence = brief.contrast("You asked for the revision", used, wanted);
             return Some(Fit::differing(sentence, brief.mentions(&format!("revision {wanted}"))));
         }
-        _ if model.has("lease") && !own.has("lease") => "You did not attach the key to a lease.".to_owned(),
         _ => return None,
     };
     Some(Fit::Differs(sentence))
-}
-
-/// Whether a call prints the same answer as that of the solution in other words.
-pub(super) fn has_other_format(own: &Call, model: &Call) -> bool {
-    own.option("write-out") != model.option("write-out") || own.has("print-value-only") != model.has("print-value-only")
 }

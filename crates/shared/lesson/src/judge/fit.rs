@@ -43,10 +43,6 @@ pub(super) struct Deed<'a> {
 }
 
 impl Deed<'_> {
-    pub fn has_failed(&self) -> bool {
-        has_failed(self.run)
-    }
-
     /// Whether a command of its line has a program, or a file, with this name.
     pub fn line_has(&self, name: &str) -> bool {
         let mut words = self.line.runs.iter().flat_map(|run| &run.words);

@@ -2,7 +2,6 @@
 
 use super::call::{Call, file_name, is_among, is_variable};
 use super::fit::{Brief, Deed, Fit, code};
-use super::purpose::other_command;
 use crate::spotlight::objects::kind_of;
 use protocol::record::WrittenObject;
 
@@ -11,9 +10,7 @@ const LOOKS: &str = "api-resources api-versions auth cluster-info describe diff 
                      version wait";
 /// The verbs that can make any change to an object.
 const GENERAL_VERBS: &str = "apply edit patch replace";
-/// The options whose values have only one spelling.
-const PLAIN_OPTIONS: &str = "cluster-ip clusterrole container max min name port restart target-port type";
-/// Of those, the ones whose value a task does not have by chance.
+/// The options whose value has only one spelling, and is not in a task by chance.
 const BINDING_OPTIONS: &str = "cluster-ip max min port type";
 
 /// The common kinds that belong to no namespace.
@@ -118,25 +115,6 @@ fn of_objects(call: &Call) -> Vec<Call> {
     }
 }
 
-/// The calls of a solution that applies a here-document.
-pub(super) fn of_manifests(text: &str) -> Vec<Call> {
-    let of_document = |document: &str| {
-        let field = |key: &str| {
-            let words = document.split([' ', '\n', ',', '{', '}', '"']).filter(|word| !word.is_empty());
-            words.skip_while(|word| *word != key).nth(1).map(str::to_owned)
-        };
-        Call {
-            program: "kubectl".to_owned(),
-            verb: "apply".to_owned(),
-            kind: normal_kind(&field("kind:").unwrap_or_default()),
-            subject: field("name:").unwrap_or_default(),
-            options: Vec::from_iter(field("image:").map(|image| ("image".to_owned(), image))),
-            ..Call::default()
-        }
-    };
-    text.split("\n---").map(of_document).collect()
-}
-
 pub(super) fn is_look(call: &Call) -> bool {
     let group = call.verb.split(' ').next().unwrap_or_default();
     let only_prints = call.has("dry-run") && call.has("output");
@@ -196,10 +174,6 @@ fn compare_reads(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
 
 /// A sentence on two different kinds, unless they may be two names of one.
 pub(super) fn compare_kinds(own: &Call, model: &Call) -> Option<String> {
-    if own.subject.is_empty() && !model.subject.is_empty() && own.kind == normal_kind(&model.subject) {
-        return Some(format!("Your command has the name {}, but no kind.", code(&model.subject)));
-    }
-
     common_kind(&model.kind).filter(|_| !own.kind.is_empty() && own.kind != "all")?;
     Some(format!("Your command is about the kind {}, not {}.", code(api_name(&own.kind)), code(api_name(&model.kind))))
 }
@@ -214,7 +188,7 @@ fn compare_users(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
 
 fn compare_namespaces(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> {
     let used = deed.run.namespace.as_str();
-    if deed.call.has("all-namespaces") || used.is_empty() {
+    if deed.call.has("all-namespaces") || used.is_empty() || model.verb.starts_with("config") {
         return None;
     }
     if model.has("all-namespaces") {
@@ -263,33 +237,16 @@ fn compare_questions(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     fit.unwrap_or(Fit::Same)
 }
 
-/// Whether a call makes up an object from its arguments.
-fn creates(call: &Call) -> bool {
-    is_among(&call.verb, "create run") && !call.kind.is_empty()
-}
-
-/// Also compares `logs` and the other looks that have an object.
+/// Also compares `logs` and the other looks that have an object. Whether another verb or kind will do is up to the check.
 fn compare_changes(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     let own = &deed.call;
-    if own.kind.is_empty() || model.kind.is_empty() || is_among(&model.verb, GENERAL_VERBS) {
-        return compare_without_objects(deed, model, brief);
+    if model.has("filename") || model.has("kustomize") {
+        return compare_files(deed, model, brief);
     }
 
-    if own.verb != model.verb && !(creates(own) && creates(model)) {
-        let is_in_same_group = |start: &str| own.verb.starts_with(start) && model.verb.starts_with(start);
-        let is_opposite = own.verb.trim_start_matches("un") == model.verb.trim_start_matches("un");
-        return if is_in_same_group("rollout") || is_opposite {
-            Fit::Differs(other_command(own, model))
-        } else {
-            Fit::Possible
-        };
-    }
-
-    if own.kind != model.kind {
-        // Another object may be needed first, and `logs` and `expose` reach the same pods through several kinds.
-        let are_workloads = is_among(&own.kind, WORKLOADS) && is_among(&model.kind, WORKLOADS);
-        let is_mistake = if creates(own) { are_workloads } else { !is_among(&own.verb, "exec expose logs") };
-        return compare_kinds(own, model).filter(|_| is_mistake).map_or(Fit::Possible, Fit::Differs);
+    let are_creations = is_among(&own.verb, "create run") && is_among(&model.verb, "create run");
+    if own.kind != model.kind || own.verb != model.verb && !are_creations {
+        return Fit::Possible;
     }
     if own.subject != model.subject {
         let is_named = !own.subject.is_empty() && brief.names(&model.subject);
@@ -297,101 +254,46 @@ fn compare_changes(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     }
 
     let fit = compare_users(own, model, brief).or_else(|| compare_namespaces(deed, model, brief));
-    fit.or_else(|| compare_selectors(own, model, brief)).unwrap_or_else(|| compare_arguments(deed, model, brief))
+    fit.or_else(|| compare_selectors(own, model, brief)).unwrap_or_else(|| compare_arguments(own, model, brief))
 }
 
-/// Compares calls of which at least one takes its objects from a file.
-fn compare_without_objects(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
+/// Compares a call with one of the solution that takes its objects from files.
+fn compare_files(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
     let own = &deed.call;
     let has_file = |(name, file): &(String, String)| {
         own.options.iter().any(|(other, own)| other == name && file_name(own) == file_name(file) && own != "-")
     };
-    let mut files = model.options.iter().filter(|(name, _)| is_among(name, "filename kustomize")).peekable();
+    let mut files = model.options.iter().filter(|(name, _)| is_among(name, "filename kustomize"));
 
-    if files.peek().is_none() {
-        let is_same = own.verb == model.verb && own.kind == model.kind && own.subject == model.subject;
-        return if is_same { compare_arguments(deed, model, brief) } else { Fit::Possible };
-    }
     let sends = |call: &Call| is_among(&call.verb, "apply create");
     if files.all(has_file) && (own.verb == model.verb || sends(own) && sends(model)) {
         return compare_namespaces(deed, model, brief).unwrap_or(Fit::Same);
     }
-
-    let wanted = model.option("filename").map(file_name);
-    let Some(wanted) = wanted.filter(|file| *file != "-" && brief.names(file) && !deed.line_has(file)) else {
-        return Fit::Possible;
-    };
-    match own.option("filename") {
-        None if creates(own) => {
-            let title = code(&own.title());
-            Fit::Contradicts(format!("{title} makes up an object of its own, and does not send {}.", code(wanted)))
-        }
-        Some(file) if file != "-" && sends(own) && !model.has_value("filename", file) => {
-            Fit::Differs(brief.contrast("You sent the file", file, wanted))
-        }
-        _ => Fit::Possible,
-    }
+    Fit::Possible
 }
 
 /// Compares the rest of two calls with the same verb and object.
-fn compare_arguments(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
-    let own = &deed.call;
-    if let Some(sentence) = contradicted_option(deed, model, brief) {
-        return Fit::Contradicts(sentence);
-    }
-
+fn compare_arguments(own: &Call, model: &Call, brief: &Brief) -> Fit {
     let has_inner = own.inner.join(" ").contains(&model.inner.join(" "));
     let mut is_same = has_inner && model.operands.iter().all(|operand| own.operands.contains(operand));
 
     for (name, wanted) in model.options.iter().filter(|(name, _)| !is_among(name, "namespace selector")) {
         match own.option(name) {
             Some(value) if value.eq_ignore_ascii_case(wanted) => {}
-            Some(value) if is_among(name, PLAIN_OPTIONS) && brief.names(wanted) => {
-                let sentence = brief.contrast(&format!("You set `--{name}` to"), value, wanted);
-                return Fit::differing(sentence, is_among(name, BINDING_OPTIONS));
+            Some(value) if is_among(name, BINDING_OPTIONS) && brief.names(wanted) => {
+                return Fit::Contradicts(brief.contrast(&format!("You set `--{name}` to"), value, wanted));
             }
             _ => is_same = false,
         }
     }
-
-    // Labels, taints and selectors.
-    let setting = |call: &Call| call.operands.iter().find(|operand| operand.contains('=')).cloned();
-    match setting(own).zip(setting(model)).filter(|_| model.verb != "set image" && own.operands.len() == 1) {
-        Some((own, wanted)) if own != wanted && brief.names(&wanted) => {
-            Fit::Differs(brief.contrast("You set", &own, &wanted))
-        }
-        _ if is_same => Fit::Same,
-        _ => Fit::Possible,
-    }
-}
-
-/// A sentence on a named value that neither a check nor the state of the object would miss.
-fn contradicted_option(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
-    let own = &deed.call;
-    model.options.iter().filter(|(name, wanted)| !own.has_value(name, wanted)).find_map(|(name, wanted)| {
-        match (name.as_str(), own.option(name)) {
-            ("image", Some(image)) if deed.has_failed() && brief.names(wanted) && !is_image(image, wanted) => {
-                Some(brief.contrast("You asked for the image", image, wanted))
-            }
-            ("from-literal", Some(entry)) => {
-                let ((key, value), (wanted_key, wanted)) = entry.split_once('=').zip(wanted.split_once('='))?;
-                let lead = format!("You gave the key {} the value", code(key));
-                (key == wanted_key && brief.names(wanted)).then(|| brief.contrast(&lead, value, wanted))
-            }
-            ("target-port", port) if brief.is_about_requests && brief.names(wanted) => {
-                let port = port.or(own.option("port")).filter(|port| port != wanted && port.parse::<u16>().is_ok())?;
-                Some(brief.contrast("The Service forwards to the port", port, wanted))
-            }
-            _ => None,
-        }
-    })
+    if is_same { Fit::Same } else { Fit::Possible }
 }
 
 /// The image that a call gives its object.
 fn image_of(call: &Call) -> Option<&str> {
     match call.verb.as_str() {
         "set image" => Some(call.operands.first()?.split_once('=')?.1),
-        "apply" | "create" | "run" => call.option("image"),
+        "create" | "run" => call.option("image"),
         _ => None,
     }
 }
@@ -455,11 +357,5 @@ pub(super) fn compare_states(writes: &[Write<'_>], model: &Call, solution: &[Cal
 
     let is_compared = |name: &str| name == "image" && image.is_some() || name == "replicas" && replicas.is_some();
     let has_no_more = model.options.iter().all(|(name, _)| is_compared(name)) && model.inner.is_empty();
-    ((image.is_some() || replicas.is_some()) && has_no_more && model.verb != "apply").then_some(Fit::Same)
-}
-
-/// Whether a look shows more of its objects than that of the solution, or shows them in another format.
-pub(super) fn has_other_format(own: &Call, model: &Call) -> bool {
-    let has_format = own.option("output").is_some_and(|format| format != "wide");
-    has_format && own.option("output") != model.option("output") || own.verb == "describe" && model.verb != "describe"
+    ((image.is_some() || replicas.is_some()) && has_no_more).then_some(Fit::Same)
 }

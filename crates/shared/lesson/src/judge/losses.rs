@@ -4,8 +4,8 @@
 //! because it has not run.
 
 use super::call::{self, Call, file_name, is_among, is_variable};
-use super::fit::{Brief, Fit, code};
-use super::{compare, kubectl, obstacles, work};
+use super::fit::{Brief, Deed, Fit, code};
+use super::{compare, kubectl, programs, work};
 use crate::output::line_fits;
 use crate::spotlight::script;
 use crate::step::Task;
@@ -14,6 +14,8 @@ use protocol::store::WriteVerb;
 
 /// The programs whose words say what they destroy. Any other one in a solution may destroy what it likes.
 const PLAIN_PROGRAMS: &str = "chmod cp docker echo etcdctl kubectl mkdir mv printf rm sed systemctl tee touch";
+/// The subcommands of `kubectl` that can replace the content of an object.
+const REPLACING_VERBS: &str = "apply cordon drain edit patch replace scale set taint";
 /// Where settings and data are.
 const KEPT_FOLDERS: [&str; 6] = ["/etc/", "/home/", "/opt/", "/root/", "/srv/", "/var/lib/"];
 /// Where a file is as good in one place as in another.
@@ -28,8 +30,8 @@ pub struct Loss {
     pub line: u64,
     /// With code between backticks.
     pub sentence: String,
-    /// Whether it is a file in another place, as can be on the way to a right answer.
-    pub is_moved: bool,
+    /// Whether a command can put it right, as with a file in another place. That can be on the way to a right answer.
+    pub is_passing: bool,
 }
 
 /// How a line belongs to the current step.
@@ -51,25 +53,33 @@ enum Thing<'a> {
     Container(&'a str),
     User(&'a str),
     Role(&'a str),
+    /// With its machine.
+    Service(&'a str, &'a str),
     /// A command only gives the ID of the one that it removes, and only the name of the one that it adds.
     Member,
+    /// The old revisions of etcd.
+    History,
 }
 
 impl Thing<'_> {
     fn name(&self) -> &str {
         match self {
             Self::Object(path) | Self::File(path) => file_name(path),
-            Self::Key(name) | Self::Container(name) | Self::User(name) | Self::Role(name) => name,
-            Self::Member => "",
+            Self::Key(it) | Self::Container(it) | Self::User(it) | Self::Role(it) | Self::Service(it, _) => it,
+            Self::Member | Self::History => "",
         }
     }
 }
 
 /// What a line has done to a thing.
 enum Event<'a> {
+    /// For a service, that it was started.
     Made,
     /// With the kind of an object, or else a noun such as "key".
     Deleted(String),
+    /// It has got other content. Nothing records which, so a second change counts as the way back.
+    Changed,
+    Stopped,
     /// The bytes of a file, as in [`Effect::Size`].
     Resized {
         before: Option<u64>,
@@ -113,8 +123,9 @@ impl Loss {
             for (thing, event) in events(line) {
                 if let Some(index) = missing.iter().position(|it| it.thing == thing) {
                     let is_back = match event {
-                        Event::Made => is_trusted || solution.is_about(thing, line),
-                        Event::Deleted(_) => false,
+                        Event::Made => solution.may_replace(thing),
+                        Event::Changed => missing[index].loss.is_passing,
+                        Event::Deleted(_) | Event::Stopped => false,
                         Event::Resized { after, .. } => {
                             after.is_some_and(|size| is_trusted || !is_wiped(missing[index].size, size))
                         }
@@ -132,7 +143,7 @@ impl Loss {
                 }
             }
         }
-        missing.into_iter().map(|it| it.loss).min_by_key(|loss| loss.is_moved)
+        missing.into_iter().map(|it| it.loss).min_by_key(|loss| loss.is_passing)
     }
 }
 
@@ -176,17 +187,26 @@ fn experiments<'a>(earlier: &[Task], lines: &[(&'a LineRecord, Origin)]) -> Vec<
 /// All that a line has made and destroyed.
 fn events(line: &LineRecord) -> Vec<(Thing<'_>, Event<'_>)> {
     let deleted = |noun: &str| Event::Deleted(noun.to_owned());
+    let deeds = work::deeds(line);
+    let replaces = |deed: &Deed<'_>| is_among(deed.call.verb.split(' ').next().unwrap_or_default(), REPLACING_VERBS);
     let mut all = Vec::new();
     let mut program = "";
 
     for effect in &line.effects {
         match effect {
             Effect::Object { key, verb: WriteVerb::Create } => all.push((Thing::Object(key), Event::Made)),
+            Effect::Object { key, verb: WriteVerb::Change } => {
+                if line.effects.contains(&Effect::Key { key: key.clone(), is_deleted: false }) {
+                    all.push((Thing::Key(key), Event::Changed));
+                } else if deeds.iter().any(replaces) {
+                    all.push((Thing::Object(key), Event::Changed));
+                }
+            }
             Effect::LostObject { key, kind } => all.push((Thing::Object(key), deleted(kind))),
             Effect::Key { key, is_deleted: true } => all.push((Thing::Key(key), deleted("key"))),
             Effect::Key { key, is_deleted: false } => all.push((Thing::Key(key), Event::Made)),
             Effect::NewContainer { name, .. } => all.push((Thing::Container(name), Event::Made)),
-            Effect::Container(name) if removes_container(line, name) => {
+            Effect::Container(name) if removes_container(&deeds, name) => {
                 all.push((Thing::Container(name), deleted("container")));
             }
             Effect::File { program: writer, .. } => program = writer,
@@ -197,17 +217,23 @@ fn events(line: &LineRecord) -> Vec<(Thing<'_>, Event<'_>)> {
         }
     }
 
-    // etcd only records that something besides its keys has changed.
-    for deed in work::deeds(line).iter().filter(|deed| deed.run.exit_code == Some(0) && !deed.call.has("help")) {
-        let Some(argument) = deed.run.words.iter().rfind(|word| **word == deed.call.subject) else { continue };
+    // The effects only say that a process has changed, or something in etcd besides its keys.
+    for deed in deeds.iter().filter(|deed| deed.run.exit_code == Some(0) && !deed.call.has("help")) {
+        let is_subject = |word: &&String| word.trim_end_matches(".service") == deed.call.subject;
+        let Some(argument) = deed.run.words.iter().rfind(is_subject) else { continue };
+        let service = Thing::Service(argument.trim_end_matches(".service"), &deed.run.host);
         let name = argument.split(':').next().unwrap_or(argument);
         match deed.call.title().as_str() {
+            "etcdctl compact" | "etcdctl compaction" => all.push((Thing::History, deleted("history"))),
             "etcdctl member add" => all.push((Thing::Member, Event::Made)),
             "etcdctl member remove" => all.push((Thing::Member, deleted("member"))),
             "etcdctl role add" => all.push((Thing::Role(name), Event::Made)),
             "etcdctl role delete" => all.push((Thing::Role(name), deleted("role"))),
             "etcdctl user add" => all.push((Thing::User(name), Event::Made)),
             "etcdctl user delete" => all.push((Thing::User(name), deleted("user"))),
+            _ if deed.call.program != "systemctl" || !line.effects.contains(&Effect::Process) => {}
+            _ if programs::action(&deed.call) == "start" => all.push((service, Event::Made)),
+            _ if programs::action(&deed.call) == "stop" => all.push((service, Event::Stopped)),
             _ => {}
         }
     }
@@ -215,10 +241,8 @@ fn events(line: &LineRecord) -> Vec<(Thing<'_>, Event<'_>)> {
 }
 
 /// Whether a line that has changed a container has removed it. If a command has its ID, it has to be the only change.
-fn removes_container(line: &LineRecord, name: &str) -> bool {
-    let mut changes = work::deeds(line);
-    changes.retain(|deed| deed.call.program == "docker" && !deed.call.is_look());
-
+fn removes_container(deeds: &[Deed<'_>], name: &str) -> bool {
+    let changes = Vec::from_iter(deeds.iter().filter(|deed| deed.call.program == "docker" && !deed.call.is_look()));
     let is_named = |call: &Call| changes.len() == 1 || call.operands.iter().any(|word| word == name);
     changes.iter().any(|deed| is_container_removal(&deed.call) && is_named(&deed.call))
 }
@@ -230,32 +254,34 @@ fn is_container_removal(call: &Call) -> bool {
 
 /// `None` if the event is no loss.
 fn describe<'a>(thing: Thing<'a>, event: &Event<'_>, line: &LineRecord) -> Option<Missing<'a>> {
-    let missing =
-        |size, sentence, is_moved| Missing { thing, size, loss: Loss { line: line.version.line, sentence, is_moved } };
-
-    match (thing, event) {
-        (Thing::Member, _) => Some(missing(0, "You removed a member that has to stay.".to_owned(), false)),
+    let name = code(thing.name());
+    let (size, is_passing, sentence) = match (thing, event) {
+        (Thing::Member, _) => (0, false, "You removed a member that has to stay.".to_owned()),
+        (Thing::History, _) => (0, false, "You discarded old revisions that have to stay.".to_owned()),
+        (_, Event::Changed) => (0, true, format!("You changed {name}, which has to be as before in the end.")),
+        (Thing::Service(_, host), Event::Stopped) => {
+            (0, true, format!("You stopped the service {name} on {}, where it has to run.", code(host)))
+        }
         (_, Event::Deleted(noun)) => {
             let noun = if is_among(noun, "Namespace Node Pod") { noun.to_lowercase() } else { noun.clone() };
-            Some(missing(0, format!("You deleted the {noun} {}, which has to stay.", code(thing.name())), false))
+            (0, false, format!("You deleted the {noun} {name}, which has to stay."))
         }
         (Thing::File(path), Event::Resized { before: Some(size @ 1..), after, program }) if is_kept(path) => {
             let place = code(removed_folder(path, line));
             match after {
                 Some(left) if is_wiped(*size, *left) => {
-                    Some(missing(*size, format!("You overwrote {place}, whose earlier content has to stay."), false))
+                    (*size, false, format!("You overwrote {place}, whose earlier content has to stay."))
                 }
-                None if *program != "mv" => {
-                    Some(missing(*size, format!("You deleted {place}, which has to stay."), false))
-                }
+                None if *program != "mv" => (*size, false, format!("You deleted {place}, which has to stay.")),
                 None if !HOME_FOLDERS.iter().any(|home| path.starts_with(home)) => {
-                    Some(missing(*size, format!("You moved {place}, which has to be back in the end."), true))
+                    (*size, true, format!("You moved {place}, which has to be back in the end."))
                 }
-                _ => None,
+                _ => return None,
             }
         }
-        _ => None,
-    }
+        _ => return None,
+    };
+    Some(Missing { thing, size, loss: Loss { line: line.version.line, sentence, is_passing } })
 }
 
 fn is_kept(path: &str) -> bool {
@@ -322,17 +348,24 @@ impl Solution {
         work::deeds(line).iter().any(|deed| self.calls.iter().any(|call| compare(deed, call, &brief) == Fit::Same))
     }
 
-    /// Whether a line runs one of its scripts, or one of its programs such as `kubeadm`.
+    /// Whether a line runs one of its scripts, or one of its commands such as `kubeadm upgrade apply`.
     fn has_program_of(&self, line: &LineRecord) -> bool {
-        let is_opaque = |program: &String| {
-            !is_among(program, PLAIN_PROGRAMS) && self.calls.iter().any(|call| call.program == *program)
-        };
-        work::deeds(line).iter().any(|deed| is_opaque(&deed.call.program))
+        let mut opaque = self.calls.iter().filter(|call| !is_among(&call.program, PLAIN_PROGRAMS));
+        opaque.any(|call| work::deeds(line).iter().any(|deed| deed.call.title() == call.title()))
     }
 
-    /// Whether the step is about a thing, which a line may then replace with a new one.
-    fn is_about(&self, thing: Thing<'_>, line: &LineRecord) -> bool {
-        self.text.names(thing.name()) || self.has_call_of(line)
+    /// Whether a new thing of the same name is as good as the old one. Most would lack its history or its content.
+    fn may_replace(&self, thing: Thing<'_>) -> bool {
+        match thing {
+            Thing::Object(key) => key.starts_with("/registry/pods/") && self.text.names(thing.name()),
+            _ => matches!(thing, Thing::Service(..)),
+        }
+    }
+
+    /// Whether it names a thing, or changes something whose name is only known when it runs.
+    fn may_change(&self, name: &str) -> bool {
+        let is_open = |call: &Call| call.is_of_tool() && (call.subject.is_empty() || is_variable(&call.subject));
+        self.text.names(name) || self.calls.iter().any(|call| is_open(call) || !is_among(&call.program, PLAIN_PROGRAMS))
     }
 
     fn may_destroy(&self, thing: Thing<'_>, event: &Event<'_>) -> bool {
@@ -341,9 +374,16 @@ impl Solution {
         };
 
         match (thing, event) {
+            (_, Event::Changed) => self.may_change(thing.name()),
+            (Thing::Service(name, host), _) => {
+                let mut hosts = self.calls.iter().filter(|call| call.subject == name).map(|call| &call.host).peekable();
+                let is_there = hosts.peek().is_none() || hosts.any(|it| it.is_empty() || is_variable(it) || it == host);
+                self.may_change(name) && is_there
+            }
+            (Thing::History, _) => self.calls.iter().any(|call| call.title().starts_with("etcdctl compact")),
             (Thing::Object(key), Event::Deleted(kind)) => self.calls.iter().any(|call| may_delete(call, key, kind)),
             (Thing::Key(key), _) => self.calls.iter().any(|call| match call.title().as_str() {
-                "etcdctl del" => obstacles::may_delete(call, key),
+                "etcdctl del" => has_in_range(call, key),
                 "etcdctl lease revoke" => true,
                 "etcdctl txn" => self.text.names(key),
                 _ => false,
@@ -366,6 +406,18 @@ fn pattern(path: &str) -> String {
     match path.split_once(['$', '*', '?', '[', '{']) {
         Some((known, _)) => format!("{known}…"),
         None => path.to_owned(),
+    }
+}
+
+/// Whether a call of `etcdctl` covers a key.
+fn has_in_range(call: &Call, key: &str) -> bool {
+    let first = call.subject.as_str();
+    match call.operands.first() {
+        _ if is_variable(first) => true,
+        Some(end) => first <= key && key < end.as_str(),
+        None if call.has("prefix") => key.starts_with(first),
+        None if call.has("from-key") => first <= key,
+        None => first == key,
     }
 }
 

@@ -74,8 +74,8 @@ enum Try {
     None,
     /// All requests of the solution are made.
     Complete,
-    /// It may be a part of the work, or another way. With a difference that explains a goal that time will not reach.
-    Other(Option<String>),
+    /// It may be a part of the work, or another way. The check says what is missing.
+    Other,
     /// It does not do the step, but a right answer can begin like that. The sentence may be empty.
     Short(String),
     /// It has made a change that contradicts the task, as the sentence says.
@@ -143,24 +143,20 @@ impl Judgment {
     /// `is_late` whether time can no longer change that.
     pub fn reply(&self, missing: &str, is_late: bool) -> Reply {
         match &self.loss {
-            Some(loss) if loss.is_moved => return Reply::Open(loss.sentence.clone()),
+            Some(loss) if loss.is_passing => return Reply::Open(loss.sentence.clone()),
             Some(loss) => return Reply::Wrong(loss.sentence.clone()),
             None if self.has_failed => return Reply::Open(String::new()),
             None => {}
         }
 
-        let may_come = self.takes_time && !is_late;
         let lasting = missing.replace(" yet.", ".").replace(" yet,", ",").replace(" not yet ", " not ");
         match &self.latest {
             Try::None => Reply::Open(String::new()),
             Try::Short(sentence) => Reply::Open(sentence.clone()),
             Try::Wrong(sentence) => Reply::Wrong(sentence.clone()),
-            Try::Other(Some(difference)) if !may_come => {
-                Reply::Open(format!("{difference} {lasting}").trim_end().to_owned())
-            }
-            Try::Other(_) if is_late => Reply::Open(lasting),
-            Try::Other(_) => Reply::Open(missing.to_owned()),
-            Try::Complete if may_come => Reply::Waiting(missing.to_owned()),
+            Try::Other if is_late => Reply::Open(lasting),
+            Try::Other => Reply::Open(missing.to_owned()),
+            Try::Complete if self.takes_time && !is_late => Reply::Waiting(missing.to_owned()),
             Try::Complete if missing.is_empty() => Reply::Wrong("That does not complete the step.".to_owned()),
             Try::Complete => Reply::Wrong(lasting),
         }
@@ -183,7 +179,7 @@ fn difference(own: &[LineRecord], model: &[LineRecord], wording: &str) -> Option
     let wanted = model.iter().flat_map(|line| &line.runs).flat_map(call::of_run).rfind(Call::is_of_tool)?;
 
     let deeds: Vec<Deed<'_>> = own.iter().flat_map(work::deeds).collect();
-    if let Some(failed) = deeds.iter().rfind(|deed| deed.has_failed()) {
+    if let Some(failed) = deeds.iter().rfind(|deed| fit::has_failed(deed.run)) {
         return parts::unpaired_key(&failed.call);
     }
 
@@ -192,7 +188,7 @@ fn difference(own: &[LineRecord], model: &[LineRecord], wording: &str) -> Option
     if let Some(sentence) = fits.iter().rev().find_map(Fit::difference).filter(|_| !is_made) {
         return Some(sentence.to_owned());
     }
-    explain(deeds.iter().rfind(|deed| deed.call.is_of_tool())?, &wanted, &brief)
+    explain(&deeds.iter().rfind(|deed| deed.call.is_of_tool())?.call, &wanted, &brief)
 }
 
 /// A sentence on a line that asks another question than a model answer, or makes another kind of change.
@@ -203,11 +199,10 @@ fn other_purpose(own: &[LineRecord], model: &[LineRecord]) -> Option<String> {
     purpose::contrast(&own, &wanted).filter(|_| own.is_look() == wanted.is_look())
 }
 
-/// How a deed that has missed the goal differs from a call of the solution.
-fn explain(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
-    let own = &deed.call;
+/// How a call that has missed the goal differs from a call of the solution.
+fn explain(own: &Call, model: &Call, brief: &Brief) -> Option<String> {
     if purpose::is_same_command(own, model) {
-        parts::difference(deed, model, brief)
+        parts::difference(own, model, brief)
     } else {
         purpose::contrast(own, model).filter(|_| !kubectl::can_change_anything(own) || model.is_look())
     }

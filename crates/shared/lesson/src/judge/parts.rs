@@ -1,23 +1,22 @@
 //! Finds the part in which a call differs from the solution's: its object, an argument or an option.
 //!
-//! Such a difference only explains a try that has run, and has missed the goal. It never refuses one.
+//! Such a difference only explains a try that has run, and has not printed the result. It never refuses one.
 
 use super::call::{Call, file_name, is_among, is_same_word, is_variable};
-use super::fit::{Brief, Deed, code};
+use super::fit::{Brief, code};
 use super::{kubectl, purpose};
 
 /// The options that the comparison of requests covers, with their variables and defaults.
 const COMPARED: &str = "all-namespaces as endpoints namespace selector user";
 
 /// A sentence on the first difference between two calls of the [same command](purpose::is_same_command).
-pub(super) fn difference(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
-    let own = &deed.call;
-    if own.is_unclear || model.is_unclear {
+pub(super) fn difference(own: &Call, model: &Call, brief: &Brief) -> Option<String> {
+    if !own.is_of_tool() || own.is_unclear || model.is_unclear {
         return None;
     }
 
     other_kind(own, model)
-        .or_else(|| other_argument(deed, model, brief))
+        .or_else(|| other_argument(own, model, brief))
         .or_else(|| other_value(own, model, brief))
         .or_else(|| missing_option(own, model, brief))
         .or_else(|| other_inner_command(own, model, brief))
@@ -27,7 +26,7 @@ pub(super) fn difference(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option
 fn missing_option(own: &Call, model: &Call, brief: &Brief) -> Option<String> {
     let is_missing = |(name, _): &&(String, String)| own.option(name).is_none() && !is_among(name, COMPARED);
     // A manifest may have anything that an option sets.
-    let may_have_it = own.is_unclear || own.has("filename") && !model.has("filename") && !model.has("kustomize");
+    let may_have_it = own.has("filename") && !model.has("filename") && !model.has("kustomize");
 
     model.options.iter().filter(is_missing).filter(|_| !may_have_it).find_map(|(name, value)| {
         if brief.names(&format!("--{name}")) {
@@ -64,24 +63,19 @@ fn other_kind(own: &Call, model: &Call) -> Option<String> {
     if own.kind == model.kind || may_differ || own.has("filename") { None } else { kubectl::compare_kinds(own, model) }
 }
 
-fn other_argument(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<String> {
-    let own = &deed.call;
+fn other_argument(own: &Call, model: &Call, brief: &Brief) -> Option<String> {
     if kubectl::is_read(own) && own.subject.is_empty() || own.has("filename") {
         return None;
     }
 
-    // In a pipe, another command may have read the file.
-    let is_in_pipe = |word: &str| deed.is_filtered && deed.line_has(file_name(word));
-    let is_missing = |word: &&str| !is_variable(word) && !has_argument(own, word) && !is_in_pipe(word);
-    let missing = arguments(model).find(is_missing);
+    let missing = arguments(model).find(|word| !is_variable(word) && !has_argument(own, word));
     let extra = arguments(own).find(|word| !has_argument(model, word));
 
     match (extra, missing) {
         (Some(extra), Some(missing)) => {
             let (extra, missing) = differing_halves(extra, missing);
-            // In a change, the task may leave a name to the learner, but hardly a place outside of their home.
-            let is_fixed = brief.names(missing) || missing.starts_with("/etc/") || brief.is_about_requests;
-            let matters = is_fixed || model.is_look();
+            // In a change, the task may leave a name to the learner.
+            let matters = brief.names(missing) || brief.is_about_requests || model.is_look();
             matters.then(|| brief.contrast(&format!("You ran {} with", code(&own.title())), extra, missing))
         }
         (None, Some(missing)) if brief.names(missing) => Some(format!("Your command lacks {}.", code(missing))),
@@ -98,10 +92,8 @@ fn other_value(own: &Call, model: &Call, brief: &Brief) -> Option<String> {
             "filename" if !brief.names(file_name(wanted)) => return None,
             "filename" => "You named the file".to_owned(),
             "output" | "write-out" => "You asked for the format".to_owned(),
-            // The task may leave the value to the learner, or name the two ports of `8080:80` one by one.
-            _ if brief.names(wanted) || wanted.split(':').any(|part| brief.names(part)) => {
-                format!("In `--{name}`, you wrote")
-            }
+            // The task may leave the value to the learner.
+            _ if brief.names(wanted) => format!("In `--{name}`, you wrote"),
             _ => return None,
         };
         Some(brief.contrast(&lead, value, wanted))

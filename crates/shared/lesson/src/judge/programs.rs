@@ -2,8 +2,6 @@
 
 use super::call::{Call, file_name, is_among, is_same_word, is_variable};
 use super::fit::{Brief, Deed, Fit, code};
-use super::purpose::other_command;
-use protocol::record::Effect;
 
 /// The options of a solution that only keep it quiet, or from waiting.
 const INCIDENTAL: &str = "max-time rm show-error silent";
@@ -60,7 +58,7 @@ pub(super) fn is_look(call: &Call) -> bool {
 }
 
 /// What a call of `systemctl` does with its unit.
-fn action(call: &Call) -> &str {
+pub(super) fn action(call: &Call) -> &str {
     match call.verb.as_str() {
         "restart" | "reload-or-restart" => "start",
         "enable" if call.has("now") => "start",
@@ -75,14 +73,10 @@ pub(super) fn compare_systemctl(deed: &Deed<'_>, model: &Call, brief: &Brief) ->
     if own.is_look() != model.is_look() || own.subject.is_empty() != model.subject.is_empty() {
         return Fit::Unrelated;
     }
-    if own.is_unclear || model.is_unclear || is_variable(&model.subject) {
+    if own.is_unclear || model.is_unclear || is_variable(&model.subject) || action(own) != action(model) {
         return Fit::Possible;
     }
 
-    if action(own) != action(model) {
-        let is_for_next_boot = is_among(action(own), "disable enable");
-        return if is_for_next_boot { Fit::Differs(other_command(own, model)) } else { Fit::Possible };
-    }
     if own.subject != model.subject {
         let sentence = brief.contrast("You named the service", &own.subject, &model.subject);
         return Fit::differing(sentence, brief.is_about_requests && brief.names(&model.subject));
@@ -119,73 +113,26 @@ pub(super) fn compare(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Fit {
         return Fit::Possible;
     }
 
-    if let Some(fit) = compare_containers(own, model, brief).or_else(|| compare_folders(deed, model, brief)) {
+    if let Some(fit) = compare_images(own, model, brief).or_else(|| compare_named_options(own, model, brief)) {
         return fit;
     }
 
-    let is_missing = |wanted: &&String| !is_variable(wanted) && !own.operands.iter().any(|it| is_same_word(it, wanted));
-    let is_named = |wanted: &&String| brief.names(wanted) && !wanted.starts_with(['/', '~']);
-    if let Some(wanted) = model.operands.iter().filter(is_missing).find(is_named).filter(|_| !model.verb.is_empty()) {
-        return Fit::Differs(format!("Your {} lacks {}.", code(&own.title()), code(wanted)));
-    }
-    if let Some(fit) = compare_named_options(own, model, brief) {
-        return fit;
-    }
-
-    let has_operands = match model.program.as_str() {
-        "cp" | "mv" | "sed" => {
-            let mut pairs = own.operands.iter().zip(&model.operands);
-            own.operands.len() == model.operands.len() && pairs.all(|(own, wanted)| is_same_word(own, wanted))
-        }
-        "grep" => {
-            let mut own_words = own.operands.iter();
-            model.operands.iter().all(|wanted| is_variable(wanted) || own_words.any(|own| is_same_word(own, wanted)))
-        }
-        _ => !model.operands.iter().any(|wanted| is_missing(&wanted)),
-    };
+    // In the same order.
+    let mut own_words = own.operands.iter();
+    let has_operands =
+        model.operands.iter().all(|wanted| is_variable(wanted) || own_words.any(|own| is_same_word(own, wanted)));
     let has_option = |(name, value): &(String, String)| own.has_value(name, value) || is_variable(value);
     if has_operands && model.options.iter().all(has_option) { host.unwrap_or(Fit::Same) } else { Fit::Possible }
 }
 
-/// Notices a change of a file that has the right name, but is in another folder.
-fn compare_folders(deed: &Deed<'_>, model: &Call, brief: &Brief) -> Option<Fit> {
-    let wanted = model.operands.last().filter(|path| path.starts_with('/') && !is_variable(path))?;
-    if model.is_look() || deed.call.operands.contains(wanted) {
-        return None;
-    }
-
-    let mut namesake = None;
-    for effect in &deed.line.effects {
-        let Effect::File { path, program } = effect else { continue };
-        if path.starts_with(wanted.trim_end_matches('/')) {
-            return None;
-        }
-        if *program == deed.call.program && file_name(path) == file_name(wanted) {
-            namesake = Some(path);
-        }
-    }
-    Some(Fit::Differs(brief.contrast("You changed the file", namesake?, wanted)))
-}
-
-/// Compares the images and the container that two calls of `docker` name.
-fn compare_containers(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
-    if model.program != "docker" {
-        return None;
-    }
-
-    // An ID can take the place of an image's name, and has no tag.
+/// Compares the images that two calls of `docker` name. An ID can take the place of a name, and has no tag.
+fn compare_images(own: &Call, model: &Call, brief: &Brief) -> Option<Fit> {
     let is_other = |(own, wanted): &(&String, &String)| {
         own.contains(':') && wanted.contains(':') && !is_same_word(own, wanted) && brief.names(wanted)
     };
-    if let Some((own, wanted)) = own.operands.iter().zip(&model.operands).find(is_other) {
-        return Some(Fit::Contradicts(brief.contrast("You named the image", own, wanted)));
-    }
-
-    let wanted = model.option("name").filter(|name| brief.names(name) && !own.has_value("name", name))?;
-    Some(Fit::Contradicts(match own.option("name") {
-        Some(name) => brief.contrast("You named the container", name, wanted),
-        None => format!("You did not give the container the name {}.", code(wanted)),
-    }))
+    let (own, wanted) =
+        own.operands.iter().zip(&model.operands).find(is_other).filter(|_| model.program == "docker")?;
+    Some(Fit::Contradicts(brief.contrast("You named the image", own, wanted)))
 }
 
 /// Compares the options that the task itself spells out.

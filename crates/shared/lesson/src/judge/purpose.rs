@@ -1,6 +1,6 @@
 //! What commands and options are for. A reply uses these words to say what a try lacks, without giving the answer.
 
-use super::call::{Call, is_among};
+use super::call::Call;
 use super::fit::code;
 use super::kubectl;
 
@@ -8,25 +8,17 @@ const SENDS_MANIFEST: &str = "sends a manifest";
 const LISTS_EVENTS: &str = "lists events";
 const LISTS_OBJECTS: &str = "lists objects";
 
-/// By program and subcommands. Commands that can replace each other have the same words.
+/// By program and subcommands: the looks, and what drills ask for. Commands that can replace each other have the same words.
 const COMMANDS: &[(&str, &str, &str)] = &[
     ("cat", "", "prints a file"),
-    ("cp", "", "copies a file"),
     ("crictl", "logs", "reads a log in the container runtime"),
     ("crictl", "pods", "lists the sandboxes of a node"),
     ("crictl", "ps", "lists the containers of a node"),
-    ("crictl", "stop", "stops a container in the runtime"),
     ("curl", "", "fetches a page"),
-    ("cut", "", "keeps fields of each line"),
-    ("docker", "build", "builds an image"),
     ("docker", "exec", "runs a program in a running container"),
     ("docker", "images", "lists images"),
     ("docker", "ps", "lists containers"),
-    ("docker", "pull", "downloads an image"),
-    ("docker", "push", "uploads an image"),
     ("docker", "run", "starts a new container"),
-    ("docker", "start", "starts an existing container"),
-    ("docker", "tag", "gives an image another name"),
     ("etcdctl", "auth disable", "turns authentication off"),
     ("etcdctl", "auth enable", "turns authentication on"),
     ("etcdctl", "auth status", "shows whether authentication is on"),
@@ -54,24 +46,14 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ("etcdctl", "user add", "creates a user"),
     ("etcdctl", "user grant-role", "gives a user a role"),
     ("etcdctl", "watch", "prints the changes of keys"),
-    ("etcdutl", "snapshot restore", "restores a snapshot"),
     ("etcdutl", "snapshot status", "examines a snapshot"),
-    ("grep", "", "picks lines"),
     ("helm", "history", "lists the revisions of a release"),
-    ("helm", "install", "creates a release"),
     ("helm", "list", "lists releases"),
-    ("helm", "rollback", "returns a release to an earlier revision"),
-    ("helm", "uninstall", "deletes a release"),
-    ("helm", "upgrade", "changes a release"),
     ("hostname", "", "prints the name of its machine"),
     ("iptables-save", "", "prints the kernel's forwarding rules"),
     ("journalctl", "", "prints the journal of systemd"),
     ("kubeadm", "certs check-expiration", "shows when certificates expire"),
-    ("kubeadm", "certs renew", "renews certificates"),
-    ("kubeadm", "token create", "creates a token"),
     ("kubeadm", "token list", "lists tokens"),
-    ("kubeadm", "upgrade apply", "upgrades the control plane"),
-    ("kubeadm", "upgrade node", "upgrades the configuration of one node"),
     ("kubeadm", "upgrade plan", "shows the possible upgrades"),
     ("kubeadm", "version", "shows the version of kubeadm"),
     ("kubectl", "annotate", "changes an object's annotations"),
@@ -105,58 +87,28 @@ const COMMANDS: &[(&str, &str, &str)] = &[
     ("kubectl", "uncordon", "opens a node to new pods"),
     ("kubectl", "version", "shows the versions of kubectl and the API server"),
     ("ls", "", "lists files"),
-    ("mv", "", "moves a file"),
     ("ping", "", "tests whether a machine answers"),
     ("ps", "", "lists the processes of its machine"),
-    ("rm", "", "deletes a file"),
-    ("sort", "", "sorts lines"),
-    ("systemctl", "daemon-reload", "makes systemd read its units again"),
-    ("systemctl", "disable", "keeps a service from starting at the next boot"),
-    ("systemctl", "enable", "starts a service at the next boot"),
     ("systemctl", "is-active", "shows the state of a service"),
-    ("systemctl", "restart", "starts a service now"),
-    ("systemctl", "start", "starts a service now"),
     ("systemctl", "status", "shows the state of a service"),
-    ("systemctl", "stop", "stops a service now"),
-    ("uniq", "", "merges equal neighboring lines"),
     ("wget", "", "fetches a page"),
 ];
 
-/// By the programs that have them, and their long names.
+/// By program and long name. A change without one of its options shows in the state, so most of those need no row.
 const OPTIONS: &[(&str, &str, &str)] = &[
-    ("crictl docker", "all", "includes containers that have exited"),
-    ("curl", "head", "prints the headers"),
-    ("curl", "header", "adds a header"),
-    ("docker", "detach", "leaves the container in the background"),
-    ("docker", "publish", "forwards a port"),
-    ("docker", "tag", "names the image"),
-    ("docker kubectl", "name", "sets the name"),
     ("etcdctl", "cacert", "names the CA that you trust"),
     ("etcdctl", "cert", "presents a certificate"),
     ("etcdctl", "key", "names the key of your certificate"),
     ("etcdctl", "write-out", "chooses the format"),
-    ("etcdutl", "data-dir", "chooses the directory"),
-    ("helm", "reuse-values", "keeps the earlier values"),
-    ("journalctl", "unit", "chooses the service"),
-    ("kubectl", "class", "chooses the Ingress controller"),
-    ("kubectl", "cluster-ip", "sets the address"),
     ("kubectl", "container", "chooses the container"),
     ("kubectl", "dry-run", "keeps the request from being stored"),
     ("kubectl", "filename", "reads a file"),
     ("kubectl", "image", "sets the image"),
     ("kubectl", "kustomize", "reads a kustomization"),
-    ("kubectl", "limits", "sets the limits"),
     ("kubectl", "output", "chooses the format"),
-    ("kubectl", "overwrite", "replaces an existing value"),
-    ("kubectl", "port", "sets the port"),
     ("kubectl", "previous", "reads the log from before the restart"),
-    ("kubectl", "replicas", "sets the number of replicas"),
-    ("kubectl", "requests", "sets the requests"),
-    ("kubectl", "restart", "sets the restart policy"),
     ("kubectl", "show-labels", "shows the labels"),
-    ("kubectl", "target-port", "sets the port of the pods"),
     ("kubectl", "timestamps", "adds the time to each line"),
-    ("kubectl", "type", "sets the type"),
 ];
 
 /// What a call does, in words that can follow "a command that".
@@ -167,8 +119,6 @@ pub(super) fn of_call(call: &Call) -> Option<String> {
         ("kubectl", "create" | "run") => return Some(creates(&call.kind)),
         ("kubectl", "expose") => return Some(creates("service")),
         ("kubectl", "get") if call.kind == "event" => return Some(LISTS_EVENTS.to_owned()),
-        ("systemctl", "enable") if call.has("now") => "start",
-        ("systemctl", "disable") if call.has("now") => "stop",
         ("kubectl", verb) if verb.starts_with("top ") => "top",
         (_, verb) => verb,
     };
@@ -189,7 +139,7 @@ pub(super) fn of_option(call: &Call, name: &str) -> Option<&'static str> {
     if name == "output" && call.option(name) == Some("wide") {
         return Some("adds columns");
     }
-    OPTIONS.iter().find(|(programs, own, _)| *own == name && is_among(&call.program, programs)).map(|row| row.2)
+    OPTIONS.iter().find(|(program, own, _)| *program == call.program && *own == name).map(|row| row.2)
 }
 
 /// Whether two calls take the same arguments for the same purpose.
@@ -202,12 +152,4 @@ pub(super) fn is_same_command(own: &Call, model: &Call) -> bool {
 pub(super) fn contrast(own: &Call, model: &Call) -> Option<String> {
     let done = of_call(own).filter(|done| Some(done) != of_call(model).as_ref())?;
     Some(format!("{} {done}, but the task needs a command that {}.", code(&own.title()), of_model(model)?))
-}
-
-/// The sentence for a call with the wrong subcommand.
-pub(super) fn other_command(own: &Call, model: &Call) -> String {
-    contrast(own, model).unwrap_or_else(|| match of_model(model) {
-        Some(wanted) => format!("{} is not the command that {wanted}.", code(&own.title())),
-        None => format!("{} does not do what the task asks for.", code(&own.title())),
-    })
 }

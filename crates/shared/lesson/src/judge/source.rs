@@ -8,7 +8,7 @@ use crate::step::Task;
 use protocol::record::LineRecord;
 
 /// Programs that print nothing of their own.
-const SILENT_PROGRAMS: &str = "cd clear export sleep ssh";
+const SILENT_PROGRAMS: &str = "cd clear cp export mv rm sleep ssh";
 
 /// Whether what these lines have printed can be the output of a step.
 pub fn is_wanted_source(task: &Task, lines: &[LineRecord]) -> bool {

@@ -51,18 +51,6 @@ fn judge(task: &Task, line: &str, exit_code: i32, output: &str) -> Judgment {
 }
 
 #[test]
-fn a_file_of_the_same_name_in_another_folder_is_pointed_out() {
-    let remove = task("Delete `/etc/a.yaml`.", "rm /etc/a.yaml", "");
-    let reply = |path: &str| {
-        let lines = [record("rm a.yaml", 0, vec![Effect::File { path: path.to_owned(), program: "rm".to_owned() }])];
-        Judgment::of(&remove, &[Entry { lines: &lines, output: Some("") }], true, None).reply("", false)
-    };
-
-    assert_eq!(reply("/root/a.yaml"), Reply::Open("You changed the file `/root/a.yaml`, not `/etc/a.yaml`.".into()));
-    assert!(matches!(reply("/etc/a.yaml"), Reply::Waiting(_)));
-}
-
-#[test]
 fn a_help_text_is_not_another_format() {
     let examine = task("Examine `a.db`.", "etcdutl snapshot status a.db -w table", "TOTAL KEYS");
     let accepts = |output| judge(&examine, "etcdctl snapshot status a.db", 0, output).has_other_format;
@@ -123,13 +111,13 @@ fn a_look_at_the_wrong_thing_gets_a_reply_that_keeps_the_answer_secret() {
 }
 
 #[test]
-fn another_value_only_explains_a_goal_that_is_missed() {
+fn the_check_decides_on_another_value() {
     let task = task("Request `100m` for `web`.", "kubectl set resources deploy web --requests=cpu=100m", "");
     let judgment = judge(&task, "kubectl set resources deploy web --requests=cpu=0.1", 0, "");
 
     assert!(!judgment.is_refused);
     assert_eq!(judgment.reply("Not ready yet.", false), Reply::Open("Not ready yet.".into()));
-    assert!(judgment.reply("Not ready yet.", true).text().ends_with("`0.1`, not `100m`. Not ready."));
+    assert_eq!(judgment.reply("Not ready yet.", true), Reply::Open("Not ready.".into()));
 }
 
 #[test]
@@ -137,7 +125,6 @@ fn an_answer_that_contradicts_the_task_is_refused_and_its_twin_is_not() {
     for (task, (wrong, exit_code), right) in [
         (task("Say Hello.", "echo Hello", "Hello"), ("Hello", 127), "printf Hello"),
         (task("List the ConfigMaps.", "kubectl get cm", "Hello"), ("kubectl get cm -n other", 0), "kubectl get cm -A"),
-        (task("Send `a.yaml`.", "kubectl apply -f a.yaml", ""), ("kubectl run a --image=b", 0), "kubectl create -f -"),
         (task("Search `a.txt`.", "grep H a.txt", "Hello"), ("grep H b.txt", 0), "cat ~/a.txt | grep -v b.txt"),
         (task("Search `a.txt`.", "grep Hello a.txt", "Hello"), ("grep a.txt Hello", 2), "grep -i hello a.txt"),
         (
@@ -195,10 +182,9 @@ fn any_program_that_changes_the_file_of_the_task_is_a_try() {
 }
 
 #[test]
-fn only_a_name_a_port_or_a_lost_key_is_in_the_way_of_a_solution() {
+fn only_a_name_or_a_port_is_in_the_way_of_a_solution() {
     let pod = |name: &str| Effect::Object { key: format!("/registry/pods/default/{name}"), verb: WriteVerb::Create };
     let container = |name: &str, port| Effect::NewContainer { name: name.into(), ports: vec![port] };
-    let deletion = |key: &str| Effect::Key { key: key.into(), is_deleted: true };
     let docker = "docker run -d --name hello -p 8080:80 nginx";
 
     for (solution, effect, expected) in [
@@ -208,9 +194,6 @@ fn only_a_name_a_port_or_a_lost_key_is_in_the_way_of_a_solution() {
         (docker, container("hello", 81), true),
         (docker, container("mine", 8080), true),
         (docker, container("mine", 80), false),
-        ("etcdctl --endpoints=a:1 del a/b", deletion("a/c"), true),
-        ("etcdctl del a/ --prefix", deletion("a/c"), false),
-        ("etcdctl put a b", deletion("mine"), false),
     ] {
         let line = record("./script", 0, vec![effect]);
         assert_eq!(is_in_the_way(&line, &task("", solution, "")), expected, "{solution}: {:?}", line.effects);

@@ -3,10 +3,9 @@
 use super::call::{self, Call, is_among};
 use super::fit::{Brief, Deed, Fit, has_failed, is_failure};
 use super::ruling::NOT_FOUND;
-use super::{Entry, Try, compare, etcdctl, explain, kubectl, programs, purpose};
+use super::{Entry, Try, compare, explain, kubectl, programs, purpose};
 use crate::step::Task;
 use protocol::record::{Effect, LineRecord, RunRecord};
-use protocol::store::WriteVerb;
 
 /// The most calls that are compared, which bounds the work for a line with thousands of arguments.
 const CALLS_MAX: usize = 200;
@@ -251,18 +250,11 @@ impl<'a> Work<'a> {
             // Otherwise, a later command of the line may have taken its output.
             let is_printed = one.deed.line.runs.last() == Some(run);
             has_read_keys &= own.title() == "etcdctl get" && is_printed && run.exit_code == Some(0);
-            is_reworded |= match own.program.as_str() {
-                "etcdctl" if self.has_optional_table && own.option("write-out") == Some("table") => false,
-                "etcdctl" => {
-                    let has_other_address =
-                        own.verb.starts_with("endpoint ") && own.option("endpoints") != model.option("endpoints");
-                    etcdctl::has_other_format(own, model) || has_other_address && !has_failed(run)
-                }
-                "kubectl" => own.is_look() && kubectl::has_other_format(own, model),
-                "systemctl" => own.verb != model.verb,
-                "crictl" | "helm" => own.is_look() && own.has("output"),
-                _ => false,
-            };
+
+            let has_other_address =
+                own.verb.starts_with("endpoint ") && own.option("endpoints") != model.option("endpoints");
+            let is_optional_table = self.has_optional_table && own.option("write-out") == Some("table");
+            is_reworded |= !is_optional_table && (rewords(own, model) || has_other_address && !has_failed(run));
         }
 
         // A tool that lacks a subcommand prints its help, and succeeds.
@@ -304,22 +296,6 @@ impl<'a> Work<'a> {
         shown == all && (is_reworded || is_filtered && !is_table)
     }
 
-    fn is_task_to_look(&self) -> bool {
-        self.task.reads_output() && self.solution.iter().all(Call::is_look)
-    }
-
-    /// Whether a deed only deletes what the learner has created for this step, so that they can try again.
-    fn clears_away(&self, one: &Compared<'_>) -> bool {
-        let is_created = |deleted: &String| {
-            let mut effects = self.deeds.iter().flat_map(|it| &it.deed.line.effects);
-            effects.any(|effect| matches!(effect, Effect::Object { key, verb: WriteVerb::Create } if key == deleted))
-        };
-        let is_own = |effect: &Effect| matches!(effect, Effect::Object { key, .. } if is_created(key));
-
-        let effects = &one.deed.line.effects;
-        one.deed.call.verb == "delete" && !one.is_planned() && !effects.is_empty() && effects.iter().all(is_own)
-    }
-
     /// Whether a deed is meant as an answer, or as a part of one.
     fn is_try(&self, one: &Compared<'_>) -> bool {
         let own = &one.deed.call;
@@ -330,11 +306,12 @@ impl<'a> Work<'a> {
             return true;
         }
 
+        let is_task_to_look = self.task.reads_output() && self.solution.iter().all(Call::is_look);
         let are_changes_made = self.indexes().all(|index| self.solution[index].is_look() || self.may_be_made(index));
         self.solution.iter().zip(&one.fits).any(|(model, fit)| match fit {
             Fit::Same => true,
             _ if !own.is_look() => fit.difference().is_some() || model.title() == own.title(),
-            Fit::Unrelated => self.is_task_to_look() && own.program == model.program,
+            Fit::Unrelated => is_task_to_look && own.program == model.program,
             // It has run outside of the container.
             _ if is_among(&model.verb, "exec run") => true,
             _ => self.task.reads_output() && model.is_look() && are_changes_made,
@@ -345,32 +322,13 @@ impl<'a> Work<'a> {
         self.deeds.iter().any(|one| self.is_try(one))
     }
 
-    /// The call of the solution that a deed is meant as. Among several other commands, a guess would only mislead.
-    fn counterpart(&self, one: &Compared<'_>) -> Option<&Call> {
-        let own = &one.deed.call;
-        let is_open = |index: &usize| one.fits[*index] == Fit::Same || !self.is_made(*index);
-        let open: Vec<&Call> = self.indexes().filter(is_open).map(|index| &self.solution[index]).collect();
-
-        let alike = open.iter().filter(|model| purpose::is_same_command(own, model));
-        if let Some(model) = alike.min_by_key(|model| [model.kind != own.kind, model.subject != own.subject]) {
-            return Some(model);
-        }
-
-        // `get` makes the same request as `describe`, but shows less.
-        if let Some(index) = self.indexes().find(|index| own.verb == "get" && one.fits[*index] == Fit::Same) {
-            return Some(&self.solution[index]);
-        }
-
-        let first = *open.first().filter(|_| !one.is_planned())?;
-        let is_unique = open.iter().all(|model| purpose::of_call(model) == purpose::of_call(first));
-        (is_unique || self.task.check.is_none()).then_some(first)
-    }
-
-    /// Why a deed may have missed the goal. A check accepts other commands, so those get no such sentence.
+    /// Why a deed may have missed the output. Among several other commands, a guess would only mislead.
     fn explanation(&self, one: &Compared<'_>) -> Option<String> {
-        let model = self.counterpart(one)?;
-        let is_comparable = self.task.check.is_none() || purpose::is_same_command(&one.deed.call, model);
-        explain(&one.deed, model, &self.brief).filter(|_| is_comparable)
+        let own = &one.deed.call;
+        let alike = self.solution.iter().filter(|model| purpose::is_same_command(own, model));
+        let closest = alike.min_by_key(|model| [model.kind != own.kind, model.subject != own.subject]);
+        let only = self.solution.first().filter(|_| self.solution.len() == 1 && self.task.check.is_none());
+        explain(own, closest.or(only)?, &self.brief)
     }
 
     /// How a deed differs from the request of the solution that it is closest to.
@@ -389,7 +347,7 @@ impl<'a> Work<'a> {
 
     pub fn latest_try(&self, has_output: bool) -> Try {
         let tries: Vec<&Compared<'_>> = self.deeds.iter().filter(|one| one.counts && self.is_try(one)).collect();
-        let Some(last) = tries.last().filter(|last| !self.clears_away(last)) else { return Try::None };
+        let Some(last) = tries.last() else { return Try::None };
         let mut latest = tries.iter().rev().take_while(|one| one.entry == last.entry);
 
         if let Some(difference) = latest.clone().find_map(|one| self.difference(one)) {
@@ -405,11 +363,10 @@ impl<'a> Work<'a> {
         }
 
         let has_buttons = self.task.solution.len() > self.task.scripts().count();
-        if self.indexes().all(|index| self.is_made(index)) && !has_buttons {
-            Try::Complete
-        } else {
-            Try::Other(self.explanation(last).filter(|_| !last.is_planned()))
-        }
+        // A learner deletes an object to try again.
+        let starts_over = last.deed.call.verb == "delete" && !last.is_planned();
+        let is_complete = self.indexes().all(|index| self.is_made(index)) && !has_buttons && !starts_over;
+        if is_complete { Try::Complete } else { Try::Other }
     }
 
     /// A sentence on how the output up to a deed differs from the expected one.
@@ -432,13 +389,16 @@ impl<'a> Work<'a> {
             let is_named = next.is_look() || self.task.check.is_none();
             return if is_named { still_needed(next) } else { Try::Short(String::new()) };
         }
+
+        // In a step with a check, a change may come long before the output.
+        if self.task.check.is_some() && !own.is_look() {
+            return Try::Short(String::new());
+        }
         if let Some(sentence) = self.explanation(last) {
             return Try::Short(sentence);
         }
 
-        // In a step with a check, a change may come long before the output.
-        let is_output_due = self.task.check.is_none() || own.is_look();
-        let Some(sentence) = self.mismatch(last).filter(|_| is_output_due) else { return Try::Short(String::new()) };
+        let Some(sentence) = self.mismatch(last) else { return Try::Short(String::new()) };
         let is_same = |model: &Call| model.title() == own.title() && model.options == own.options;
         if kubectl::is_read(own) && last.is_planned() && !last.deed.is_filtered && self.solution.iter().any(is_same) {
             Try::Short(format!("{sentence} If the cluster is still at work, repeat the command in a moment."))
@@ -452,6 +412,14 @@ impl<'a> Work<'a> {
         let has_buttons = self.task.solution.len() > self.task.scripts().count();
         has_buttons || !self.solution.iter().all(is_instant) || self.task.scripts().any(|it| it.contains("/manifests"))
     }
+}
+
+/// Whether a call that makes the request of the solution prints its result in other words. `get` only shows less.
+fn rewords(own: &Call, model: &Call) -> bool {
+    let differs = |name| own.option(name) != model.option(name);
+    let has_other_output = differs("output") && own.option("output").is_some_and(|format| format != "wide");
+    let has_other_verb = own.verb != model.verb && own.verb != "get";
+    differs("write-out") || differs("print-value-only") || own.is_look() && (has_other_output || has_other_verb)
 }
 
 /// A try after which this call of the solution is still to be made.

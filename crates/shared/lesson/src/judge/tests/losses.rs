@@ -53,7 +53,7 @@ fn a_loss_is_named_by_its_outermost_folder() {
 }
 
 #[test]
-fn you_can_replace_the_object_of_the_task_but_no_other() {
+fn you_can_replace_the_pod_of_the_task_but_no_other() {
     let replace = |solution| {
         let deletion = ("kubectl delete pod web", vec![lost("Pod", "pods/default/web")]);
         sentence(solution, vec![deletion, ("kubectl run web --image=httpd", vec![created("pods/default/web")])])
@@ -61,6 +61,47 @@ fn you_can_replace_the_object_of_the_task_but_no_other() {
 
     assert_eq!(replace("kubectl set image pod/web web=httpd"), "");
     assert_eq!(replace("kubectl run shop --image=httpd"), "You deleted the pod `web`, which has to stay.");
+}
+
+#[test]
+fn a_new_key_or_object_does_not_make_up_for_the_old_one() {
+    let key = |is_deleted| vec![Effect::Key { key: "a".to_owned(), is_deleted }];
+    let answer = vec![("etcdctl del a", key(true)), ("etcdctl put a 2", key(false))];
+    assert_eq!(sentence("etcdctl put a 2", answer), "You deleted the key `a`, which has to stay.");
+
+    let web = "deployments/default/web";
+    let answer = vec![("./delete", vec![lost("Deployment", web)]), ("./create", vec![created(web)])];
+    assert!(sentence("kubectl scale deploy web --replicas=2", answer).contains("the Deployment `web`"));
+}
+
+#[test]
+fn what_the_step_is_not_about_has_to_be_as_before_in_the_end() {
+    let changed = |key: &str| Effect::Object { key: key.to_owned(), verb: WriteVerb::Change };
+    let put = || ("etcdctl put b 2", vec![changed("b"), Effect::Key { key: "b".to_owned(), is_deleted: false }]);
+    let scale = || ("kubectl scale deploy b --replicas=0", vec![changed("/registry/deployments/default/b")]);
+    let service = |line| (line, vec![Effect::Process]);
+
+    for (about_it, other, harm, repair) in [
+        ("etcdctl put b 1", "etcdctl put a 1", put(), put()),
+        ("kubectl scale deploy b --replicas=1", "kubectl run a --image=nginx", scale(), scale()),
+        (
+            "systemctl restart b",
+            "ssh worker1 systemctl stop b",
+            service("systemctl stop b"),
+            service("systemctl start b"),
+        ),
+    ] {
+        assert_eq!(sentence(about_it, vec![harm.clone()]), "", "{about_it}");
+        assert!(sentence(other, vec![harm.clone()]).contains(" `b`"), "{other}");
+        assert_eq!(sentence(other, vec![harm, repair]), "", "{other}");
+    }
+}
+
+#[test]
+fn only_a_step_about_compaction_can_discard_the_history() {
+    let compact = |solution| sentence(solution, vec![("etcdctl compaction 5", vec![Effect::Etcd])]);
+    assert_eq!(compact("etcdctl compaction $rev"), "");
+    assert_eq!(compact("etcdctl defrag"), "You discarded old revisions that have to stay.");
 }
 
 #[test]
