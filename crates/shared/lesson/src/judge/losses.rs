@@ -188,7 +188,7 @@ fn experiments<'a>(earlier: &[Task], lines: &[(&'a LineRecord, Origin)]) -> Vec<
 fn events(line: &LineRecord) -> Vec<(Thing<'_>, Event<'_>)> {
     let deleted = |noun: &str| Event::Deleted(noun.to_owned());
     let deeds = work::deeds(line);
-    let replaces = |deed: &Deed<'_>| is_among(deed.call.verb.split(' ').next().unwrap_or_default(), REPLACING_VERBS);
+    let is_replacing = |call: &Call| is_among(call.verb.split(' ').next().unwrap_or_default(), REPLACING_VERBS);
     let mut all = Vec::new();
     let mut program = "";
 
@@ -198,7 +198,7 @@ fn events(line: &LineRecord) -> Vec<(Thing<'_>, Event<'_>)> {
             Effect::Object { key, verb: WriteVerb::Change } => {
                 if line.effects.contains(&Effect::Key { key: key.clone(), is_deleted: false }) {
                     all.push((Thing::Key(key), Event::Changed));
-                } else if deeds.iter().any(replaces) {
+                } else if deeds.iter().any(|deed| is_replacing(&deed.call) || deed.call.has("overwrite")) {
                     all.push((Thing::Object(key), Event::Changed));
                 }
             }
@@ -302,7 +302,7 @@ struct Solution {
     calls: Vec<Call>,
     /// Its commands and the wording of its task.
     text: Brief,
-    /// The paths that it removes or moves, and the names of the files that it replaces. `…` stands for any text.
+    /// The paths that it removes, moves or copies onto, and the names of the files that it writes. `…` stands for any text.
     removed: Vec<String>,
     replaced: Vec<String>,
 }
@@ -330,14 +330,14 @@ impl Solution {
             let mut words = command.words.iter().skip_while(|word| !is_among(word, "cp mv rm tee"));
             let Some(program) = words.next() else { continue };
             let paths: Vec<&String> = words.filter(|word| !word.starts_with('-')).collect();
-            let removed = match program.as_str() {
-                "rm" => paths.len(),
-                "mv" => paths.len().saturating_sub(1),
-                _ => 0,
-            };
-            self.removed.extend(paths[..removed].iter().map(|path| pattern(path)));
-            if program != "rm" {
-                self.replaced.extend(paths.iter().map(|path| pattern(file_name(path))));
+            match (program.as_str(), paths.split_last()) {
+                ("cp" | "mv", Some((target, sources))) => {
+                    self.removed.extend(sources.iter().filter(|_| program == "mv").map(|path| pattern(path)));
+                    self.removed.extend(sources.iter().map(|path| pattern(&format!("{target}/{}", file_name(path)))));
+                    self.replaced.push(pattern(file_name(target)));
+                }
+                ("rm", _) => self.removed.extend(paths.iter().map(|path| pattern(path))),
+                _ => self.replaced.extend(paths.iter().map(|path| pattern(file_name(path)))),
             }
         }
     }

@@ -39,6 +39,7 @@ fn only_what_the_solution_destroys_may_go() {
         ("rm -r /var/lib/etcd/a-*", removed("/var/lib/etcd/a-1/member/db"), removed("/var/lib/etcd/b/member/db")),
         ("ssh worker1 'rm ~/a.yaml'", removed("/root/a.yaml"), removed("/root/b.yaml")),
         ("cp a.yaml /etc/manifests", removed("/tmp/b.yaml"), removed("/etc/manifests/b.yaml")),
+        ("mv /var/lib/a-* /root", removed("/root/a-1"), removed("/etc/default/a-1")),
         ("echo A >> /etc/a; echo B > /etc/b", removed("/etc/b"), resized("bash", "/etc/a", Some(400), Some(2))),
     ] {
         assert_eq!(sentence(solution, vec![("./mine", may_go)]), "", "{solution}");
@@ -95,6 +96,14 @@ fn what_the_step_is_not_about_has_to_be_as_before_in_the_end() {
         assert!(sentence(other, vec![harm.clone()]).contains(" `b`"), "{other}");
         assert_eq!(sentence(other, vec![harm, repair]), "", "{other}");
     }
+}
+
+#[test]
+fn a_label_of_another_object_can_be_added_but_not_overwritten() {
+    let change = Effect::Object { key: "/registry/pods/default/b".to_owned(), verb: WriteVerb::Change };
+    let label = |line| sentence("kubectl label pod a env=prod", vec![(line, vec![change.clone()])]);
+    assert_eq!(label("kubectl label pod b mine=yes"), "");
+    assert!(label("kubectl label pods --all env=prod --overwrite").starts_with("You changed `b`"));
 }
 
 #[test]
