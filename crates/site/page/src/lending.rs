@@ -68,7 +68,9 @@ impl Lending {
 
     /// You have pressed something in a spot, or followed a link to it. That is never ignored.
     pub fn choose(&mut self, spot: usize) {
-        *self = Self { at: Some(spot), is_used: true, ..Self::default() };
+        // You can use its console before you have read as far as its card.
+        let is_ahead = self.is_ahead && self.at == Some(spot);
+        *self = Self { at: Some(spot), is_used: true, is_ahead, left: None };
     }
 
     /// You go on from a spot, to the next one if there is any.
@@ -141,6 +143,14 @@ mod tests {
         lending.choose(SCENE);
         assert_eq!([typing, in_scene].map(|activity| scroll(&mut lending, -0.4, activity)), [Some(SCENE); 2]);
         assert_eq!(scroll(&mut lending, -0.4, in_note), Some(NEXT_STEP), "a hidden command holds nothing");
+    }
+
+    #[test]
+    fn a_scene_that_you_have_not_reached_yet_keeps_the_console_that_you_have_used() {
+        let mut lending = Lending::at_beginning();
+        lending.choose(0);
+        lending.look(&[Spot { top: 1.2, bottom: 1.5, has_own_cluster: true }], IDLE);
+        assert_eq!(lending.at(), Some(0));
     }
 
     #[test]
