@@ -115,3 +115,14 @@ fn a_phone_keeps_the_service_and_its_visitors_in_a_stuck_rollout() {
     let words = draw(&session, PANES[0]).visible_words();
     assert!(["nginx:nope", "website", "all OK now"].iter().all(|it| words.contains(it)), "{words}");
 }
+
+#[test]
+fn the_visitors_stay_in_view_without_etcd() {
+    let mut session = Session::open(sample::seed());
+    session.run("mv /etc/kubernetes/manifests/etcd.yaml ~");
+    session.wait(30 * SECOND);
+    for size in PANES {
+        let words = draw(&session, size).visible_words();
+        assert!(words.contains("all OK now"), "{size:?}: {words}");
+    }
+}

@@ -170,7 +170,8 @@ impl Planner {
         let list = list_of(&records, &picture, &front, sight);
         if let Some(notice) = notice(&rooms, &list, &front, sight) {
             // Whether the visitors are served matters more than a second word on a trouble.
-            let is_told = sight.is_step || list.rows.iter().any(|laid| laid.row.health == Health::Bad);
+            let shows_trouble = list.is_frozen || list.rows.iter().any(|laid| laid.row.health == Health::Bad);
+            let is_told = sight.is_step || shows_trouble;
             front.add_notice(notice, &picture, !is_told);
         }
 
@@ -226,6 +227,7 @@ pub(crate) fn list_of(records: &[Record], picture: &Picture, front: &Front, sigh
     };
     let mut list = List::new(records, picture.list, &is_twin);
     list.is_unfolded = sight.unfolded.contains(&Fold::Objects);
+    list.pods = sight.scene.known.pods.iter().filter(|pod| !is_own(pod) && !pod.is_unstored).count();
     list.is_frozen = sight.objects.is_stale;
     list
 }

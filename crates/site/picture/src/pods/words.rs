@@ -73,7 +73,8 @@ pub fn room_beside(pod: &PodView, tile_width: f32) -> f32 {
 /// The columns READY, STATUS and RESTARTS of `kubectl get pods`, as far as they fit.
 pub fn state(pod: &PodView, room: f32) -> String {
     let (ready, count) = pod.ready;
-    if pod.is_unstored {
+    // The control plane's pods start before their records exist.
+    if pod.is_unstored && !is_own(pod) {
         return first_fitting(&[&format!("{}, {NO_RECORD}", pod.status), NO_RECORD], SMALL, room).to_owned();
     }
     if pod.state == PodState::NotReady && ready == count {

@@ -5,7 +5,7 @@ use crate::element::el;
 use crate::icon::Icon;
 use crate::labels::{REGULAR, SMALL, STRONG, first_fitting, fit, width};
 use crate::layout::Rect;
-use crate::objects::look::{Mark, health_class};
+use crate::objects::look::{Mark, count, health_class};
 use crate::pods::{marks, marks_width};
 use crate::press::{Control, Fold, Node};
 use crate::shapes::{button, described, fold, fold_width, part, path_at, rect, spoken_object, text};
@@ -69,7 +69,12 @@ impl List {
         ground.kids.push(rect("sheet", sheet, 7.0));
         if self.rows.is_empty() {
             let (x, y) = sheet.center();
-            ground.kids.push(text("caption middle", (x, y + 4.5), "nothing of yours yet"));
+            let words = if self.pods == 0 {
+                "nothing of yours yet".into()
+            } else {
+                format!("your {}", count(self.pods, "pod"))
+            };
+            ground.kids.push(text("caption middle", (x, y + 4.5), &words));
         }
         for laid in self.rows.iter().skip(1).filter(|laid| laid.row.control.is_some() && !laid.row.is_inner) {
             ground.kids.push(path_at(

@@ -86,6 +86,8 @@ pub struct List {
     pub is_unfolded: bool,
     /// Whether no member of etcd runs, so that these are the last known records.
     pub is_frozen: bool,
+    /// The number of your stored pods, which a list without rows names.
+    pub pods: usize,
     /// The first trouble for which there is no room.
     pub unsaid: Option<Notice>,
 }
