@@ -1,7 +1,7 @@
 // Checks the stylesheets against the browsers in .browserslistrc: `cargo xtask test scripts`.
 
 /** Some of those browsers lack these, so each has a fallback or a reason. The names are those of MDN's data. */
-const OPTIONAL_FEATURES = [
+export const OPTIONAL_FEATURES = [
   // The text shifts a little when the typeface arrives.
   'at-rules.font-face.ascent-override',
   'at-rules.font-face.descent-override',

@@ -55,6 +55,9 @@ test('a file survives when Do it for me takes back an earlier try', async ({ sit
   await expect(about).toContainText('Your files are in ~/earlier: notes.txt.', { timeout: 60_000 });
   await expect(taskButton(page, 'Next')).toBeVisible({ timeout: 60_000 });
   expect(await site.outputOf('cat earlier/notes.txt')).toEqual(['mine']);
+
+  await choose(page, 'Clusters', 'Share');
+  await expect(page.getByRole('dialog')).toContainText('every copy that has gone to ~/earlier');
 });
 
 test('each action of a row covers all clusters of its note', { tag: '@gate' }, async ({ site, page }) => {

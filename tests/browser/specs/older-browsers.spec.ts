@@ -1,6 +1,7 @@
 // The oldest browsers that we support lack features that Chromium has (stylelint.config.mjs).
-import type { Locator } from '@playwright/test';
-import { expect, test } from '../support/site';
+import type { Locator, Page } from '@playwright/test';
+import { OPTIONAL_FEATURES } from '../stylelint.config.mjs';
+import { excess, expect, test } from '../support/site';
 
 const LONG = `etcdctl put ${'/a/long/key'.repeat(24)} value`;
 
@@ -40,3 +41,55 @@ test('you can read a wrapped command without field-sizing', { tag: '@gate' }, as
     await expect.poll(() => measure(field)).toEqual(empty);
   }
 });
+
+/** Gives each optional feature a name that no browser knows, so that Chromium drops what an older browser drops. */
+function withoutOptionalFeatures(css: string): string {
+  const before: Record<string, string> = { properties: '[{;]\\s*', selectors: '::', 'at-rules': '@|[{;]\\s*' };
+  for (const feature of OPTIONAL_FEATURES) {
+    const [group, ...names] = feature.split('.');
+    css = css.replaceAll(new RegExp(`(${before[group]})(${names.at(-1)})(?=\\s*[:,{)])`, 'g'), '$1unknown-$2');
+  }
+  return css;
+}
+
+/** The edges of the headings, fields and panes, in pixels. */
+const edges = (page: Page) =>
+  page.locator('h1, textarea, [role=log], .diagram').evaluateAll((all) => all.flatMap((it) => {
+    const { left, top, right } = it.getBoundingClientRect();
+    return [left, top, right];
+  }));
+
+for (const route of ['', 'notes/pods', 'etcd', 'drills#keys/get', 'your-notes']) {
+  test(`/${route} has the same layout without the optional styles`, async ({ site, page }) => {
+    const open = async () => {
+      await page.goto('about:blank');
+      await site.open(route);
+      await expect(page.getByRole('textbox', { name: /^(Console input|Your command)$/ }).first()).toBeEditable({ timeout: 120_000 });
+    };
+    const usual = new Map<number, number[]>();
+    await open();
+    for (const width of [390, 1280]) {
+      await page.setViewportSize({ width, height: 800 });
+      await page.screenshot();
+      usual.set(width, await edges(page));
+    }
+
+    let dropped = 0;
+    await page.route('**/*.css', async (request) => {
+      const response = await request.fetch();
+      const body = withoutOptionalFeatures(await response.text());
+      dropped += body.split('unknown-').length - 1;
+      await request.fulfill({ body, contentType: 'text/css' });
+    });
+    await open();
+    expect(dropped).toBeGreaterThanOrEqual(OPTIONAL_FEATURES.length);
+
+    for (const [width, expected] of usual) {
+      await page.setViewportSize({ width, height: 800 });
+      // A scrollbar may take room.
+      const shift = async () => Math.max(...(await edges(page)).map((edge, at) => Math.abs(edge - expected[at])));
+      await expect.poll(shift).toBeLessThanOrEqual(20);
+      expect(await excess(page)).toBe(0);
+    }
+  });
+}

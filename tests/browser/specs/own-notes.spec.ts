@@ -155,6 +155,33 @@ test('notes are replaced, exported, removed and imported', async ({ site, page }
   await expect(page.getByRole('list', { name: 'Stored notes' })).toContainText('2 notes, 1 picture');
 });
 
+test('a drop waits for the one before it', async ({ site, page }) => {
+  await site.ready('your-notes');
+  await drop(page, 'first.md', '# First');
+  await expect(heading(page, 'First')).toBeVisible();
+
+  await page.evaluate(() => {
+    for (const name of ['one.conf', 'two.conf']) {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([name], name));
+      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+    }
+  });
+  await expect.poll(() => site.outputOf('ls -1 *.conf')).toEqual(['one.conf', 'two.conf']);
+});
+
+test('a command that needs your files leaves ssh', async ({ site, page }) => {
+  await site.ready('your-notes');
+  await chooseFolder(page, { 'cka/README.md': '# One\n\n`cat a.conf`', 'cka/a.conf': 'mine\n' });
+  await expect(page.getByText('Your home directory has 2 files')).toBeVisible();
+  await site.run('ssh worker1');
+  await expect.poll(() => site.outputOf('hostname')).toEqual(['worker1']);
+
+  await button(page, 'cat a.conf').click();
+  await expect(site.input).toHaveValue('cd ~/cka && cat a.conf');
+  expect(await site.outputOf(await site.input.inputValue())).toEqual(['mine']);
+});
+
 test('a note that is too long is refused with the limit', async ({ site, page }) => {
   await site.open('your-notes');
   await drop(page, 'long.md', 'x'.repeat(3 << 20));

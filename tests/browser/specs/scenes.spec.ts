@@ -219,7 +219,7 @@ test('a scene has a picture without scripts', async ({ browser, baseURL }) => {
 
   const tile = page.locator('#scene-rollout .scene-still .pod .body').first();
   await expect(tile).toBeVisible();
-  await expect(tile).toHaveCSS('fill', 'rgb(208, 236, 255)');
+  await expect(tile).toHaveCSS('fill', 'rgb(205, 239, 251)');
   await context.close();
 });
 

@@ -33,3 +33,16 @@ test('a question in the console without a ready answer leads to its search resul
   await expect(dialog.getByRole('searchbox', { name: 'Search for' })).toHaveValue('can I use a canary release');
   await expect(dialog.getByRole('listitem').first()).toContainText('canary');
 });
+
+test('the search opens with a Cyrillic layout, and leaves Enter to an input method', async ({ site, page }) => {
+  await site.ready();
+  await page.locator('body').dispatchEvent('keydown', { key: 'л', code: 'KeyK', ctrlKey: true });
+  const dialog = page.getByRole('dialog', { name: 'Search the site' });
+  const field = dialog.getByRole('searchbox', { name: 'Search for' });
+  await field.fill('pvc');
+  await expect(dialog.getByRole('listitem').first()).toContainText('PersistentVolumeClaim');
+
+  await field.dispatchEvent('keydown', { key: 'Enter', isComposing: true });
+  await field.fill('deployment');
+  await expect(dialog.getByRole('listitem').first()).toContainText('Deployment');
+});
