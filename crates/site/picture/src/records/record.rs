@@ -32,7 +32,7 @@ pub enum Rank {
     Main,
     /// It shapes pods or traffic.
     Supporting,
-    /// The only ReplicaSet of a Deployment, or the Service that also stands in front of the nodes.
+    /// The picture shows it without this row: a Deployment's only ReplicaSet, or the Service in front of the nodes.
     Implied,
     /// Settings and permissions.
     Minor,
