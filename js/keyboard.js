@@ -1,5 +1,5 @@
-// Tells the stylesheet when a phone's keyboard leaves little of the screen (style/room.css). Safari does not shrink the
-// page for the keyboard, so no media query can see it.
+// Tells the page when a phone's keyboard leaves little of the screen (src/pages/workbench/arranged.rs). Safari does not
+// shrink the page for the keyboard, so no media query can see it.
 
 /** The most height that counts as cramped, in CSS pixels, on an upright phone and on any other screen. */
 const CRAMPED = { upright: 450, other: 240 };
@@ -19,6 +19,7 @@ export const followKeyboard = () => {
     const isCramped = height <= Math.max(limit, COVERED * innerHeight) && matchMedia('(pointer: coarse)').matches;
 
     root.toggleAttribute('data-keyboard', isCramped);
+    dispatchEvent(new Event('kubarium-keyboard'));
     if (!isCramped) return;
 
     root.style.setProperty('--visible-top', `${viewport.offsetTop}px`);

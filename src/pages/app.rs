@@ -4,7 +4,7 @@ use crate::base::shown::ShownLink;
 use crate::base::{
     dialog::Dialogs,
     escape,
-    layout::{Layout, MarkedBody, Piece, Stage, mark_page, prerendered::Prerendered},
+    layout::{Layout, LayoutEvent, MarkedBody, Piece, Stage, mark_page, prerendered::Prerendered},
     lazy::{Downloads, Lazy},
     route::Route,
     router::Router,
@@ -105,7 +105,7 @@ fn open_linked_session(router: Router, world: WorldLink, layout: Layout) {
         // An embedded page opens its session again after a reload.
         if fragment.starts_with(session::LINK) && !router.embedded {
             router.drop_fragment();
-            layout.set_working(true);
+            layout.send(LayoutEvent::Working(true));
         }
         world.open_link(&fragment);
     });

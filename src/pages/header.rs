@@ -3,7 +3,7 @@
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     dom,
-    layout::{Layout, Piece, Purpose},
+    layout::{Arrangement, Layout, LayoutEvent, Piece, Purpose},
     route::Route,
     router::Router,
 };
@@ -17,7 +17,7 @@ pub fn Header() -> impl IntoView {
 
     view! {
         <a class="skip-link" href="#main">"Skip to the content"</a>
-        <a class="skip-link" href="#console-input" hidden=move || layout.is_wide()>"Skip to the console"</a>
+        <a class="skip-link" href="#console-input" hidden=move || layout.is(Arrangement::Page)>"Skip to the console"</a>
         <header class="site-header">
             <Doors />
             <Piece><LayoutMenu /><ClusterMenu /></Piece>
@@ -80,7 +80,7 @@ fn ClusterMenu() -> impl IntoView {
 
     let open = move |dialog: SiteDialog| {
         // An index would not show the cluster that the dialog is about.
-        if untrack(|| layout.is_wide()) {
+        if untrack(|| layout.is(Arrangement::Page)) {
             match dialog {
                 SiteDialog::Share => world.go_to_cluster(),
                 SiteDialog::NewCluster | SiteDialog::Clusters => router.go(&Route::Playground),
@@ -110,20 +110,19 @@ fn ClusterMenu() -> impl IntoView {
 
 /// An item of the menu Layout.
 #[derive(Clone, Copy, PartialEq)]
-enum Arrangement {
+enum Item {
     For(Purpose),
-    OnlyText,
     OnlyCluster,
     OnlyConsole,
 }
 
-const ARRANGEMENTS: [(Arrangement, &str, &str); 6] = [
-    (Arrangement::For(Purpose::Read), "Read", "Text, cluster and console"),
-    (Arrangement::For(Purpose::Practice), "Practice", "Text beside a tall console"),
-    (Arrangement::For(Purpose::Teach), "Teach", "Large cluster and console"),
-    (Arrangement::OnlyText, "Only the text", ""),
-    (Arrangement::OnlyCluster, "Only the cluster", ""),
-    (Arrangement::OnlyConsole, "Only the console", ""),
+const ITEMS: [(Item, &str, &str); 6] = [
+    (Item::For(Purpose::Read), "Read", "Text, cluster and console"),
+    (Item::For(Purpose::Practice), "Practice", "Text beside a tall console"),
+    (Item::For(Purpose::Teach), "Teach", "Large cluster and console"),
+    (Item::For(Purpose::OnlyText), "Only the text", ""),
+    (Item::OnlyCluster, "Only the cluster", ""),
+    (Item::OnlyConsole, "Only the console", ""),
 ];
 
 #[component]
@@ -141,32 +140,31 @@ fn LayoutMenu() -> impl IntoView {
     });
 
     let current = Memo::new(move |_| match (router.route.get(), layout.purpose.get()) {
-        (_, Purpose::Teach) => Arrangement::For(Purpose::Teach),
-        (Route::Cluster, _) => Arrangement::OnlyCluster,
-        (Route::Console, _) => Arrangement::OnlyConsole,
-        _ if layout.notes_fill.get() => Arrangement::OnlyText,
-        (_, purpose) => Arrangement::For(purpose),
+        (_, Purpose::Teach) => Item::For(Purpose::Teach),
+        (Route::Cluster, _) => Item::OnlyCluster,
+        (Route::Console, _) => Item::OnlyConsole,
+        (_, purpose) => Item::For(purpose),
     });
-    let choose = move |chosen: Arrangement| {
+    let choose = move |chosen: Item| {
         match chosen {
-            Arrangement::OnlyCluster => router.go(&Route::Cluster),
-            Arrangement::OnlyConsole => router.go(&Route::Console),
-            Arrangement::For(Purpose::Teach) => {}
+            Item::OnlyCluster => router.go(&Route::Cluster),
+            Item::OnlyConsole => router.go(&Route::Console),
+            Item::For(Purpose::Teach) => {}
             _ if router.route.with_untracked(is_single_pane) => router.go(&page_to_return_to.get_value()),
             _ => {}
         }
-        layout.notes_fill.set(chosen == Arrangement::OnlyText);
-        layout.purpose.set(if let Arrangement::For(purpose) = chosen { purpose } else { Purpose::Read });
+        let purpose = if let Item::For(purpose) = chosen { purpose } else { Purpose::Read };
+        layout.send(LayoutEvent::Purpose(purpose));
     };
 
-    let item = move |(arrangement, label, about): (Arrangement, &'static str, &'static str)| {
+    let item = move |(choice, label, about): (Item, &'static str, &'static str)| {
         view! {
             <button
                 type="button"
                 data-about=about
                 aria-description=about
-                aria-pressed=move || (current.get() == arrangement).to_string()
-                on:click=move |_| choose(arrangement)
+                aria-pressed=move || (current.get() == choice).to_string()
+                on:click=move |_| choose(choice)
             >
                 {label}
             </button>
@@ -175,7 +173,7 @@ fn LayoutMenu() -> impl IntoView {
     let hidden = Signal::derive(move || layout.narrow.get() || !layout.has_panes());
     view! {
         <Menu id="layout-menu" label="Layout" hidden>
-            {ARRANGEMENTS.map(item).collect_view()}
+            {ITEMS.map(item).collect_view()}
             <button
                 type="button"
                 hidden=move || !layout.is_lesson()

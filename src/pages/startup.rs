@@ -2,7 +2,7 @@
 
 use crate::base::{
     dom,
-    layout::{ClusterView, Layout, Stage},
+    layout::{Arrangement, ClusterView, Layout, Stage},
     lazy::use_downloads,
     router::Router,
 };
@@ -30,7 +30,8 @@ pub fn schedule_downloads() {
 
     Effect::new(move || {
         // The page around an embedded one waits for its cluster. A foreign lab starts it when it knows its world.
-        let is_shown = if router.embedded { !router.is_foreign(&router.route.get()) } else { !layout.is_wide() };
+        let is_shown =
+            if router.embedded { !router.is_foreign(&router.route.get()) } else { !layout.is(Arrangement::Page) };
         if stage.is_built() && is_shown && world.is_decided.get() {
             after(WORKER_DELAY_MS, move || world.wake());
         }
@@ -72,7 +73,7 @@ pub fn schedule_downloads() {
 
     // A page without a cluster only needs the code that takes a drop once there is one.
     dom::listen(window(), ev::Custom::<web_sys::Event>::new("drop"), move |_| {
-        if untrack(|| layout.is_wide()) {
+        if untrack(|| layout.is(Arrangement::Page)) {
             downloads.start_background();
         }
     });

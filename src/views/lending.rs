@@ -1,7 +1,7 @@
 //! Lends the picture's and the console's panes to the scene or question that you are at. `page::lending` has the rule.
 
 use crate::base::island::{Mount, Place, Text};
-use crate::base::layout::{Layout, Pane, mark_page};
+use crate::base::layout::{Layout, LayoutEvent, Pane, mark_page};
 use crate::base::shown::ShownEvent;
 use crate::base::{dom, router::Router};
 use crate::link::world_link::{ConsoleFacet, NoteFacet};
@@ -148,7 +148,7 @@ impl Lender {
             let _ = place.element().toggle_attribute_with_force("data-at", is_at.get());
             // On a phone, the note's cluster would be below this one.
             if is_at.get() && may_borrow.get() {
-                self.layout.below.set(false);
+                self.layout.send(LayoutEvent::StackClosed);
             }
         });
 

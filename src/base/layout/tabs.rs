@@ -1,6 +1,6 @@
 //! Tabs: for the panes on a phone, and for panes with several views.
 
-use super::{Layout, Pane};
+use super::{Layout, LayoutEvent, Pane};
 use crate::base::{dom, route::Route};
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
@@ -35,7 +35,7 @@ pub fn PaneTabs() -> impl IntoView {
         Tab { value: pane, panel: pane.id(), label }
     };
     let tabs = Signal::derive(move || Pane::ALL.map(tab).to_vec());
-    let on_choose = Callback::new(move |pane| layout.tab.set(pane));
+    let on_choose = Callback::new(move |pane| layout.send(LayoutEvent::Tab(pane)));
 
     view! {
         <div class="pane-tabs" hidden=move || !layout.has_tabs()>

@@ -1,6 +1,6 @@
 //! The panes of a lab or an incident: their layout, and the focus.
 
-use crate::base::layout::{Layout, Purpose, Stage};
+use crate::base::layout::{Layout, LayoutEvent, Purpose, Stage};
 use crate::base::router::{Parameter, Router};
 use crate::link::store::{self, Kind, kinds::by_name};
 use crate::link::world_link::WorkbenchFacet;
@@ -12,7 +12,8 @@ use page::exercise::Status;
 ///
 /// The address keeps the layouts without the text.
 pub fn keep_layout(name: String, usual: Purpose, status: Memo<Status>) {
-    let Layout { purpose, narrow, .. } = expect_context();
+    let layout: Layout = expect_context();
+    let Layout { purpose, narrow, .. } = layout;
     let router: Router = expect_context();
     let is_open = Memo::new(move |_| status.get() != Status::Closed);
     let other = if usual == Purpose::Read { Purpose::Practice } else { Purpose::Read };
@@ -27,7 +28,7 @@ pub fn keep_layout(name: String, usual: Purpose, status: Memo<Status>) {
         let has_choice = !narrow.get_untracked();
         if was_open != Some(true) && purpose.get_untracked() == Purpose::Read {
             let is_stored = by_name::get(&store::read(Kind::Layouts), &name) == other.name();
-            purpose.set(if is_stored && has_choice && !is_linked { other } else { usual });
+            layout.send(LayoutEvent::Purpose(if is_stored && has_choice && !is_linked { other } else { usual }));
         }
 
         let chosen = if purpose.get() == other { other.name() } else { "" };
@@ -40,7 +41,7 @@ pub fn keep_layout(name: String, usual: Purpose, status: Memo<Status>) {
     // A lesson needs its picture.
     on_cleanup(move || {
         if purpose.try_get_untracked() == Some(Purpose::Practice) {
-            purpose.set(Purpose::Read);
+            layout.send(LayoutEvent::Purpose(Purpose::Read));
         }
     });
 }

@@ -7,7 +7,7 @@ use super::side_store::follow_calls;
 use super::status::{Announcer, Starting};
 use crate::base::shown::{Closeup, Panel, Selection, ShownEvent};
 use crate::base::{
-    layout::{ClusterView, Layout, Pane, PanelPlace, Piece, Purpose, Tab, TabList, mark_page},
+    layout::{Arrangement, ClusterView, Layout, Pane, PanelPlace, Piece, Tab, TabList, mark_page},
     lazy::{Lazy, use_downloads},
     route::Route,
     router::{Parameter, Router},
@@ -28,6 +28,7 @@ use crate::views::{
     timeline::Timeline,
 };
 use leptos::prelude::*;
+use leptos_use_media_query::use_media_query;
 use lesson::spotlight::View;
 use page::{shown::Shown, viewpoint::Viewpoint};
 use protocol::Subscription;
@@ -71,6 +72,7 @@ pub fn ClusterPane() -> impl IntoView {
         world.phase.track();
         world.nodes().is_some()
     };
+    let is_low = use_media_query("(max-height: 740px)");
     let follow = move |story: Arc<protocol::Story>| view! { <Lazy view=move || lazy_follow(story.clone()) /> };
 
     view! {
@@ -81,6 +83,9 @@ pub fn ClusterPane() -> impl IntoView {
             class:of-lesson=move || world.shown.cast.read().is_some() && world.shown.with(Shown::has_excerpt)
             class:has-nodes=has_nodes
             class:presented=is_presented
+            class:no-tabs=move || layout.hides(|tools| tools.tabs) && !world.shown.with(Shown::is_whole)
+            class:no-timeline=move || layout.hides(|tools| tools.timeline)
+            class:is-low=move || is_low.get() || layout.kind.get().is_lab()
             aria-label="Cluster"
         >
             <div class="pane-bar">
@@ -104,7 +109,7 @@ pub fn ClusterPane() -> impl IntoView {
             <PanelHere place=PanelPlace::BelowPicture />
             <Presenter />
             // Without this pane, the timeline is below the console.
-            <Show when=move || !layout.is_practice()>
+            <Show when=move || !layout.is(Arrangement::SplitConsole)>
                 <Timeline />
             </Show>
         </section>
@@ -117,7 +122,7 @@ pub fn use_has_no_picture() -> Memo<bool> {
     let layout: Layout = expect_context();
 
     Memo::new(move |_| {
-        let is_above_console = layout.shows(Pane::Console) && !layout.is_for(Purpose::Teach);
+        let is_above_console = layout.shows(Pane::Console) && !layout.is(Arrangement::Teach);
         subject.read().view == Some(View::None) && is_above_console
     })
 }
@@ -131,7 +136,7 @@ fn Presenter() -> impl IntoView {
 
     let is_linked = Viewpoint::is_in(&router.query());
     let is_needed = Signal::derive(move || {
-        let shows_only_cluster = layout.is_for(Purpose::Teach) || router.route.get() == Route::Cluster;
+        let shows_only_cluster = layout.is(Arrangement::Teach) || router.route.get() == Route::Cluster;
         // An earlier address can name a story.
         let is_back_at_story = router.has_returned.get() && router.parameter(page::query::Parameter::Story).is_some();
         is_linked || is_back_at_story || shows_only_cluster || players.top().is_some()

@@ -4,7 +4,7 @@
 use crate::base::shown::ShownEvent;
 use crate::base::{
     dom, fetch,
-    layout::{Breakage, ClusterView, Layout, Purpose, Stage, prerendered::Prerendered},
+    layout::{Arrangement, Breakage, ClusterView, Layout, Stage, prerendered::Prerendered},
     lazy::Lazy,
     router::{MAIN, Router},
 };
@@ -12,6 +12,7 @@ use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
 use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest};
 use leptos::{prelude::*, task::spawn_local};
+use page::room::Emphasis;
 use protocol::Frame;
 use web_sys::{Element, MouseEvent};
 
@@ -42,7 +43,7 @@ pub fn use_front_text() -> Signal<Option<String>> {
     let kubernetes_html = text("front", is_kubernetes);
     let etcd_html = text("lists/etcd", is_etcd);
     follow_presses(layout);
-    let has_audience = Memo::new(move |_| is_kubernetes.get() || layout.is_for(Purpose::Teach));
+    let has_audience = Memo::new(move |_| is_kubernetes.get() || layout.is(Arrangement::Teach));
     WorkbenchFacet::from_context().welcome_visitors(has_audience);
 
     Signal::derive(move || match (is_kubernetes.get(), is_etcd.get()) {
@@ -73,9 +74,10 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
         }
     });
     world.on_reset(move || has_output.set(false));
+    let is_console_used = move || has_output.get() || layout.room().emphasis() != Emphasis::Neither;
 
     view! {
-        <div class="front-part" class:console-used=has_output on:click=press>
+        <div class="front-part" class:console-used=is_console_used on:click=press>
             {move || part(text, 0)}
             <Show when=move || layout.is_etcd()>
                 <Lazy view=lazy_choices fallback=|| () />

@@ -1,5 +1,6 @@
 //! The workbench: notes, diagram and console side by side, or a single pane if the route or the screen requires it.
 
+mod arranged;
 mod cluster;
 mod editor;
 mod front;
@@ -10,10 +11,9 @@ mod separator;
 mod side_store;
 mod status;
 
-use crate::base::shown::Panel;
 use crate::base::{
     dom,
-    layout::{Layout, Pane, PaneTabs, PanelPlace, Piece, Purpose, Stage},
+    layout::{Arrangement, Layout, LayoutEvent, Pane, PaneTabs, PanelPlace, Piece, Stage},
     lazy::{InBackground, Lazy},
     router::{MAIN, Router},
 };
@@ -37,12 +37,12 @@ use crate::views::{
     task_bar::{TaskPlace, TaskSlot},
     timeline::Timeline,
 };
+use arranged::Arranged;
 use cluster::ClusterPane;
 use editor::Editor;
 use front::{FrontHead, FrontTail};
 use leptos::prelude::*;
-use leptos_use_media_query::use_media_query;
-use page::{separator::Axis, shown::Shown};
+use page::separator::Axis;
 use panel::PanelHere;
 use separator::{Separator, chosen_share, share};
 
@@ -67,45 +67,21 @@ pub fn Workbench() -> impl IntoView {
     let task: TaskPlace = expect_context();
     let task_title = Memo::new(move |_| task.title().replace('`', ""));
 
-    let is_low = use_media_query("(max-height: 740px)");
-    let teaches = move || layout.is_for(Purpose::Teach);
-    let is_split = Memo::new(move |_| layout.is_split());
-    // The panes stay in place while a note is loading.
-    let is_about_another_cluster = move || world.is_decided.get() && !world.has_prompt.get();
+    let Arranged(arranged) = Arranged::provide(layout);
+    let is_split = Memo::new(move |_| layout.arrangement.get().is_split());
 
     view! {
         <Piece><Banners is_split=is_split.into() /></Piece>
         <main
             id=MAIN
-            class="workbench"
+            class=move || layout.kind.get().classes()
             tabindex="-1"
-            class:front=move || layout.is_front()
-            class:etcd-page=move || layout.is_etcd()
-            class:wide=move || layout.is_wide()
-            class:playground=move || layout.is_playground()
-            class:without-cluster=is_about_another_cluster
-            class:has-panel=move || world.shown.panel.with(Option::is_some)
-            class:has-store=move || world.shown.panel.get() == Some(Panel::Store)
-            class:telling=move || world.shown.panel.get() == Some(Panel::Story)
-            class:has-reserve=move || layout.place_of_panel() == Some(PanelPlace::Reserved)
-            class:split=is_split
-            class:teach=teaches
-            class:practice=move || layout.is_for(Purpose::Practice)
-            class:in-lab=move || layout.is_lab()
-            class:low-picture=move || is_low.get() || layout.is_lab()
-            class:essay=move || layout.is_essay()
-            class:architecture=move || layout.is_architecture()
-            class:has-task=layout.has_task
-            class:lesson=move || layout.is_lesson()
-            class:answering=move || layout.is_answering()
-            class:no-tabs=move || layout.hides(|tools| tools.tabs) && !world.shown.with(Shown::is_whole)
-            class:no-timeline=move || layout.hides(|tools| tools.timeline)
-            class:more-below=move || layout.has_more_below()
-            class:width-chosen=move || chosen_share(Axis::Across, layout).is_some()
-            class:height-chosen=move || chosen_share(Axis::Down, layout).is_some()
-            data-room=move || room::name(layout.room().emphasis())
-            style:--across=move || format!("{}%", share(Axis::Across, layout))
-            style:--down=move || format!("{}{}", share(Axis::Down, layout), if layout.is_etcd() { "dvh" } else { "%" })
+            data-arrangement=move || arranged.get().areas().name
+            data-panel=move || world.shown.panel.read().as_ref().map(panel::name)
+            data-has-task=layout.has_task
+            style:--across=move || share(Axis::Across, layout).to_string()
+            style:--down=move || share(Axis::Down, layout).to_string()
+            data-sized=move || chosen_share(Axis::Down, layout).is_some()
         >
             <Piece><PaneTabs /></Piece>
             <Show when=move || !layout.shows(Pane::Notes) && !layout.is_front()>
@@ -122,7 +98,7 @@ pub fn Workbench() -> impl IntoView {
                 <Piece><Editor /></Piece>
                 <PanelHere place=PanelPlace::BelowText />
             </PaneFrame>
-            <div class="separator-slot" hidden=move || !is_split.get()>
+            <div class="separator-slot" hidden=move || !arranged.get().is_split()>
                 <Separator axis=Axis::Across label="Width of the notes" controls=Pane::Notes />
             </div>
             <Piece><Column /></Piece>
@@ -151,43 +127,54 @@ fn follow_address() {
     });
 }
 
-/// The cluster above the console.
+/// All that belongs to the cluster. The grid of the workbench places its children.
 #[component]
 fn Column() -> impl IntoView {
     let layout: Layout = expect_context();
-    let has_panes = move || layout.shows(Pane::Cluster) || layout.shows(Pane::Console);
-    let shows_both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
+    let world = WorkbenchFacet::from_context();
+    let Arranged(arranged) = expect_context();
+
+    // The panes stay in place while a note is loading.
+    let is_about_another_cluster = move || world.is_decided.get() && !world.has_prompt.get();
+    let has_separator = move || match arranged.get() {
+        Arrangement::Front => layout.is_etcd(),
+        other => matches!(other, Arrangement::Split | Arrangement::FigureConsole),
+    };
     let has_no_picture = cluster::use_has_no_picture();
 
     view! {
-        <div class="column" hidden=move || !has_panes()>
-            <Show when=move || layout.has_more_below()>
+        <div
+            class="column"
+            class:without-cluster=is_about_another_cluster
+            hidden=move || arranged.get().areas().panes == [Pane::Notes]
+        >
+            <Show when=move || arranged.get().is_stack()>
                 <button
                     type="button"
-                    class="icon-button close-below"
+                    class="icon-button close-stack"
                     aria-label="Close cluster and console"
-                    on:click=move |_| layout.below.set(false)
+                    on:click=move |_| layout.send(LayoutEvent::StackClosed)
                 >
                     "✕"
                 </button>
             </Show>
-            <PaneFrame pane=Pane::Cluster class:no-picture=has_no_picture class:alone=move || !shows_both()>
+            <PaneFrame pane=Pane::Cluster class:no-picture=has_no_picture>
                 <Piece><ClusterPane /></Piece>
             </PaneFrame>
-            <div class="separator-slot" hidden=move || !shows_both() || layout.is_for(Purpose::Teach)>
+            <div class="separator-slot" hidden=move || !has_separator()>
                 <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster />
             </div>
-            <TaskSlot />
+            <TaskSlot has_place=Signal::derive(move || arranged.get().areas().has_task) />
             <PanelHere place=PanelPlace::Reserved />
             <PaneFrame pane=Pane::Console>
-                <Show when=move || layout.is_for(Purpose::Teach)>
+                <Show when=move || layout.is(Arrangement::Teach)>
                     <Lazy view=lazy_story_buttons fallback=|| () />
                 </Show>
                 <PanelHere place=PanelPlace::WithConsole />
                 <Piece>
                     <Console><InBackground view=lazy_transfers /></Console>
                 </Piece>
-                <Show when=move || layout.is_practice()>
+                <Show when=move || layout.is(Arrangement::SplitConsole)>
                     <Timeline />
                 </Show>
             </PaneFrame>
@@ -199,6 +186,7 @@ fn Column() -> impl IntoView {
 #[component]
 fn PaneFrame(pane: Pane, children: Children) -> impl IntoView {
     let layout: Layout = expect_context();
+    let Arranged(arranged) = expect_context();
 
     view! {
         <div
@@ -206,7 +194,7 @@ fn PaneFrame(pane: Pane, children: Children) -> impl IntoView {
             id=pane.id()
             role=move || layout.has_tabs().then_some("tabpanel")
             aria-labelledby=move || layout.has_tabs().then(|| format!("tab-{}", pane.id()))
-            hidden=move || !layout.shows(pane)
+            hidden=move || !arranged.get().shows(pane)
         >
             <LentSlot pane />
             {children()}

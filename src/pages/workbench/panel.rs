@@ -1,5 +1,6 @@
 //! The one place of a page for all that comes and goes. `page::shown` says what it has.
 
+use super::arranged::Arranged;
 use crate::base::layout::{Layout, Pane, PanelPlace};
 use crate::base::lazy::{InBackground, Lazy};
 use crate::base::shown::{Panel, Selection};
@@ -16,6 +17,16 @@ use leptos::prelude::*;
 use page::shown::Shown;
 use picture::panel::commands::Section;
 
+/// The value of `data-panel`.
+pub fn name(panel: &Panel) -> &'static str {
+    match panel {
+        Panel::Selection(_) => "selection",
+        Panel::Store => "store",
+        Panel::Follow => "follow",
+        Panel::Story => "story",
+    }
+}
+
 /// The panel, while the layout has it in this place.
 #[component]
 pub fn PanelHere(place: PanelPlace) -> impl IntoView {
@@ -24,10 +35,8 @@ pub fn PanelHere(place: PanelPlace) -> impl IntoView {
     let PanelSlot(slot) = expect_context();
     let panel = world.shown.panel;
 
-    let is_here = move || match world.playback.is_presented.get() {
-        true => place == PanelPlace::BelowPicture,
-        false => Some(place) == layout.place_of_panel(),
-    };
+    let Arranged(arranged) = expect_context();
+    let is_here = move || arranged.get().areas().panel == Some(place);
     let class = match place {
         PanelPlace::Front => "panel-place on-front",
         PanelPlace::BelowText => "panel-place below-text",

@@ -3,16 +3,7 @@
 use crate::base::{layout::Layout, route::Route, router::Router};
 use crate::link::store::{Kind, use_setting};
 use leptos::prelude::*;
-use page::room::{Emphasis, Event, Sizes};
-
-/// The value of `data-room` in `style/room.css`.
-pub fn name(emphasis: Emphasis) -> &'static str {
-    match emphasis {
-        Emphasis::Neither => "",
-        Emphasis::Console => "console",
-        Emphasis::Document => "document",
-    }
-}
+use page::room::{Event, Sizes};
 
 pub fn follow(layout: Layout) {
     let router: Router = expect_context();

@@ -2,7 +2,7 @@
 
 use crate::base::{
     dom,
-    layout::{HIGH, Layout, Pane},
+    layout::{Layout, PageKind, Pane},
 };
 use crate::link::store::{Kind, use_setting};
 use leptos::prelude::*;
@@ -28,10 +28,12 @@ pub fn chosen_share(axis: Axis, layout: Layout) -> Option<i32> {
 /// The same, or else the usual one.
 pub fn share(axis: Axis, layout: Layout) -> i32 {
     chosen_share(axis, layout).unwrap_or(match axis {
+        // The figures of the essay need a larger share, and so does the text in a frame.
+        Axis::Across if layout.kind.get() == PageKind::Essay || layout.situation.read().is_embedded => 44,
         Axis::Across => 38,
         Axis::Down if layout.is_etcd() => 55,
-        Axis::Down if layout.is_lab() => 48,
-        Axis::Down if dom::matches_media(HIGH) => 67,
+        Axis::Down if layout.kind.get().is_lab() => 48,
+        Axis::Down if dom::matches_media("(min-height: 640px)") => 67,
         Axis::Down => 70,
     })
 }
@@ -49,7 +51,7 @@ fn measure(axis: Axis, layout: Layout, event: &web_sys::Event, point: Option<(f6
     let line = slot.get_bounding_client_rect();
     let (x, y) = point.unwrap_or((line.left(), line.top()));
 
-    let container = slot.parent_element()?.get_bounding_client_rect();
+    let container = slot.closest("main").ok()??.get_bounding_client_rect();
     let fraction = match axis {
         Axis::Across => (x - container.left()) / container.width(),
         // That page scrolls, so only the window has a height to share.

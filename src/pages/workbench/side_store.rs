@@ -3,7 +3,7 @@
 
 use crate::base::shown::ShownEvent;
 use crate::base::{
-    layout::{Layout, Pane},
+    layout::{Layout, PageKind, Pane},
     router::Router,
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
@@ -23,8 +23,9 @@ pub fn follow_calls(world: WorkbenchFacet, layout: Layout) {
     let report = move || {
         // Steps and exercises choose their own picture, and so does the author of a page that embeds ours.
         let is_own = world.prepared_for().is_none() && !router.embedded;
-        if is_own && layout.shows(Pane::Cluster) && world.has_kubernetes() && world.phase.get() == Phase::Ready {
-            let is_beside_text = layout.is_architecture();
+        let is_beside_text = layout.kind.get() == PageKind::Architecture;
+        let has_picture = is_beside_text || layout.shows(Pane::Cluster);
+        if is_own && has_picture && world.has_kubernetes() && world.phase.get() == Phase::Ready {
             world.shown.send(if is_beside_text { ShownEvent::EtcdCalledBesideText } else { ShownEvent::EtcdCalled });
         }
     };

@@ -3,7 +3,6 @@
 use super::pins::Pins;
 use crate::base::{
     dom,
-    layout::NARROW,
     paint::{Create, el},
 };
 use leptos::prelude::*;
@@ -257,7 +256,7 @@ impl Sheet {
         let last = command.text.trim_end().rsplit([';', '&', '\n']).next();
         let is_why = last.and_then(|last| last.split_whitespace().next()) == Some("why");
 
-        if matches!(command.state, CommandState::Ended { .. }) && (is_why || dom::matches_media(NARROW)) {
+        if matches!(command.state, CommandState::Ended { .. }) && (is_why || dom::matches_media("(max-width: 859px)")) {
             let lines = std::iter::successors(self.root.last_element_child(), Element::previous_element_sibling);
             let output = lines.take_while(|line| line.matches(".echo, [data-typed]") != Ok(true));
             self.beginning = output.filter(|line| line.matches("[data-stderr], details") != Ok(true)).last();

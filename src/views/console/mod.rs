@@ -19,7 +19,7 @@ pub mod waterfall;
 
 use crate::base::{
     dom,
-    layout::{Layout, Pane, Piece},
+    layout::{Layout, PageKind, Piece},
     lazy::{InBackground, Lazy},
     screen_output::ScreenOutput,
 };
@@ -225,7 +225,7 @@ pub fn Console(
     let click = move |event: MouseEvent| {
         let log = output.of(world.terminals.active.get_untracked());
         match log.and_then(|log| log.command_to_follow(&event_target(&event))) {
-            Some(command) if untrack(|| layout.filled()) == Some(Pane::Console) => {
+            Some(command) if layout.kind.get_untracked() == PageKind::Console => {
                 world.follow(command.id);
             }
             Some(command) => world.replay_or_trace(command.id),

@@ -27,7 +27,7 @@ pub fn button(part: Option<&Part>) -> Option<Element> {
 
 /// Scrolls the text and the picture for a panel that has just opened. A task's card keeps itself in view.
 pub fn keep(part: Option<&Part>) {
-    let instruction = part.filter(|_| drawn(".has-task, .architecture").next().is_none()).and_then(instruction);
+    let instruction = part.filter(|_| drawn("[data-has-task], .architecture").next().is_none()).and_then(instruction);
     // An instruction often ends in a command to run.
     let block = instruction.as_ref().and_then(Element::next_element_sibling);
     [block, instruction, button(part)].iter().flatten().for_each(dom::keep_in_sight);

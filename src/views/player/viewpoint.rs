@@ -5,7 +5,7 @@ use crate::base::shown::ShownEvent;
 use crate::base::{
     dom,
     flow::FlowLink,
-    layout::{Layout, Pane, Purpose},
+    layout::{Arrangement, Layout, Pane, Purpose},
     route::Route,
     router::{HistoryEntry, Router},
 };
@@ -39,7 +39,8 @@ pub fn reader() -> impl Fn() -> Viewpoint + Copy + Send + Sync + use<> {
             _ if layout.shown.view.get() == layout.usual_view() => None,
             _ => Some(layout.shown.view.get().name()),
         };
-        let purpose = Some(layout.purpose.get()).filter(|purpose| *purpose != Purpose::Read && layout.has_panes());
+        let purpose =
+            Some(layout.purpose.get()).filter(|purpose| purpose.name() != Purpose::Read.name() && layout.has_panes());
 
         let viewpoint = Viewpoint {
             layout: purpose.map(|purpose| purpose.name().to_owned()),
@@ -94,7 +95,7 @@ pub(super) fn follow_address() {
 
     let addressed = Memo::new(move |_| {
         let viewpoint = read();
-        let has_only_cluster = layout.is_for(Purpose::Teach) || router.route.get() == Route::Cluster;
+        let has_only_cluster = layout.is(Arrangement::Teach) || router.route.get() == Route::Cluster;
 
         // The address of a text stays plain while you only read it.
         match has_only_cluster || viewpoint.is_presented || viewpoint.playing.is_some() {

@@ -154,7 +154,10 @@ impl TaskPlace {
 
 /// The place above the console. While the task is in the text, it only has the keyboard's way there.
 #[component]
-pub fn TaskSlot() -> impl IntoView {
+pub fn TaskSlot(
+    /// Whether the arrangement has a place for the card outside the text.
+    has_place: Signal<bool>,
+) -> impl IntoView {
     let place: TaskPlace = expect_context();
     let layout: Layout = expect_context();
     let slot = NodeRef::<html::Div>::new();
@@ -164,7 +167,7 @@ pub fn TaskSlot() -> impl IntoView {
         <div
             class="task-slot"
             class:awaits-choice=move || place.current().is_some_and(|card| card.bar.read().awaits_choice)
-            hidden=move || !place.is_taken() || layout.shows(Pane::Notes)
+            hidden=move || !place.is_taken() || !has_place.get() || layout.shows(Pane::Notes)
             node_ref=slot
         ></div>
         <Show when=move || place.is_taken() && layout.shows(Pane::Notes)>

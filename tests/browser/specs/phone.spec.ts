@@ -82,3 +82,43 @@ test('a new page begins at its top', async ({ site, page }) => {
   await expect(page).toHaveURL(/\/etcd$/);
   await expect(page.getByRole('heading', { level: 1 })).toBeInViewport();
 });
+
+test('on Architecture, the output appears below its block, and the diagram is one tap away', async ({ site, page }) => {
+  await site.open('notes/cluster-architecture');
+  const block = page.locator('.run').filter({ hasText: 'kubectl get nodes' }).first();
+  await block.getByRole('button', { name: 'Run', exact: true }).tap();
+  const output = block.getByRole('log', { name: 'Output' });
+  await expect(output).toContainText(/worker1 +Ready/, { timeout: 120_000 });
+  await expect(output).toBeInViewport({ ratio: 0.99 });
+  await expect(site.log).toBeHidden();
+  expect(await excess(page)).toBeLessThanOrEqual(0);
+
+  await block.getByRole('button', { name: 'Show the diagram' }).tap();
+  await expect(site.component('kube-apiserver').first()).toBeInViewport();
+  await page.getByRole('tab', { name: 'Notes' }).tap();
+  await expect(output).toBeInViewport();
+});
+
+test('above the keyboard, a drill has its task, the prompt and four lines of output', async ({ page }) => {
+  await page.goto('drills#keys/get');
+  const task = page.locator('.drills .task-title');
+  await expect(task).toHaveText(/^Read the key/, { timeout: 120_000 });
+  await page.setViewportSize({ width: 390, height: 360 });
+  const prompt = page.getByRole('textbox', { name: 'Your command' });
+  await prompt.fill('seq 101 104');
+  await prompt.press('Enter');
+
+  const output = page.locator('.drill-output').filter({ hasText: /101\s+102\s+103\s+104/ });
+  for (const part of [output, task, prompt]) await expect(part).toBeInViewport({ ratio: 0.99 });
+});
+
+test('above the keyboard, a lab keeps its task', async ({ site, page }) => {
+  await site.open('labs/first-pod');
+  await page.getByRole('tab', { name: 'Console' }).tap();
+  await site.answers();
+  await page.setViewportSize({ width: 390, height: 360 });
+  await site.run('seq 101 104');
+  for (const part of [page.locator('.task-slot .task-title'), site.log.getByText('104', { exact: true }), site.input]) {
+    await expect(part).toBeInViewport();
+  }
+});

@@ -25,7 +25,7 @@ const FAULTS: { name: string; flaw: RegExp; style?: string; lost?: [string, stri
   { name: 'a button without a handler', flaw: /^no answer: .*Split the network/m, lost: ['click', '[data-break=split]'] },
   { name: 'a panel that ignores Escape', flaw: /^ignores Escape: .*details/m, lost: ['keydown', 'body:has(.panel)'] },
   { name: 'an answer below the visible area', flaw: /^(out of view: .*panel|no panel)/m, style: '.panel { position: fixed; top: 100vh }' },
-  { name: 'a panel that takes room from the console', flaw: /^moved: .*console/m, style: '.has-panel .pane-console { margin-left: 2rem }' },
+  { name: 'a panel that takes room from the console', flaw: /^moved: .*console/m, style: '[data-panel] .pane-console { margin-left: 2rem }' },
 ];
 
 for (const { name, flaw, style, lost } of FAULTS) {

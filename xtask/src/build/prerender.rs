@@ -12,6 +12,7 @@ use lesson::Index;
 use lesson::folder::Content;
 use lesson::html::escape;
 use lesson::site::{DOORS, PAGES, Page, TODAY};
+use page::arrangement::{Arrangement, Kind};
 use static_server::EMBED;
 
 use crate::build::postbuild::{read, write};
@@ -119,7 +120,7 @@ const COMING: &str = "<div class=\"note note-loading\"><div class=\"bone bone-ti
 
 fn embedded_shell(body: &str) -> String {
     format!(
-        "<main class=\"workbench split\"><div class=\"tabs shell-tabs\"></div><div class=\"pane pane-notes\"><div \
+        "<main class=\"workbench\" data-arrangement=\"split\"><div class=\"tabs shell-tabs\"></div><div class=\"pane pane-notes\"><div \
          class=\"notes\"><div class=\"note-scroll\">{body}</div></div></div></main>"
     )
 }
@@ -230,30 +231,30 @@ fn header(base: &str) -> String {
 /// The page itself with the site's classes, so that the layout does not shift when the site takes over.
 fn main(base: &str, route: &Route, body: &str, poster: &str) -> String {
     let path = route.file.trim_end_matches(".html");
-    if path == "index" || path == "etcd" {
-        let (class, picture) = match path {
-            "etcd" => (" etcd-page", "<div class=\"starting\"><p>Starting the cluster…</p></div>".to_owned()),
-            _ => ("", poster.to_owned()),
+    let address = page::route::Route::parse(path);
+    let kind = Kind::of(&address, false);
+    let class = kind.classes();
+    if matches!(kind, Kind::Front | Kind::Etcd) {
+        let picture = match kind {
+            Kind::Etcd => "<div class=\"starting\"><p>Starting the cluster…</p></div>",
+            _ => poster,
         };
         return format!(
-            "<main class=\"workbench front{class}\">{body}<div class=\"pane pane-cluster\"><div class=\"cluster\"><div \
+            "<main class=\"{class}\" data-arrangement=\"front\">{body}<div class=\"pane pane-cluster\"><div class=\"cluster\"><div \
              class=\"stage\">{picture}</div><div class=\"timeline-place\"></div></div></div><div \
              class=\"pane pane-console\"></div></main>"
         );
     }
-    let (class, nav) = if path == lesson::site::ESSAY {
-        ("split essay", String::new())
-    } else if path == "tour" || path.starts_with("notes/") || path.starts_with("labs/") {
-        let list = if path.starts_with("labs/") { "labs" } else { "notes" };
-        let nav = format!(
+    let has_text_beside = matches!(kind, Kind::Note | Kind::Architecture | Kind::Essay | Kind::Lab);
+    let arrangement = if has_text_beside { Arrangement::Split } else { Arrangement::Page }.areas().name;
+    let nav = if has_text_beside && kind != Kind::Essay && path != lesson::site::YOUR_NOTES.path {
+        let list = if kind == Kind::Lab { "labs" } else { "notes" };
+        format!(
             "<nav class=\"notes-nav\" aria-label=\"Notes\"><p class=\"notes-nav-toggle\"><a \
              href=\"{base}{list}\">Contents</a></p></nav>"
-        );
-        ("split", nav)
-    } else if path == lesson::site::YOUR_NOTES.path {
-        ("split", String::new())
+        )
     } else {
-        ("wide", String::new())
+        String::new()
     };
     let column = match path {
         lesson::site::ARCHITECTURE => format!(
@@ -264,7 +265,7 @@ fn main(base: &str, route: &Route, body: &str, poster: &str) -> String {
         _ => String::new(),
     };
     format!(
-        "<main class=\"workbench {class}\"><div class=\"tabs shell-tabs\"></div><div class=\"pane pane-notes\"><div \
+        "<main class=\"{class}\" data-arrangement=\"{arrangement}\"><div class=\"tabs shell-tabs\"></div><div class=\"pane pane-notes\"><div \
          class=\"notes\">{nav}<div class=\"note-scroll\">{body}</div></div></div>{column}</main>"
     )
 }

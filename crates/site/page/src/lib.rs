@@ -4,6 +4,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod arrangement;
 pub mod beginning;
 pub mod breakage;
 pub mod cluster;

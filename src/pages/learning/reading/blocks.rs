@@ -2,13 +2,22 @@
 
 use super::predict::Predict;
 use super::status::{Sentence, StatusLine, mark_state};
-use crate::base::{dom, island::Mount, layout::Layout, route::Route, router::Router};
+use crate::base::{
+    dom,
+    island::Mount,
+    layout::{Layout, Pane},
+    route::Route,
+    router::Router,
+};
 use crate::link::store::{
     self,
     kinds::learning::{Miss, Record},
 };
 use crate::link::{note::Run, reading::FlowHandle};
-use leptos::{html::Button, prelude::*};
+use leptos::{
+    html::{Button, Div},
+    prelude::*,
+};
 use page::reading::{Block, BlockState, Blocks, RepairBlock};
 
 /// The verdicts on all run blocks of a note.
@@ -19,18 +28,24 @@ pub fn BlockVerdicts(runs: Vec<Run>) -> impl IntoView {
     let reading = FlowHandle::follow(|cluster| Blocks::new(blocks, cluster), None);
 
     let verdict = |(index, run): (usize, Run)| {
-        let state = Memo::new(move |_| reading.status().read()[index].clone());
+        let state = Memo::new(move |_| reading.status().read()[index].state.clone());
+        let output = Memo::new(move |_| reading.status().read()[index].output.clone());
         let repair = move || {
             layout.reveal_result();
             reading.ask(RepairBlock(index));
         };
-        view! { <BlockVerdict run state on_repair=repair /> }
+        view! { <BlockVerdict run state output on_repair=repair /> }
     };
     runs.into_iter().enumerate().map(verdict).collect::<Vec<_>>()
 }
 
 #[component]
-fn BlockVerdict(run: Run, state: Memo<BlockState>, #[prop(into)] on_repair: Callback<()>) -> impl IntoView {
+fn BlockVerdict(
+    run: Run,
+    state: Memo<BlockState>,
+    output: Memo<Option<String>>,
+    #[prop(into)] on_repair: Callback<()>,
+) -> impl IntoView {
     let Run { place, block, button: run_button, gate } = run;
     let has_output = block.expected.is_some();
 
@@ -72,7 +87,42 @@ fn BlockVerdict(run: Run, state: Memo<BlockState>, #[prop(into)] on_repair: Call
                     <RepairButton offer on_repair run_button />
                 </Show>
             </div>
+            <Output output />
         </Mount>
+    }
+}
+
+/// What the block has printed, if the text keeps the screen.
+#[component]
+fn Output(output: Memo<Option<String>>) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let is_shown = Memo::new(move |_| output.read().is_some() && layout.situation.read().has_output_in_text());
+
+    let element = NodeRef::<Div>::new();
+    Effect::new(move || {
+        output.track();
+        if let Some(element) = element.get() {
+            dom::keep_in_sight(&element);
+        }
+    });
+
+    view! {
+        <Show when=move || is_shown.get()>
+            <div class="run-output" node_ref=element>
+                <pre
+                    role="log"
+                    aria-label="Output"
+                    tabindex="0"
+                    translate="no"
+                    hidden=move || output.with(|text| text.as_ref().is_some_and(String::is_empty))
+                >
+                    {output}
+                </pre>
+                <button type="button" class="button small" on:click=move |_| layout.reveal(Pane::Cluster)>
+                    "Show the diagram"
+                </button>
+            </div>
+        </Show>
     }
 }
 

@@ -1,7 +1,7 @@
 //! Shows a note one chapter at a time. The build has written them all (`xtask/src/build/pages/chapters.rs`).
 
 use crate::base::island::{Mount, Place};
-use crate::base::layout::{Layout, Pane, Purpose};
+use crate::base::layout::{Arrangement, Layout, Pane};
 use crate::base::shown::ShownEvent;
 use crate::base::{dom, router::Router};
 use crate::link::world_link::{Phase, ReadingFacet};
@@ -232,7 +232,7 @@ fn EndingBar(text: Place, end: Place, chapter: Option<Chapter>, reading: FlowHan
 
     let on_press = move |action| {
         // A class follows the task bar, so a chapter starts without its text.
-        if action != Action::Redo || !untrack(|| layout.is_for(Purpose::Teach)) {
+        if action != Action::Redo || !untrack(|| layout.is(Arrangement::Teach)) {
             layout.reveal(Pane::Notes);
         }
 

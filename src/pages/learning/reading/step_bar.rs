@@ -3,7 +3,7 @@
 use super::predict::Verdict;
 use super::steps::StepHandle;
 use crate::base::island::{Moved, Place, decorate};
-use crate::base::layout::{Layout, Pane, Purpose};
+use crate::base::layout::{Arrangement, Layout, Pane};
 use crate::link::{reading::FlowHandle, world_link::NoteFacet};
 use crate::views::hooks::{Overridable, closest};
 use crate::views::lending::Lender;
@@ -70,7 +70,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
                 let last_read = result.and_then(|result| result.find(":scope > :first-child:not(:last-child)"));
 
                 // A class follows the task bar, and the text would take the room of the picture.
-                if !untrack(|| layout.is_for(Purpose::Teach)) {
+                if !untrack(|| layout.is(Arrangement::Teach)) {
                     layout.reveal(Pane::Notes);
                 }
                 if let Some(lender) = lender {

@@ -5,7 +5,7 @@ use crate::base::shown::ShownEvent;
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     flow::FlowLink,
-    layout::{Layout, Pane, Purpose},
+    layout::{Arrangement, Layout, LayoutEvent, Pane, Purpose},
     lazy::{LazyView, wasm_split},
     route::Route,
 };
@@ -31,7 +31,7 @@ fn Bar() -> impl IntoView {
     let is_scoring = link.select(|desk| matches!(desk.scorer(), Scorer::Claiming | Scorer::ThisTab));
     view! {
         <Show when=move || is_sitting.get()><Running /></Show>
-        <Show when=move || !is_sitting.get() && !is_scoring.get() && !layout.is_wide()><AfterExam /></Show>
+        <Show when=move || !is_sitting.get() && !is_scoring.get() && !layout.is(Arrangement::Page)><AfterExam /></Show>
     }
 }
 
@@ -65,10 +65,10 @@ pub fn keep_to_the_console() {
     let layout: Layout = expect_context();
     Effect::new(move |_| {
         if layout.purpose.get() != Purpose::Practice {
-            layout.purpose.set(Purpose::Practice);
+            layout.send(LayoutEvent::Purpose(Purpose::Practice));
         }
         if layout.tab.get() == Pane::Cluster {
-            layout.tab.set(Pane::Console);
+            layout.send(LayoutEvent::Tab(Pane::Console));
         }
         if layout.shown.part.with(Option::is_some) {
             layout.shown.send(ShownEvent::Deselected);

@@ -9,7 +9,7 @@ use super::{
     task::OpenTask,
     timed_restore::TimedRestore,
 };
-use crate::base::layout::{Layout, Purpose};
+use crate::base::layout::{Layout, LayoutEvent, Purpose};
 use crate::base::router::Router;
 use crate::base::{
     dom,
@@ -35,9 +35,8 @@ fn Page() -> impl IntoView {
 
     Effect::new(move || {
         let is_running = matches!(stage.get(), Stage::Task { .. } | Stage::Retry(_));
-        layout.set_working(is_running || stage.get() == Stage::Results && has_task.get());
-        layout.notes_fill.set(false);
-        layout.purpose.set(if is_running { Purpose::Practice } else { Purpose::Read });
+        layout.send(LayoutEvent::Working(is_running || stage.get() == Stage::Results && has_task.get()));
+        layout.send(LayoutEvent::Purpose(if is_running { Purpose::Practice } else { Purpose::Read }));
     });
     // The layout follows first, because opening a task's cluster can take a while.
     Effect::watch(move || stage.get(), move |_, _, _| after(0, move || link.send(Event::Shown)), true);

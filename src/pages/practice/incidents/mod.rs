@@ -10,7 +10,7 @@ mod record;
 
 use crate::base::{
     dom, fetch,
-    layout::Layout,
+    layout::{Layout, LayoutEvent},
     lazy::{LazyView, wasm_split},
     route::Route,
     router::Router,
@@ -59,7 +59,7 @@ fn Page() -> impl IntoView {
         let fragment = router.fragment.read();
         named(&fragment).or_else(|| last.filter(|_| !fragment.is_empty())?.clone())
     });
-    Effect::new(move || layout.set_working(name.read().is_some()));
+    Effect::new(move || layout.send(LayoutEvent::Working(name.read().is_some())));
 
     let stock = LocalResource::new(move || load(router));
     let retry = move || {

@@ -6,6 +6,7 @@ use super::transcript::{Entry, Transcript};
 use super::trouble::{Cause, Outage, Repair, Trouble, quoted};
 use crate::cluster::Cluster;
 use crate::note::setup_of;
+use crate::question::visible;
 use crate::store::Browser;
 use calendar::micros::SECOND;
 use lesson::data::RunBlock;
@@ -38,6 +39,14 @@ pub enum BlockState {
     Differs(Trouble),
 }
 
+/// What the page draws below a block.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct BlockStatus {
+    pub state: BlockState,
+    /// What its latest run or clean-up has printed so far, as plain text; `None` before the first.
+    pub output: Option<String>,
+}
+
 /// Asks for the repair that the block with this index offers, which also runs the block again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RepairBlock(pub usize);
@@ -45,6 +54,7 @@ pub struct RepairBlock(pub usize);
 #[derive(Clone, Default)]
 struct Run {
     state: BlockState,
+    output: Option<String>,
     /// When it began, and the outages at that time. The block itself may cause others on purpose.
     start: Option<(u64, Vec<Outage>)>,
     /// Since when it has been waiting for the prompt.
@@ -64,8 +74,7 @@ pub struct Blocks {
 
 impl Flow for Blocks {
     type Request = RepairBlock;
-    /// The state of each block.
-    type Status = Vec<BlockState>;
+    type Status = Vec<BlockStatus>;
 
     fn handle(&mut self, event: Event<'_, RepairBlock>, cluster: &Cluster<impl Browser>) -> Vec<Effect> {
         // The runs end with their world.
@@ -81,8 +90,8 @@ impl Flow for Blocks {
         }
     }
 
-    fn status(&self, _: &Cluster<impl Browser>) -> Vec<BlockState> {
-        self.runs.iter().map(|run| run.state.clone()).collect()
+    fn status(&self, _: &Cluster<impl Browser>) -> Vec<BlockStatus> {
+        self.runs.iter().map(|run| BlockStatus { state: run.state.clone(), output: run.output.clone() }).collect()
     }
 }
 
@@ -97,6 +106,13 @@ impl Blocks {
 
         let mut effects = Vec::new();
         for (block, run) in self.blocks.iter().zip(&mut self.runs) {
+            let is_its =
+                |entry: &&Entry| entry.script == block.script || block.clean_up.as_ref() == Some(&entry.script);
+            if let Some(entry) = self.transcript.entries.iter().rfind(is_its) {
+                let lines: Vec<String> = entry.output.lines().map(|line| visible(line).collect()).collect();
+                run.output = Some(lines.join("\n"));
+            }
+
             if run.retry_at.take_if(|retry_at| frame.now >= *retry_at).is_some() {
                 effects.push(Effect::RunBlock { script: block.script.clone(), clean_up: block.clean_up.clone() });
                 run.state = BlockState::Idle;

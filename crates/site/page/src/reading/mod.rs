@@ -16,7 +16,7 @@ mod steps;
 mod transcript;
 mod trouble;
 
-pub use blocks::{Block, BlockState, Blocks, RepairBlock};
+pub use blocks::{Block, BlockState, BlockStatus, Blocks, RepairBlock};
 pub use discretion::{Discretion, Fold};
 pub use flow::{Effect, Event, Flow, Order};
 pub use offer::{HelpStage, Offer, Situation};

@@ -1,6 +1,7 @@
 //! Tests of the core.
 
 mod advice;
+mod arrangements;
 mod attempts;
 mod breakage;
 mod console;

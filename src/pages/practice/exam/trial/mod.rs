@@ -9,7 +9,7 @@ mod task;
 use super::{link::DeskLink, page::Loading, retry::Retry, scoring::Scoring};
 use crate::base::{
     flow::FlowLink,
-    layout::{Layout, Purpose},
+    layout::{Layout, LayoutEvent, Purpose},
     lazy::{LazyView, wasm_split},
     route::Route,
 };
@@ -51,15 +51,14 @@ fn Page() -> impl IntoView {
     let is_running = Memo::new(move |_| matches!(stage.get(), Some(Stage::Task { .. })));
 
     Effect::new(move || {
-        layout.set_working(has_console.get());
-        layout.notes_fill.set(false);
+        layout.send(LayoutEvent::Working(has_console.get()));
         match stage.get() {
-            Some(Stage::Task { .. } | Stage::Retry(_)) => layout.purpose.set(Purpose::Practice),
-            Some(Stage::Rules | Stage::Scoring | Stage::Results) => layout.purpose.set(Purpose::Read),
+            Some(Stage::Task { .. } | Stage::Retry(_)) => layout.send(LayoutEvent::Purpose(Purpose::Practice)),
+            Some(Stage::Rules | Stage::Scoring | Stage::Results) => layout.send(LayoutEvent::Purpose(Purpose::Read)),
             None => {}
         }
     });
-    on_cleanup(move || _ = layout.purpose.try_set(Purpose::Read));
+    on_cleanup(move || layout.send(LayoutEvent::Purpose(Purpose::Read)));
     // The layout follows first, because opening a task's cluster can take a while.
     Effect::watch(move || stage.get(), move |_, _, _| after(0, move || link.send(Event::Shown)), true);
 

@@ -26,6 +26,16 @@ fn a_block_cleans_up_after_a_reload_and_after_a_double_click() {
 }
 
 #[test]
+fn a_block_keeps_its_own_output() {
+    let output = |reader: &Reader| reader.blocks.status(&reader.tab.core()).swap_remove(0).output;
+    let mut reader = reader();
+    assert_eq!(output(&reader), None);
+
+    reader.run_block(0);
+    assert_eq!(output(&reader).as_deref(), Some("OK"));
+}
+
+#[test]
 fn a_block_names_a_stopped_member_and_repairs_it_in_place() {
     let mut reader = reader();
     reader.press("etcd-0", Fault::Kill);

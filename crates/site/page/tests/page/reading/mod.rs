@@ -223,7 +223,7 @@ impl Reader {
     }
 
     fn block_states(&self) -> Vec<BlockState> {
-        self.blocks.status(&self.tab.core())
+        self.blocks.status(&self.tab.core()).into_iter().map(|status| status.state).collect()
     }
 
     fn click(&mut self, request: Request) {
