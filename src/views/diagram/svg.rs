@@ -170,10 +170,11 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
                     on:focusout=move |_| point_at(None)
                 ></svg>
                 <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
+                // The picture keeps this corner free, so the tools scroll with it.
+                <Tools picture=root has_arrows />
             </div>
         </div>
         <p id="diagram-subject" hidden>{move || operator.description.get().map(|it| format!("Subject: {it}"))}</p>
-        <Tools picture=root has_arrows />
         <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter selects one."</p>
         <Workloads />
     }
