@@ -5,6 +5,8 @@
 
 #![forbid(unsafe_code)]
 
+#[cfg(test)]
+mod answers;
 pub mod arrows;
 mod beats;
 pub mod camera;

@@ -338,6 +338,29 @@ fn every_button_has_a_name_and_is_large_enough_for_a_finger() {
 }
 
 #[test]
+fn each_drawn_object_has_an_action() {
+    let mut cluster = Cluster::first();
+    cluster.put_unplaced("big", "no node has 64 CPUs free");
+    let object = |kind: &str, name: &str| Part::of(&healthy_card(kind, name, Facts::None).subject);
+    let objects = [
+        ("kube-apiserver", Program::ApiServer.all()),
+        ("kube-scheduler", Program::Scheduler.all()),
+        ("kubelet", Program::Kubelet.on("worker1")),
+        ("etcd", Part::Member(Nodes::FIRST.into())),
+        ("worker2", Part::Node("worker2".into())),
+        ("web", object("Deployment", "web")),
+        ("ReplicaSet", object("ReplicaSet", "web-0")),
+        ("web-3", Part::pod("default", "web-3")),
+        ("big", Part::pod("default", "big")),
+        ("website", Part::service("default", "website")),
+    ];
+
+    let picture = cluster.plan(FRONT).draw(&cluster.sight());
+    crate::answers::check(&picture, &objects.map(|(name, part)| (name, Control::Part(part))));
+    crate::answers::check(&cluster.plan(PHONE).draw(&cluster.sight()), &[]);
+}
+
+#[test]
 fn lines_follow_the_rules_and_not_the_endpoints() {
     let mut cluster = Cluster::first();
     let destination = |address: &str, receiver| Destination { address: address.into(), receiver };

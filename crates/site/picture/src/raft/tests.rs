@@ -276,6 +276,12 @@ fn members_keep_apart_and_inside_the_ring() {
 }
 
 #[test]
+fn each_drawn_member_has_an_action() {
+    let names = ["etcd-0", "etcd-1", "etcd-2"];
+    crate::answers::check(&[World::of(&names).picture()], &names.map(|name| (name, Action::Member(name.into()))));
+}
+
+#[test]
 fn the_members_look_like_their_reference() {
     let mut world = World::of(&["a", "b", "c"]);
     world.set_log(0, &[2, 2], 1);

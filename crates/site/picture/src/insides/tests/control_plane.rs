@@ -36,6 +36,7 @@ fn the_api_server_shows_the_write_of_a_command_rather_than_its_last_read() {
     let picture = api_server(vec![creation(), read]);
 
     assert_looks_like("api-server", &picture);
+    assert_answers(&picture, &[("web", open_pod("web")), ("scheduler", Action::Open(Program::Scheduler.all()))]);
     assert_shows(&picture, &["create pods web", "by ClusterRole edit", "+ priority", "revision 42", "kubelet ×2"]);
     assert_eq!(
         picture.sentence,
@@ -109,6 +110,7 @@ fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
     let picture = picture(Decisions::Etcd(store(0)));
     let read = Action::Run("etcdctl get 'my color' --rev=2 --endpoints=localhost:2379".into());
 
+    assert_answers(&picture, &[("etcd-1", Action::Open(Part::Member("etcd-1".into())))]);
     assert_shows(&picture, &["Revision 3 deleted", "Committed: needs 2 of 3"]);
     assert_eq!(picture.sentence, "A client deleted my color. etcd committed the write once a majority had it.");
     assert!(picture.body.actions().contains(&&read));
@@ -189,6 +191,7 @@ fn cycle(scores: &[i64], outcome: Placement) -> Scheduling {
 #[test]
 fn the_scheduler_names_the_score_that_has_decided() {
     let won = picture(Decisions::Scheduler(cycle(&[200, 120], Placement::Bound)));
+    assert_answers(&won, &[("web", open_pod("web")), ("worker1", Action::Open(Part::Node("worker1".into())))]);
     assert_shows(&won, &["requests 250m CPU", "290 web bound", "does not tolerate its taint"]);
     assert!(won.lead_in[1].ends_with("They leave 2 of 3 nodes."));
     assert_eq!(won.lead_in[2], "worker1 scores 80 points more than worker2, mostly because that spreads the replicas.");
@@ -260,6 +263,7 @@ fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
     let picture = scaling(None);
 
     assert_looks_like("controllers", &picture);
+    assert_answers(&picture, &[("web-1", Action::Open(elements::part("ReplicaSet", &object("web-1"))))]);
     assert_shows(
         &picture,
         &["What should be? 5 pods", "What is there? 3 pods", "created 2 pods", "Deployment ReplicaSet Job"],

@@ -18,6 +18,10 @@ fn object(name: &str) -> ObjectName {
     ObjectName::new("default", name)
 }
 
+fn open_pod(name: &str) -> super::Action {
+    super::Action::Open(Part::pod("default", name))
+}
+
 /// The report of a running process on `worker1`.
 fn report(decisions: Decisions) -> Report {
     let component = match decisions {
@@ -63,6 +67,7 @@ fn picture(decisions: Decisions) -> Picture {
         assert_eq!(picture.lead_in, whole.lead_in);
     }
     assert_eq!(at(whole.lead_in.len()).body, whole.body);
+    assert_answers(&whole, &[]);
     whole
 }
 
@@ -87,6 +92,11 @@ fn assert_shows(picture: &Picture, expected: &[&str]) {
     for part in expected {
         assert!(words.contains(part), "{part:?} is not in {words:?}");
     }
+}
+
+#[track_caller]
+fn assert_answers(picture: &Picture, objects: &[(&str, super::Action)]) {
+    crate::answers::check(std::slice::from_ref(&picture.body), objects);
 }
 
 #[track_caller]

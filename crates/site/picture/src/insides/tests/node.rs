@@ -15,6 +15,10 @@ pub fn pod(name: &str, step: PodStep) -> PodProgress {
     }
 }
 
+fn open_service(name: &str) -> crate::insides::Action {
+    crate::insides::Action::Open(Part::service("default", name))
+}
+
 fn kubelet(pods: Vec<PodProgress>) -> Picture {
     picture(Decisions::Kubelet(PodWorkers { pods, heartbeat_at: Some(NOW - 5 * SECOND), has_runtime: true }))
 }
@@ -27,6 +31,7 @@ fn the_kubelet_puts_a_pod_in_trouble_before_newer_ones() {
     let picture = kubelet(vec![stuck, pod("web", PodStep::Ready)]);
 
     assert_looks_like("kubelet", &picture);
+    assert_answers(&picture, &[("typo", open_pod("typo"))]);
     assert_shows(&picture, &["ImagePullBackOff next check in 20 s", "Lease 5 s ago"]);
     assert_eq!(place_of_traveler(&picture.body, "in-station").as_deref(), Some("typo ✕ Image Its program fails"));
     assert_eq!(picture.pages, ["default/typo", "default/web"]);
@@ -75,6 +80,7 @@ fn the_containers_of_a_sandbox_share_its_address() {
     let picture = runtime(&[("app", 0, None), ("cache", 0, None)]);
 
     assert_looks_like("runtime", &picture);
+    assert_answers(&picture, &[("web", open_pod("web"))]);
     assert_shows(&picture, &["Image nginx redis", "web 10.244.1.5", "app running nginx cache running nginx"]);
     assert_eq!(
         picture.sentence,
@@ -118,6 +124,7 @@ fn kube_proxy_shows_your_service_with_its_ready_pods() {
     let picture = proxy(&["web-1", "web-2"], &["web-3"]);
 
     assert_looks_like("kube-proxy", &picture);
+    assert_answers(&picture, &[("website", open_service("website")), ("web-1", open_pod("web-1"))]);
     assert_shows(&picture, &["website 10.96.0.20:80/TCP", "pick 1 of 2 at random", "web-3 not ready, so no rule"]);
     assert!(picture.sentence.ends_with("to one of 2 endpoints."));
     assert_eq!(place_of_traveler(&picture.body, "in-branch"), None, "no connection is on record");
@@ -203,5 +210,6 @@ fn before_any_query_coredns_shows_what_it_knows() {
     let picture = dns(Vec::new());
 
     assert_shows(&picture, &["Service website", "10.96.0.20"]);
+    assert_answers(&picture, &[("website", open_service("website"))]);
     assert!(picture.sentence.starts_with("No lookup is on record."));
 }

@@ -1,3 +1,5 @@
+mod actions;
+
 use super::Figure;
 use lesson::spotlight::{Cast, Spotlight};
 use page::cluster::Known;
