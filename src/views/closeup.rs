@@ -4,7 +4,7 @@ use crate::base::layout::{Layout, Pane};
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{dom, escape::close_on_escape};
 use crate::link::world_link::PanelFacet;
-use crate::views::panel_frame::sight;
+use crate::views::{hooks::in_next_frame, panel_frame::sight};
 use leptos::prelude::*;
 
 /// The button that closes the visible closeup. Escape does the same.
@@ -36,8 +36,19 @@ pub fn WayBack() -> impl IntoView {
         }
     });
 
+    // On a phone, the panel that opens a closeup can be a screen away. A frame must not scroll the page around it.
+    let button = NodeRef::<leptos::html::Button>::new();
+    Effect::new(move || {
+        world.shown.closeup.track();
+        in_next_frame(move || {
+            if let Some(button) = button.get_untracked().filter(|_| document().has_focus() == Ok(true)) {
+                dom::keep_in_sight(&button);
+            }
+        });
+    });
+
     view! {
-        <button type="button" class="button small way-back" aria-label="Back to the picture" title="Back to the picture (Escape)" on:click=move |_| close()>
+        <button type="button" class="button small way-back" aria-label="Back to the picture" title="Back to the picture (Escape)" node_ref=button on:click=move |_| close()>
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M16 10H4M9 5l-5 5 5 5" /></svg>
             "Back"
         </button>

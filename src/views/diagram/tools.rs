@@ -1,8 +1,8 @@
 //! The buttons in the corner of the diagram: its arrows, its legend, and saving it as an image.
 
 use super::{Surface, kinds};
-use crate::base::escape::close_on_escape;
 use crate::base::shown::{Selection, ShownEvent};
+use crate::base::{dom, escape::close_on_escape};
 use crate::link::world_link::DiagramFacet;
 use crate::views::player::SaveMenu;
 use leptos::prelude::*;
@@ -86,8 +86,11 @@ fn Legend() -> impl IntoView {
         let visits = [true, false].into_iter().filter(|_| world.has_kubernetes()).map(kinds::visit);
         kinds::LEGEND.into_iter().filter(appears).map(kinds::mark).chain(visits).map(line).collect_view()
     };
+    let root = NodeRef::<leptos::html::Div>::new();
+    root.on_load(|root| dom::keep_in_sight(&root));
+
     view! {
-        <div class="diagram-legend" role="dialog" aria-label="Legend">
+        <div class="diagram-legend" role="dialog" aria-label="Legend" node_ref=root>
             <p>"Each arrow starts at the caller."</p>
             <ul aria-label="Legend: messages on the wire; a hollow shape is the answer">{lines}</ul>
         </div>
