@@ -34,6 +34,10 @@ jobs:
             command: chaos --seeds 200 --from "$SEED"
           - name: fuzzing
             command: fuzz --runs 2000 --from "$SEED"
+          - name: sweeps
+            command: explore sweep
+          - name: walks
+            command: explore walk --seed "$SEED"
     steps:
       - uses: actions/checkout@v6.0.2
         with:

@@ -1,9 +1,12 @@
 // What a person sees of the page. `installEyes` runs in the browser, so it can use nothing outside itself.
+import { makeBackground } from './background';
 
 /** Something that you can press. Controls of one kind only differ in what they are about. */
 export interface Control {
   kind: string;
   name: string;
+  /** The keys are those that a phone's keyboard lacks. */
+  place: 'page' | 'panel' | 'keys';
 }
 
 export interface Sight {
@@ -17,9 +20,9 @@ declare global {
   var eyes: ReturnType<typeof makeEyes>;
 }
 
-export const installEyes = `globalThis.eyes = (${makeEyes})();`;
+export const installEyes = `globalThis.eyes = (${makeEyes})((${makeBackground})());`;
 
-function makeEyes() {
+function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground>) {
   const ROLES = ['button', 'link', 'tab', 'switch', 'checkbox', 'radio', 'menuitem', 'slider'];
   const CONTROLS = `a[href], button, summary, select, input, textarea, ${ROLES.map((role) => `[role=${role}]`)}`;
   const FIELDS = 'textarea, select, [contenteditable], input:not([type=checkbox], [type=radio], [type=file])';
@@ -31,6 +34,8 @@ function makeEyes() {
   /** What a picture names. In a question, a click is the answer instead. */
   const NAMED = ':is([data-selects], .stage [data-component], .ring [data-component], .object-card):not([aria-pressed=true], [aria-expanded=true])';
   const COMPONENTS = '.diagram .part [data-component]:not(.record *, .stop *)';
+  const PANEL = 'section[aria-label$=" details"]';
+  const KEYS = '[role=group][aria-label=Keys]';
   const LOADING = '.poster, .late, .bone';
   /** A list with more names than this is data, such as the terms in a text. */
   const NAMES_MAX = 9;
@@ -130,12 +135,13 @@ function makeEyes() {
     return elements.map((element) => {
       const family = familyOf(element);
       const isData = element.matches('a, input, svg, svg *') || (verbs.get(family)?.size ?? 0) > NAMES_MAX;
+      const place = element.closest(PANEL) ? 'panel' : element.closest(KEYS) ? 'keys' : 'page';
       const shape = element instanceof SVGElement ? element.parentElement?.classList[1] : undefined;
-      return { element, name: nameOf(element), kind: `${family} ${isData ? (shape ?? '') : verbOf(element)}` };
+      return { element, place, name: nameOf(element), kind: `${family} ${isData ? (shape ?? '') : verbOf(element)}` };
     });
   }
 
-  /** The words and states in view, and how far they are scrolled. Numbers and decorations change by themselves. */
+  /** The words and states in view, and how far they are scrolled. Numbers and decorations are no answer. */
   function screen(): string {
     const facts = [location.href, getComputedStyle(document.body).color];
     const visit = (element: Element) => {
@@ -147,7 +153,7 @@ function makeEyes() {
       if (words && isRendered(element) && isInView(element)) facts.push(words.replace(/[\d.,:]+/g, '#'));
       if (element.matches(CONTROLS) && isRendered(element) && isInView(element)) {
         const isOn = element.matches(`${CHOSEN}, :checked, :disabled, [aria-checked=true], [aria-expanded=true], [open] > summary, :is(${FIELDS}):focus`);
-        facts.push(`${isOn} ${element.getAttribute('title')} ${Reflect.get(element, 'value')}`);
+        facts.push(`${isOn} ${element.getAttribute('title')} ${Reflect.get(element, 'value')} ${Reflect.get(element, 'selectionStart')}`);
       }
       for (const child of element.children) visit(child);
     };
@@ -166,12 +172,12 @@ function makeEyes() {
 
   /** What may give the panes and the diagram other sizes: the page, its section, the window, the layout and the machines. */
   function arrangement(): string {
-    const bench = document.querySelector('main');
-    const layout = [...(bench?.classList ?? [])].filter((name) => !['has-panel', 'has-store', 'telling'].includes(name));
-    const hasEditor = bench?.dataset.room === 'document';
+    const tabs = all('[role=tab][aria-selected=true]').map(nameOf);
+    const separators = all('[role=separator]').map((it) => `${it.ariaLabel} ${it.ariaValueNow}`);
+    const editor = all('[aria-label="Console screen"]').map((it) => boxOf(it).height);
     const others = all('.banner, .pane, .presented, .no-picture, .of-lesson, .lent, .poster').map((it) => it.className);
     const task = all('.task-slot').map((it) => it.textContent);
-    return [location.pathname, location.hash, innerWidth, innerHeight, layout, bench?.style.cssText, hasEditor, others, task].join();
+    return [location.pathname, location.hash, innerWidth, innerHeight, tabs, separators, editor, others, task].join();
   }
 
   /** Rectangles by name, each with what may change it. Scrolling does not count. */
@@ -221,8 +227,6 @@ function makeEyes() {
   addEventListener('beforeprint', () => (isAnswered = true));
   addEventListener('invalid', () => (isAnswered = true), true);
 
-  const nextFrame = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
-
   return {
     /** Scrolls to a control, or to another one of its kind, and returns where to press it. */
     async aim({ kind, name }: Control) {
@@ -242,32 +246,39 @@ function makeEyes() {
     },
 
     /** Call it with the pointer on the control, because hovering is no answer. */
-    async expectAnswer() {
+    async expectAnswer(mayBeIgnored: boolean) {
+      hold();
       await nextFrame();
       const [target, description, before, path] = [aimedAt, describe(aimedAt), screen(), location.pathname];
       const earlier = new Set(things());
       const families = new Set([...earlier].map(familyOf));
       const isNamed = target.matches(NAMED);
-      const isIdle = target.matches(`${FIELDS}, ${CHOSEN}, [role=slider], .key-row button`) || Reflect.get(target, 'href') === location.href;
+      const isIdle = mayBeIgnored || target.matches(`${FIELDS}, ${CHOSEN}, [role=slider]`) || Reflect.get(target, 'href') === location.href;
 
       // The control can move away at the last moment, and an answer can be brief.
       let isHit = false;
       isAnswered = isIdle;
       addEventListener('click', (event) => (isHit = event.composedPath().includes(target)), { once: true, capture: true });
-      watcher = new MutationObserver(() => (isAnswered ||= isHit && screen() !== before));
+      const hasAnswer = () => {
+        isAnswered ||= screen() !== before || (target.isConnected && describe(target) !== description);
+        if (isAnswered) release();
+        return isAnswered;
+      };
+      watcher = new MutationObserver(() => isHit && hasAnswer());
       watcher.observe(document.body, { subtree: true, childList: true, characterData: true });
 
       debts = () => {
-        if (!isHit || location.pathname !== path) return [];
-        if (isNamed && !all('.panel').some(isInView)) return [`no panel: ${description}`];
-        if (!(isAnswered ||= screen() !== before || (target.isConnected && describe(target) !== description))) return [`no answer: ${description}`];
+        if (!isHit || location.pathname !== path) {
+          release();
+          return [];
+        }
+        if (!hasAnswer()) return [`no answer: ${description}`];
+        if (isNamed && !all(PANEL).some(isInView)) return [`no panel: ${description}`];
 
         // More of the same, such as a line in a log, can arrive anywhere.
         const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
         const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log]'));
-        // A list or a text that unfolds may go on below the edge.
-        const mayGoOn = !target.isConnected || target.matches('a, summary, select, [aria-expanded], [aria-pressed]');
-        const unseen = opened.find((thing) => (layers.includes(thing) ? !isInView(thing) : !mayGoOn && !added.some(isInView)));
+        const unseen = opened.find((thing) => (layers.includes(thing) ? !isInView(thing) : target.isConnected && !added.some(isInView)));
         return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
       };
     },
@@ -284,6 +295,7 @@ function makeEyes() {
     },
 
     expectNothing() {
+      release();
       watcher?.disconnect();
       debts = () => [];
       placesBefore = places();
@@ -291,7 +303,9 @@ function makeEyes() {
 
     countLayers: () => layers.length,
 
-    async look(): Promise<Sight> {
+    /** A page cannot see a download, a new tab or the choice of a file. */
+    async look(hasBrowserAnswered: boolean): Promise<Sight> {
+      isAnswered ||= hasBrowserAnswered;
       await nextFrame();
       updateLayers();
       const found = controls();
@@ -304,7 +318,7 @@ function makeEyes() {
       if (hasHadFocus && document.activeElement === document.body) flaws.push('focus lost');
 
       const isLoading = document.querySelector('#shell') !== null || all('.starting p').length > 0 || all(LOADING).some(isInView);
-      return { isLoading, flaws, controls: found.map(({ kind, name }) => ({ kind, name })) };
+      return { isLoading, flaws, controls: found.map(({ kind, name, place }) => ({ kind, name, place })) };
     },
 
     /** Tab may leave the page, and a loss only counts once. */

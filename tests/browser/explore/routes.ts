@@ -13,17 +13,27 @@ const COMMANDS = ['kubectl get pods', 'kubectl run db --image=redis', 'kubectl g
 /** These keep running. */
 const PROGRAMS = ['kubectl get pods --watch', 'etcdctl watch color', 'ssh localhost', 'vi notes.txt'];
 const KEYS = ['Escape', 'Escape', 'Escape', 'Tab', 'Shift+Tab', 'Enter', 'ArrowRight', 'ArrowUp', 'Control+c', 'Control+k'];
+/** After one command, each key of a phone's row has something to do in this order. */
+const KEY_ROW = ['Up', 'Left', 'Right', 'Down', 'Tab', 'Pipe', 'Minus', 'Slash', 'Colon', 'Escape', 'Control', 'Control'];
+
+async function pressKeyRow(visitor: Visitor) {
+  for (const name of KEY_ROW) {
+    const key = visitor.controls.find((control) => control.place === 'keys' && control.name === name);
+    if (key) await visitor.act({ press: key });
+  }
+}
 
 /** Presses each kind of control on a page, and then each kind that this has revealed, as far as `isWanted` accepts them. */
 export async function sweep(visitor: Visitor, path: string, isWanted: (control: Control, opener?: Control) => boolean) {
   const { page } = visitor;
   await visitor.act({ open: path });
   await visitor.act({ type: 'echo hello' });
+  await pressKeyRow(visitor);
   const home = new URL(page.url()).pathname;
   const isAway = () => new URL(page.url()).pathname !== home;
 
   const seen = new Set<string>();
-  const takeNew = () => visitor.controls.filter(({ kind }) => !seen.has(kind) && seen.add(kind));
+  const takeNew = () => visitor.controls.filter(({ kind, place }) => place !== 'keys' && !seen.has(kind) && seen.add(kind));
   const leave = async () => {
     if (isAway()) await visitor.act({ browser: 'back' });
     for (let open = await page.evaluate(() => eyes.countLayers()); open > 0; open -= 1) await visitor.act({ key: 'Escape' });
@@ -75,7 +85,9 @@ export async function walk(visitor: Visitor, path: string, seed: string, length:
     const kinds = [...new Set(visitor.controls.map((control) => control.kind))];
     const kind = [oneOf(kinds), oneOf(kinds), oneOf(kinds)].find((kind) => !pressed.has(kind)) ?? oneOf(kinds);
     pressed.add(kind);
-    return { press: oneOf(visitor.controls.filter((control) => control.kind === kind)) };
+    const control = oneOf(visitor.controls.filter((control) => control.kind === kind));
+    // A key can have nothing to do, such as Left at the start of a line.
+    return { press: control, mayBeIgnored: control.place === 'keys' };
   };
 
   await visitor.act({ open: path });

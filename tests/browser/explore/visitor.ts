@@ -8,7 +8,7 @@ import { type Control, installEyes, type Sight } from './eyes';
 
 export type Action =
   | { open: string }
-  | { press: Control }
+  | { press: Control; mayBeIgnored?: boolean }
   | { key: string }
   | { type: string }
   | { browser: 'back' | 'reload' }
@@ -27,6 +27,8 @@ export class Visitor {
   controls: Control[] = [];
   /** How long a rule may stay broken, in milliseconds. It only delays failures. */
   patience = 60_000;
+  /** Whether every tenth screen goes onto a contact sheet. */
+  takesShots = false;
 
   private viewport: Script['viewport'];
   private errors: string[] = [];
@@ -50,7 +52,7 @@ export class Visitor {
 
     const flaws = await this.settle();
     if (flaws.length > 0) await this.report(flaws);
-    if (this.actions.length % SHOT_INTERVAL === 0) {
+    if (this.takesShots && this.actions.length % SHOT_INTERVAL === 0) {
       this.shots.push({ caption: `${this.actions.length} ${JSON.stringify(action)}`, png: await this.page.screenshot(), flaws });
     }
 
@@ -60,7 +62,7 @@ export class Visitor {
 
   private async perform(action: Action): Promise<boolean> {
     const { page } = this;
-    if ('press' in action) return this.press(action.press);
+    if ('press' in action) return this.press(action.press, action.mayBeIgnored);
     if ('type' in action) return this.type(action.type);
 
     if ('open' in action) {
@@ -82,7 +84,7 @@ export class Visitor {
     return true;
   }
 
-  private async press(control: Control): Promise<boolean> {
+  private async press(control: Control, mayBeIgnored = false): Promise<boolean> {
     const { page } = this;
     const point = await page.evaluate((control) => eyes.aim(control), control);
     if (!point) return false;
@@ -94,7 +96,7 @@ export class Visitor {
     this.hasBrowserAnswered = false;
 
     if (!this.hasTouch) await page.mouse.move(point.x, point.y);
-    await page.evaluate(() => eyes.expectAnswer());
+    await page.evaluate((mayBeIgnored) => eyes.expectAnswer(mayBeIgnored), mayBeIgnored);
     await (this.hasTouch ? page.touchscreen.tap(point.x, point.y) : page.mouse.click(point.x, point.y));
 
     // The browser draws the list of a select, which only keys reach.
@@ -145,7 +147,7 @@ export class Visitor {
     let sight: Sight;
     try {
       // Playwright's own encoding of objects is slow.
-      sight = JSON.parse(await this.page.evaluate(() => eyes.look().then(JSON.stringify)));
+      sight = JSON.parse(await this.page.evaluate((hasAnswered) => eyes.look(hasAnswered).then(JSON.stringify), this.hasBrowserAnswered));
       sight.flaws.push(...this.errors);
       if (readsStore) sight.flaws.push(...(await this.lostWork()));
     } catch (error) {
@@ -153,7 +155,7 @@ export class Visitor {
       return { isLoading: true, controls: [], flaws: [] };
     }
 
-    const isNew = (flaw: string) => !this.failures.includes(flaw) && !(this.hasBrowserAnswered && flaw.startsWith('no answer'));
+    const isNew = (flaw: string) => !this.failures.includes(flaw);
     const withCause = (flaw: string) => (flaw === 'focus lost' ? `focus lost: after ${JSON.stringify(this.actions.at(-1))}` : flaw);
     return { ...sight, flaws: [...new Set(sight.flaws)].map(withCause).filter(isNew) };
   }
@@ -202,6 +204,6 @@ export const test = base.extend<{ visitor: Visitor }>({
     await use(visitor);
 
     console.log(`${info.title}: ${visitor.actions.length} actions`);
-    await saveSheets(browser, visitor.shots, hasTouch ? 6 : 3, info.outputPath('sheet'));
+    if (visitor.takesShots) await saveSheets(browser, visitor.shots, hasTouch ? 6 : 3, info.outputPath('sheet'));
   },
 });

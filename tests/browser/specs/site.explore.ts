@@ -17,6 +17,7 @@ test.use({ ...SCREENS.laptop, expectedComplaints: [/^request to https:|ERR_FAILE
 test.describe.configure({ timeout: 1_800_000 });
 test.beforeEach(({ visitor }) => {
   visitor.patience = 4_000;
+  visitor.takesShots = true;
 });
 test.afterEach(({ visitor }) => expect(visitor.failures).toEqual([]));
 

@@ -5,30 +5,44 @@ import { test } from '../explore/visitor';
 import { expect } from '../support/site';
 
 test.use(SCREENS.laptop);
+test.slow();
 
-/** Links and the further levels take most of the time. */
-const isQuick = ({ kind }: Control, opener?: Control) => !opener && !kind.includes('> a.');
+/** Links, menus and dialogs take most of the time. */
+const withPanels = ({ kind, place }: Control, opener?: Control) => !kind.includes('> a.') && (!opener || place === 'panel');
+/** The notes have the same panels as the front page. */
+const withoutPanels = (control: Control, opener?: Control) => !opener && withPanels(control);
 
-for (const path of ['./', 'notes/cluster-architecture', 'etcd', 'notes/how-kubernetes-works']) {
-  test(`each kind of control keeps the rules: ${path}`, { tag: '@gate' }, async ({ visitor }) => {
-    test.slow();
-    await sweep(visitor, path, isQuick);
+const SWEEPS = [
+  ['laptop', './', withPanels],
+  ['phone', './', withPanels],
+  ['laptop', 'etcd', withPanels],
+  ['laptop', 'notes/cluster-architecture', withoutPanels],
+  ['laptop', 'notes/how-kubernetes-works', withoutPanels],
+] as const;
 
-    expect(visitor.failures).toEqual([]);
-    expect(visitor.actions.length).toBeGreaterThan(10);
+for (const [screen, path, isWanted] of SWEEPS) {
+  test.describe(() => {
+    test.use(SCREENS[screen]);
+    test(`each kind of control keeps the rules on a ${screen}: ${path}`, { tag: '@gate' }, async ({ visitor }) => {
+      await sweep(visitor, path, isWanted);
+
+      expect(visitor.failures).toEqual([]);
+      expect(visitor.actions.length).toBeGreaterThan(10);
+    });
   });
 }
 
 /** A style to add, or an event that never reaches the site while its target matches a selector. */
-const FAULTS: { name: string; flaw: RegExp; style?: string; lost?: [string, string] }[] = [
-  { name: 'a panel behind the picture', flaw: /^covered: panel/m, style: '.on-front { grid-area: cluster !important; z-index: -1 !important }' },
-  { name: 'a button without a handler', flaw: /^no answer: .*Split the network/m, lost: ['click', '[data-break=split]'] },
-  { name: 'a panel that ignores Escape', flaw: /^ignores Escape: .*details/m, lost: ['keydown', 'body:has(.panel)'] },
-  { name: 'an answer below the visible area', flaw: /^(out of view: .*panel|no panel)/m, style: '.panel { position: fixed; top: 100vh }' },
-  { name: 'a panel that takes room from the console', flaw: /^moved: .*console/m, style: '.has-panel .pane-console { margin-left: 2rem }' },
+const FAULTS: { name: string; path: string; flaw: RegExp; style?: string; lost?: [string, string] }[] = [
+  { name: 'a panel behind the page', path: 'etcd', flaw: /^covered: panel/m, style: '.panel { position: relative; z-index: -1 }' },
+  { name: 'a button without a handler', path: 'etcd', flaw: /^no answer: .*Split the network/m, lost: ['click', '[data-break=split]'] },
+  { name: 'a dead button in a panel of the front page', path: './', flaw: /^no answer: .*Look inside/m, lost: ['click', '.look-inside'] },
+  { name: 'a panel that ignores Escape', path: 'etcd', flaw: /^ignores Escape: .*details/m, lost: ['keydown', 'body:has(.panel)'] },
+  { name: 'an answer below the visible area', path: 'etcd', flaw: /^(out of view: .*panel|no panel)/m, style: '.panel { position: fixed; top: 100vh }' },
+  { name: 'a panel that takes room from the console', path: 'etcd', flaw: /^moved: .*console/m, style: 'body:has(.panel) .console { margin-left: 2rem }' },
 ];
 
-for (const { name, flaw, style, lost } of FAULTS) {
+for (const { name, path, flaw, style, lost } of FAULTS) {
   test(`a sweep finds ${name}`, async ({ visitor, page }) => {
     await page.addInitScript(({ style, lost }) => {
       const sheet = new CSSStyleSheet();
@@ -37,8 +51,7 @@ for (const { name, flaw, style, lost } of FAULTS) {
       if (lost) addEventListener(lost[0], (event) => (event.target as Element).closest(lost[1]) && event.stopPropagation(), true);
     }, { style, lost });
 
-    visitor.patience = 4_000;
-    await sweep(visitor, 'etcd', (control, opener) => isQuick(control, opener) && !flaw.test(visitor.failures.join('\n')));
+    await sweep(visitor, path, (control, opener) => withPanels(control, opener) && !flaw.test(visitor.failures.join('\n')));
     expect(visitor.failures.join('\n')).toMatch(flaw);
   });
 }

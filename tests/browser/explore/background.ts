@@ -1,0 +1,66 @@
+// What a page does by itself: it reads the messages of its cluster, and it has timers. Both wait while a press is
+// unanswered, so whatever changes comes from that press. This runs in the browser, and can use nothing outside itself.
+
+export function makeBackground() {
+  const [startTimer, startInterval, stopTimer] = [setTimeout.bind(window), setInterval.bind(window), clearTimeout.bind(window)];
+  /** The calls that are due, by their timer or message. */
+  const waiting = new Map<unknown, () => void>();
+  let isHeld = false;
+  /** The timers that the press has started; `undefined` until it begins. */
+  let ownTimers: Set<number> | undefined;
+
+  const mustWait = () => isHeld || waiting.size > 0;
+
+  /** Each call gets a task of its own, as it would have had. */
+  function catchUp() {
+    const [first] = waiting;
+    if (isHeld || !first) return;
+
+    waiting.delete(first[0]);
+    startTimer(catchUp);
+    first[1]();
+  }
+
+  function release() {
+    if (isHeld) startTimer(catchUp);
+    isHeld = false;
+    ownTimers = undefined;
+  }
+
+  const holding = (start: typeof startTimer) => (handler: (...values: unknown[]) => void, delay?: number, ...values: unknown[]) => {
+    const call = () => handler(...values);
+    const id = start(() => (mustWait() && !ownTimers?.has(id) ? waiting.set(id, call) : call()), delay);
+    ownTimers?.add(id);
+    return id;
+  };
+  const stop = (id?: number) => {
+    waiting.delete(id);
+    stopTimer(id);
+  };
+
+  /** A press that reaches the cluster needs its messages for an answer. */
+  class HeldWorker extends Worker {
+    constructor(address: string | URL, options?: WorkerOptions) {
+      super(address, options);
+      this.addEventListener('message', (event) => {
+        if (!event.isTrusted || !mustWait()) return;
+        event.stopImmediatePropagation();
+        waiting.set(event, () => this.dispatchEvent(new MessageEvent('message', { data: event.data })));
+      });
+    }
+
+    override postMessage(message: unknown) {
+      if (ownTimers) release();
+      super.postMessage(message);
+    }
+  }
+
+  Object.assign(window, { setTimeout: holding(startTimer), setInterval: holding(startInterval), clearTimeout: stop, clearInterval: stop, Worker: HeldWorker });
+  addEventListener('pointerdown', () => (ownTimers = isHeld ? new Set() : undefined), true);
+
+  return {
+    hold: () => (isHeld = true),
+    release,
+    nextFrame: () => new Promise((done) => requestAnimationFrame(() => startTimer(done))),
+  };
+}
