@@ -142,23 +142,35 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   }
 
   /** The words and states in view, and how far they are scrolled. Numbers and decorations are no answer. */
-  function screen(): string {
-    const facts = [location.href, getComputedStyle(document.body).color];
+  function facts(): Map<Element, string> {
+    const found = new Map<Element, string>();
+    const note = (element: Element, fact: string) => found.set(element, `${found.get(element) ?? ''} ${fact}`);
+    note(document.documentElement, `${location.href} ${getComputedStyle(document.body).color}`);
+
     const visit = (element: Element) => {
       const { top, bottom, height } = element.getBoundingClientRect();
       if (element.ariaHidden === 'true' || (height > 0 && (bottom < 0 || top > innerHeight))) return;
 
       const words = [...element.childNodes].map((node) => (node instanceof Text ? node.data : '')).join('').trim();
-      if (element.scrollTop > 0) facts.push(`scrolled to ${element.scrollTop}`);
-      if (words && isRendered(element) && isInView(element)) facts.push(words.replace(/[\d.,:]+/g, '#'));
+      if (element.scrollTop > 0) note(element, `scrolled to ${element.scrollTop}`);
+      if (words && isRendered(element) && isInView(element)) note(element, words.replace(/[\d.,:]+/g, '#'));
       if (element.matches(CONTROLS) && isRendered(element) && isInView(element)) {
         const isOn = element.matches(`${CHOSEN}, :checked, :disabled, [aria-checked=true], [aria-expanded=true], [open] > summary, :is(${FIELDS}):focus`);
-        facts.push(`${isOn} ${element.getAttribute('title')} ${Reflect.get(element, 'value')} ${Reflect.get(element, 'selectionStart')}`);
+        note(element, `${isOn} ${element.getAttribute('title')} ${Reflect.get(element, 'value')} ${Reflect.get(element, 'selectionStart')}`);
       }
       for (const child of element.children) visit(child);
     };
     visit(document.documentElement);
-    return facts.join('\n');
+    return found;
+  }
+
+  const screen = (found = facts()) => [...found.values()].join('\n');
+
+  /** Whether an element continues a text that has changed in view, in a box that scrolls apart from the pressed control. */
+  function continuesAnswer(element: Element, pressed: Element, before: Map<Element, string>): boolean {
+    const box = ancestry(element.parentElement).find((it) => /auto|scroll/.test(styleOf(it).overflow));
+    if (!box || box.contains(pressed)) return false;
+    return [...facts()].some(([it, fact]) => it !== box && box.contains(it) && fact !== before.get(it));
   }
 
   /** What can be closed, in the order in which it was opened. */
@@ -249,7 +261,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     async expectAnswer(mayBeIgnored: boolean) {
       hold();
       await nextFrame();
-      const [target, description, before, path] = [aimedAt, describe(aimedAt), screen(), location.pathname];
+      const [target, description, before, path] = [aimedAt, describe(aimedAt), facts(), location.pathname];
       const earlier = new Set(things());
       const families = new Set([...earlier].map(familyOf));
       const isNamed = target.matches(NAMED);
@@ -260,7 +272,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
       isAnswered = isIdle;
       addEventListener('click', (event) => (isHit = event.composedPath().includes(target)), { once: true, capture: true });
       const hasAnswer = () => {
-        isAnswered ||= screen() !== before || (target.isConnected && describe(target) !== description);
+        isAnswered ||= screen() !== screen(before) || (target.isConnected && describe(target) !== description);
         if (isAnswered) release();
         return isAnswered;
       };
@@ -278,7 +290,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
         // More of the same, such as a line in a log, can arrive anywhere.
         const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
         const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log]'));
-        const unseen = opened.find((thing) => (layers.includes(thing) ? !isInView(thing) : target.isConnected && !added.some(isInView)));
+        const beginsInView = (thing: Element) => !target.isConnected || added.some(isInView) || continuesAnswer(thing, target, before);
+        const unseen = opened.find((thing) => !(layers.includes(thing) ? isInView(thing) : beginsInView(thing)));
         return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
       };
     },
