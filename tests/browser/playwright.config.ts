@@ -6,6 +6,11 @@ const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
 
 const UNDER_LOAD = /smooth\.spec\.ts$/;
 
+/** The local site has large modules, and a test ends before it gains from optimizing most of their functions. */
+const ON_LOCAL_SITE = {
+  launchOptions: { ...CHROMIUM, args: [...CHROMIUM.args, '--js-flags=--no-wasm-inlining --wasm-tiering-budget=200000000'] },
+};
+
 export default defineConfig({
   testDir: 'specs',
   snapshotPathTemplate: 'references/{arg}{ext}',
@@ -18,7 +23,7 @@ export default defineConfig({
   fullyParallel: true,
   projects: [
     { name: 'site', testIgnore: UNDER_LOAD },
-    { name: 'gate', testMatch: /\.(spec|local)\.ts$/, grep: /@gate/ },
+    { name: 'gate', testMatch: /\.(spec|local)\.ts$/, grep: /@gate/, use: ON_LOCAL_SITE },
     { name: 'load', testMatch: UNDER_LOAD },
     { name: 'bench', testMatch: /\.bench\.ts$/ },
     { name: 'explore', testMatch: /\.explore\.ts$/ },
