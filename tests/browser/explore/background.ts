@@ -1,13 +1,17 @@
 // What a page does by itself: it reads the messages of its cluster, and it has timers. Both wait while a press is
 // unanswered, so whatever changes comes from that press. This runs in the browser, and can use nothing outside itself.
 
+type Start = (call: () => void, delay?: number) => unknown;
+
 export function makeBackground() {
-  const [startTimer, startInterval, stopTimer] = [setTimeout.bind(window), setInterval.bind(window), clearTimeout.bind(window)];
+  const startTimer: Start = setTimeout.bind(window);
+  const startInterval: Start = setInterval.bind(window);
+  const stopTimer = clearTimeout.bind(window);
   /** The calls that are due, by their timer or message. */
   const waiting = new Map<unknown, () => void>();
   let isHeld = false;
   /** The timers that the press has started; `undefined` until it begins. */
-  let ownTimers: Set<number> | undefined;
+  let ownTimers: Set<unknown> | undefined;
 
   const mustWait = () => isHeld || waiting.size > 0;
 
@@ -27,7 +31,7 @@ export function makeBackground() {
     ownTimers = undefined;
   }
 
-  const holding = (start: typeof startTimer) => (handler: (...values: unknown[]) => void, delay?: number, ...values: unknown[]) => {
+  const holding = (start: Start) => (handler: (...values: unknown[]) => void, delay?: number, ...values: unknown[]) => {
     const call = () => handler(...values);
     const id = start(() => (mustWait() && !ownTimers?.has(id) ? waiting.set(id, call) : call()), delay);
     ownTimers?.add(id);
@@ -61,6 +65,6 @@ export function makeBackground() {
   return {
     hold: () => (isHeld = true),
     release,
-    nextFrame: () => new Promise((done) => requestAnimationFrame(() => startTimer(done))),
+    nextFrame: () => new Promise<void>((done) => requestAnimationFrame(() => startTimer(done))),
   };
 }

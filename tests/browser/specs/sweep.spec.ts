@@ -34,7 +34,7 @@ for (const [screen, path, isWanted] of SWEEPS) {
 
 /** A style to add, or an event that never reaches the site while its target matches a selector. */
 const FAULTS: { name: string; path: string; flaw: RegExp; style?: string; lost?: [string, string] }[] = [
-  { name: 'a panel behind the page', path: 'etcd', flaw: /^covered: panel/m, style: '.panel { position: relative; z-index: -1 }' },
+  { name: 'a covered panel', path: 'etcd', flaw: /^covered: panel/m, style: '.panel { position: relative } .panel::after { content: ""; position: absolute; inset: 0 }' },
   { name: 'a button without a handler', path: 'etcd', flaw: /^no answer: .*Split the network/m, lost: ['click', '[data-break=split]'] },
   { name: 'a dead button in a panel of the front page', path: './', flaw: /^no answer: .*Look inside/m, lost: ['click', '.look-inside'] },
   { name: 'a panel that ignores Escape', path: 'etcd', flaw: /^ignores Escape: .*details/m, lost: ['keydown', 'body:has(.panel)'] },
