@@ -1,5 +1,8 @@
 // Keeps the focus near a control that is removed, hidden or disabled. The browser would drop it, and a screen reader would
-// begin at the top again. A view that knows a better place moves the focus itself (`nobody_has_focus` in src/base/dom.rs).
+// begin at the top again.
+//
+// The nearest ancestor with `data-keeps-focus` gets it, or the element in there that this attribute's selector matches.
+// Without one, the nearest container holds it until a view takes it (`nobody_has_focus` in src/base/dom.rs).
 
 /** Lets an element hold the focus until that moves on. @param {HTMLElement} holder */
 const parkFocus = (holder) => {
@@ -19,6 +22,14 @@ const parkFocus = (holder) => {
 const canHoldFocus = (target) =>
   target instanceof HTMLElement && target.matches('main, section, dialog, nav, header, div') && target.checkVisibility({ visibilityProperty: true });
 
+/** @param {HTMLElement} keeper */
+const handOver = (keeper) => {
+  const selector = keeper.dataset.keepsFocus;
+  const heir = selector ? keeper.querySelector(selector) : null;
+  if (heir instanceof HTMLElement) heir.focus({ preventScroll: true });
+  if (document.activeElement !== heir) keeper.focus({ preventScroll: true });
+};
+
 export const keepFocus = () => {
   /** @type {EventTarget[]} The element that had the focus last, and its ancestors. */
   let path = [];
@@ -29,20 +40,23 @@ export const keepFocus = () => {
     const isDropped = document.activeElement === document.body || document.activeElement === last;
     if (isUsable || !isDropped || !document.hasFocus()) return;
 
-    // A card or a player takes the focus itself, and has keys that need it.
     const holders = [...ancestors, document.querySelector('main')].filter(canHoldFocus);
-    const holder = holders.find((it) => it.matches('section[tabindex]')) ?? holders[0];
-    if (holder) parkFocus(holder);
+    const keeper = holders.find((it) => it.hasAttribute('data-keeps-focus'));
+    if (keeper) handOver(keeper);
+    else if (holders[0]) parkFocus(holders[0]);
   };
   // The views get a frame to do better.
   const rescueSoon = () => requestAnimationFrame(() => requestAnimationFrame(rescue));
 
-  // Not every browser sends `focusout` for an element that is removed.
-  const observer = new IntersectionObserver(rescueSoon);
+  // Not every browser sends `focusout` for an element that is removed. The first observer misses one that is out of view,
+  // and the second one a link in a sentence.
+  const observers = [new IntersectionObserver(rescueSoon), new ResizeObserver(rescueSoon)];
   addEventListener('focusout', rescueSoon);
   addEventListener('focusin', (event) => {
     path = event.composedPath();
-    observer.disconnect();
-    if (event.target instanceof Element) observer.observe(event.target);
+    for (const observer of observers) {
+      observer.disconnect();
+      if (event.target instanceof Element) observer.observe(event.target);
+    }
   });
 };

@@ -1,10 +1,10 @@
 //! The line on the picture that names a standing fault, and offers the repair and a new cluster.
 
+use crate::base::layout::Layout;
 use crate::base::lazy::{LazyView, wasm_split};
-use crate::base::{dom, layout::Layout};
 use crate::link::reading::OpenSteps;
 use crate::link::world_link::{DiagramFacet, Phase, ReadingFacet};
-use leptos::{html::Div, prelude::*};
+use leptos::prelude::*;
 use page::fault_line::{Cure, Facts, FaultLine};
 use picture::raft::repair::retired;
 use protocol::{ClockControl, ToWorld};
@@ -28,12 +28,7 @@ fn StandingFault() -> impl IntoView {
         }
     });
 
-    // The pressed button is about to disappear.
-    let host = NodeRef::<Div>::new();
-    let keep_focus = move || host.get_untracked().iter().for_each(|host| dom::focus_element(host));
-
     let repair = move |_| {
-        keep_focus();
         world.clock(ClockControl::Play);
         for cure in line.get_untracked().into_iter().flat_map(|line| line.cures) {
             match cure {
@@ -42,17 +37,14 @@ fn StandingFault() -> impl IntoView {
             }
         }
     };
-    let start_again = move |_| {
-        keep_focus();
-        match steps.restart.get_untracked().filter(|_| world.prepared_for().is_some()) {
-            Some(restart) => restart.run(()),
-            None if world.has_kubernetes() => world.start_fresh(world.setup()),
-            None => world.start_fresh_with(world.setup(), world.etcd_release()),
-        }
+    let start_again = move |_| match steps.restart.get_untracked().filter(|_| world.prepared_for().is_some()) {
+        Some(restart) => restart.run(()),
+        None if world.has_kubernetes() => world.start_fresh(world.setup()),
+        None => world.start_fresh_with(world.setup(), world.etcd_release()),
     };
 
     view! {
-        <div class="fault-place" aria-live="polite" tabindex="-1" node_ref=host>
+        <div class="fault-place" aria-live="polite" tabindex="-1" data-keeps-focus="">
             <Show when=move || line.read().is_some()>
                 <div
                     class="fault-line"

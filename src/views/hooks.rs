@@ -1,7 +1,6 @@
-//! Timers, observers and care for the focus that end with their owner. In an effect, its next run cancels them.
+//! Timers and observers that end with their owner. In an effect, its next run cancels them.
 
-use crate::base::dom;
-use leptos::{ev, html::ElementType, prelude::*};
+use leptos::prelude::*;
 use leptos_use_intersection_observer::use_intersection_observer;
 use leptos_use_resize_observer::use_resize_observer;
 use std::time::Duration;
@@ -47,51 +46,6 @@ pub fn after(milliseconds: u64, call: impl FnOnce() + 'static) {
 /// The target of an event, or its nearest ancestor that matches a selector.
 pub fn closest(event: &Event, selector: &str) -> Option<Element> {
     event.target()?.dyn_into::<Element>().ok()?.closest(selector).ok()?
-}
-
-/// Gives `host` the focus when a change removes the focused element inside it. `changes` tracks what `host` shows.
-pub fn keep_focus<E>(host: NodeRef<E>, changes: impl Fn() + 'static)
-where
-    E: ElementType + 'static,
-    E::Output: JsCast + Clone + 'static,
-{
-    on_lost_focus(host, changes, |host, _| dom::focus_element(host));
-}
-
-/// Like [`keep_focus`], but `restore` decides where the focus goes. It gets the host and the element that is gone.
-pub fn on_lost_focus<E>(host: NodeRef<E>, changes: impl Fn() + 'static, restore: fn(&Element, &Element))
-where
-    E: ElementType + 'static,
-    E::Output: JsCast + Clone + 'static,
-{
-    let element = move || host.get_untracked().map(JsCast::unchecked_into::<Element>);
-    let focused = StoredValue::new_local(None::<Element>);
-
-    Effect::new(move || {
-        host.track();
-        let Some(host) = element() else { return };
-        dom::listen(host.clone(), ev::focusin, move |event| focused.set_value(Some(event_target(&event))));
-
-        // Only some browsers report the removal of an element in this way, and they do so just before it.
-        dom::listen(host, ev::focusout, move |_| {
-            let is_left =
-                |element: &mut Element| element.is_connected() && document().active_element().as_ref() != Some(element);
-            dom::after(0, move || drop(focused.try_update_value(|focused| focused.take_if(is_left))));
-        });
-    });
-
-    Effect::new(move || {
-        changes();
-        if focused.with_value(Option::is_none) {
-            return;
-        }
-        in_next_frame(move || {
-            let gone = focused.try_update_value(|focused| focused.take_if(|element| !element.is_connected()));
-            if let Some((host, gone)) = element().zip(gone.flatten()).filter(|_| dom::nobody_has_focus()) {
-                restore(&host, &gone);
-            }
-        });
-    });
 }
 
 /// A derived value that you can override until it is derived again; a handle that can be copied.

@@ -2,14 +2,14 @@
 
 use super::{Setting, link::RoundLink, map::Map, summary::Summary, turn::CurrentTurn};
 use crate::base::{
-    dom, fetch,
+    fetch,
     flow::FlowLink,
     island::Place,
     lazy::{LazyView, wasm_split},
     router::Router,
 };
 use crate::link::embed;
-use leptos::{either::Either, html::Div, prelude::*};
+use leptos::{either::Either, prelude::*};
 use lesson::{
     drill::Drills,
     site::{CHEAT_SHEETS, DRILLS, ETCD},
@@ -43,24 +43,11 @@ fn Screen(
         }
     });
 
-    let root = NodeRef::<Div>::new();
-    // The element with the focus is about to disappear.
-    let keep_focus = move || {
-        if let Some(root) = root.get_untracked().filter(|root| root.matches(":focus-within") == Ok(true)) {
-            dom::focus_element(&root);
-        }
-    };
     let failure = RwSignal::new(None::<String>);
-    let on_stop = Callback::new(move |reason| {
-        keep_focus();
-        failure.set(Some(reason));
-    });
-    let on_retry = Callback::new(move |()| {
-        keep_focus();
-        match failure.get_untracked() {
-            Some(_) => failure.set(None),
-            None => drills.refetch(),
-        }
+    let on_stop = Callback::new(move |reason| failure.set(Some(reason)));
+    let on_retry = Callback::new(move |()| match failure.get_untracked() {
+        Some(_) => failure.set(None),
+        None => drills.refetch(),
     });
 
     // A `Suspense` would take the summary out of the page, and its focus away, while the link to the next thing loads.
@@ -71,7 +58,7 @@ fn Screen(
             Err(reason) => Either::Right(view! { <Stopped reason setting on_retry /> }),
         })
     };
-    view! { <div tabindex="-1" node_ref=root>{content}</div> }
+    view! { <div tabindex="-1" data-keeps-focus="">{content}</div> }
 }
 
 #[component]

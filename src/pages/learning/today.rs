@@ -63,7 +63,9 @@ fn RoundOfToday(course: Arc<Course>) -> impl IntoView {
 
     view! {
         <div class="today">
-            <section class="today-stage" tabindex="-1" aria-labelledby="turn-title" node_ref=stage>{current}</section>
+            <section class="today-stage" tabindex="-1" data-keeps-focus="" aria-labelledby="turn-title" node_ref=stage>
+                {current}
+            </section>
             {move || {
                 let (round, continuation) = (round.get(), continuation.clone());
                 (!round.turns.is_empty()).then(|| view! { <Plan round continuation /> })

@@ -17,11 +17,8 @@ use crate::base::{
     layout::{Layout, Pane, mark_page},
 };
 use crate::link::world_link::InsidesFacet;
+use crate::views::closeup::{CloseupButton, WayBack};
 use crate::views::etcd_view::{RestoreFigure, has_restore};
-use crate::views::{
-    closeup::{CloseupButton, WayBack},
-    hooks::keep_focus,
-};
 use actions::Suggestions;
 use leptos::{html, prelude::*};
 use lesson::data::Island;
@@ -78,12 +75,6 @@ fn Insides() -> impl IntoView {
     let host = NodeRef::<html::Div>::new();
     take_focus(host);
     select_process(inside);
-    keep_focus(host, move || {
-        inside.report.track();
-        inside.target.track();
-        inside.controller.get();
-        situation.track();
-    });
 
     view! {
         <div
@@ -91,6 +82,7 @@ fn Insides() -> impl IntoView {
             role="region"
             aria-label="Inside the component"
             tabindex="-1"
+            data-keeps-focus=""
             node_ref=host
         >
             <Show when=move || inside.target.read().as_ref().is_some_and(has_restore)><RestoreFigure /></Show>

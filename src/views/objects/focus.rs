@@ -23,12 +23,12 @@ pub(super) fn keep_stop(host: &Element) {
         old.iter().for_each(|old| dom::set(old, "tabindex", "-1"));
         new.iter().for_each(|new| dom::set(new, "tabindex", "0"));
     }
-}
 
-/// Moves the focus from a card that is gone to the same card in another place, or else to the view.
-pub(super) fn restore(host: &Element, gone: &Element) {
-    let same = gone.get_attribute(CARD).and_then(|id| dom::query(host, &format!("[{CARD}=\"{id}\"]")));
-    dom::focus_element(same.as_ref().unwrap_or(host));
+    // A card that moves to another place is drawn again, and `js/focus.js` finds it there.
+    if let Some(focused) = focused(host) {
+        let same = focused.get_attribute(CARD).map(|id| format!("[{CARD}=\"{id}\"]"));
+        dom::set_if_changed(host, "data-keeps-focus", &same.unwrap_or_default());
+    }
 }
 
 /// Moves the focus for a key, and returns whether the key is for that. Up and down go through all cards in order, left

@@ -18,7 +18,7 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::{ObjectsFacet, Phase};
-use crate::views::hooks::{in_next_frame, on_lost_focus};
+use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use lines::Lines;
@@ -91,7 +91,6 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
         });
     });
     subject::follow(host, objects, is_visible);
-    on_lost_focus(host, move || objects.track(), focus::restore);
 
     let key = move |event: KeyboardEvent| {
         let is_handled = match event.key().as_str() {

@@ -6,12 +6,11 @@ use crate::link::world_link::PanelFacet;
 use crate::views::{
     causes::AfterCauses,
     closeup::{CloseupButton, CloseupFrame},
-    hooks::{after, keep_focus},
+    hooks::after,
     objects::Command,
 };
 use leptos::{
     either::{Either, EitherOf3},
-    html,
     prelude::*,
 };
 use picture::panel::{WITHOUT_ETCD, commands::Section};
@@ -81,9 +80,6 @@ pub fn Details(subject: Subject, section: Section) -> impl IntoView {
         Found::Excuse(_) | Found::NothingYet => None,
     });
 
-    let host = NodeRef::<html::Div>::new();
-    keep_focus(host, move || command.track());
-
     let equivalent = move || {
         view! {
             <Show when=move || command.read().is_some()>
@@ -93,7 +89,7 @@ pub fn Details(subject: Subject, section: Section) -> impl IntoView {
     };
 
     view! {
-        <div class="object-details" tabindex="-1" node_ref=host>
+        <div class="object-details" tabindex="-1" data-keeps-focus="">
             {(section != Section::Status).then(equivalent)}
             {move || match found.get() {
                 Found::Details(details) => Some(Either::Left(content(section, *details))),
@@ -163,9 +159,6 @@ pub fn Causes(subject: Subject) -> impl IntoView {
     let question = Memo::new(move |_| why.get().map_or("Looking for the causes…".into(), |why| why.question));
     let steps = Memo::new(move |_| why.get().map(|why| why.steps));
 
-    let host = NodeRef::<html::Div>::new();
-    keep_focus(host, move || steps.track());
-
     let go_back = move |at: u64| {
         if let Some(input) = world.inputs().iter().position(|logged| logged.at == at) {
             world.rewind(input);
@@ -180,7 +173,7 @@ pub fn Causes(subject: Subject) -> impl IntoView {
     };
 
     view! {
-        <div class="object-details" tabindex="-1" node_ref=host>
+        <div class="object-details" tabindex="-1" data-keeps-focus="">
             <p class="object-question" role="status">{question}</p>
             {move || steps.get().map(|steps| view! { <ol>{steps.into_iter().map(cause).collect_view()}</ol> })}
             <AfterCauses why />

@@ -4,7 +4,6 @@ use super::{PlayerLink, Players, set_presented};
 use crate::base::escape::close_on_escape;
 use crate::base::{component::Family, flow::FlowLink};
 use crate::link::world_link::PlayerFacet;
-use crate::views::hooks::keep_focus;
 use leptos::{html, prelude::*};
 use page::player::{Direction, Event, Player, Step};
 use picture::insides::split_at_names;
@@ -48,11 +47,8 @@ pub fn PlayerBar(
         }
     });
 
-    let host = NodeRef::<html::Section>::new();
-    keep_focus(host, move || player.script.with(|_| player.flow().track()));
-
     view! {
-        <section class="player" id=player.id() aria-label=title tabindex="-1" node_ref=host>
+        <section class="player" id=player.id() aria-label=title tabindex="-1" data-keeps-focus="">
             <div class="player-grid">
                 <p class="player-title eyebrow" class:is-kept=is_kept aria-live="polite">
                     {move || if is_kept.get() { "This is now your cluster.".to_owned() } else { title.get() }}

@@ -14,7 +14,7 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
 };
-use crate::views::hooks::{closest, keep_focus};
+use crate::views::hooks::closest;
 use crate::views::prose::Prose;
 use card::Card;
 use leptos::prelude::*;
@@ -100,8 +100,6 @@ fn draw(
     let help = Memo::new(move |_| bar.read().help.clone());
     let next = Memo::new(move |_| bar.read().next.clone());
 
-    keep_focus(root, move || bar.track());
-
     // The bar itself has the focus once the button that you have pressed is gone.
     let go_on = move |event: KeyboardEvent| {
         if event.key() == "Enter" && event.target() == event.current_target() && card.go_on() {
@@ -156,6 +154,7 @@ fn draw(
                 class:has-one-button=move || help.read().len() + next.read().iter().len() == 1
                 aria-label=move || if is_current.get() { Some("Your task") } else { other_name }
                 tabindex="-1"
+                data-keeps-focus=""
                 data-state=move || state.get().name()
                 node_ref=root
                 on:keydown=go_on

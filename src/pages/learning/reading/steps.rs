@@ -11,10 +11,10 @@ use crate::base::{dom, layout::Layout};
 use crate::link::progress::tell_finished;
 use crate::link::reading::{FlowHandle, NoteDiscretion, OpenSteps, use_steps};
 use crate::link::world_link::NoteFacet;
-use crate::views::hooks::{Overridable, keep_focus};
+use crate::views::hooks::Overridable;
 use crate::views::sequence::Sequence;
 use crate::views::{prose::sentence_from, task_bar::TaskPlace};
-use leptos::{html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
+use leptos::prelude::*;
 use lesson::chapter::Chapter;
 use lesson::data::{Island, Question, StepData};
 use lesson::step::Task;
@@ -120,6 +120,7 @@ fn Step(
     let tasks: TaskPlace = expect_context();
     let controls = place.find(CONTROLS)?;
     dom::set(&controls.element(), "tabindex", "-1");
+    dom::set(&controls.element(), "data-keeps-focus", "");
 
     let jumps = Memo::new(move |_| situation.read().jumps());
     let has_card = Memo::new(move |_| in_card.get() == Some(index));
@@ -128,10 +129,6 @@ fn Step(
     let is_restored = keep_guess(step, reading);
     share_evidence(step, task.clone(), has_card, reading);
     show_values(step, task, reading);
-
-    let host = NodeRef::<Div>::new();
-    host.load(&controls.element());
-    keep_focus(host, move || jumps.track());
 
     let press = move |offer: Offer| {
         is_confirming.set(matches!(offer, Offer::StartAgain | Offer::GoBack));
