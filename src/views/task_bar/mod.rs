@@ -100,6 +100,8 @@ fn draw(
     let help = Memo::new(move |_| bar.read().help.clone());
     let next = Memo::new(move |_| bar.read().next.clone());
 
+    let way_on = Memo::new(move |_| bar.read().way_on().map(|button| format!("Enter presses “{}”.", button.label)));
+
     // The bar itself has the focus once the button that you have pressed is gone.
     let go_on = move |event: KeyboardEvent| {
         if event.key() == "Enter" && event.target() == event.current_target() && card.go_on() {
@@ -177,6 +179,7 @@ fn draw(
                             {move || view! { <Prose text=reply.get() /> }}
                         </p>
                         <div class="task-remarks" aria-live="polite">{remarks.run()}</div>
+                        <p class="visually-hidden" aria-live="polite">{move || way_on.get()}</p>
                     </div>
                     <div class="task-buttons">
                         <For each=move || help.get() key=|button| button.label.clone() children=help_button />

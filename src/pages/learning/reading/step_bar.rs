@@ -52,6 +52,13 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
     let is_done = Memo::new(move |_| situation.read().bar(String::new(), false).state == TaskState::Done);
     let has_typed_on = Overridable::<bool>::until(move || is_done.get());
 
+    // If your command has begun the step, its card comes into view with the reply.
+    Effect::new(move || {
+        if reading.status().read_untracked().cue.is_some_and(|cue| cue.step == step.index) {
+            task.note_command();
+        }
+    });
+
     let to_undo = Memo::new(move |_| reading.status().read().to_undo.clone());
     let bar = Signal::derive(move || situation.read().bar(step.title.get(), to_undo.read().is_some()));
 
@@ -115,7 +122,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
                 {step.judgment.map(|judgment| view! { <Verdict judgment /> })}
                 <Moved part=parts.result />
                 <Show when=move || has_typed_on.get()>
-                    <p class="step-aside">"Try what you like. Nothing is judged until you choose Next."</p>
+                    <p class="step-aside">"Try what you like. Nothing is judged until the next step begins."</p>
                 </Show>
             </Show>
         }
@@ -160,7 +167,7 @@ fn Guess(step: StepHandle, is_done: Memo<bool>) -> impl IntoView {
                 <strong hidden=is_done>"Predict: "</strong>
                 <span inner_html=question.text use:decorate></span>
             </p>
-            <div class="step-choices" role="group" aria-labelledby="step-guess" hidden=is_done>{choices}</div>
+            <div class="step-choices" role="group" data-one-stop="" aria-labelledby="step-guess" hidden=is_done>{choices}</div>
             <p class="step-aside">"Choose one, or type its letter and press Enter."</p>
         </div>
     })

@@ -21,5 +21,7 @@ pub use discretion::{Discretion, Fold};
 pub use flow::{Effect, Event, Flow, Order};
 pub use offer::{HelpStage, Offer, Situation};
 pub use prediction::{Judgment, Prediction, choice_letter, choice_position};
-pub use steps::{Cue, Progress, Request, StepState, Steps, StepsStatus, Text, Tries, bookmark, lab_task};
+pub use steps::{
+    Cue, Progress, Request, StepState, Steps, StepsStatus, Text, Tries, bookmark, is_beginning_of, lab_task,
+};
 pub use trouble::{Cause, Outage, Repair, Trouble, outages};

@@ -46,6 +46,13 @@ pub(super) fn sequel(task: &Task, entries: &[Entry]) -> Option<Sequel> {
     })
 }
 
+/// Whether a script is the beginning of a step's solution: its first line, or more.
+pub fn is_beginning_of(task: &Task, script: &str) -> bool {
+    let Some(Move::Commands(first)) = task.solution.first() else { return false };
+    let typed = lines_of(script).collect::<Vec<_>>().join(" ");
+    count_in(&typed, &lines_of(first).collect::<Vec<_>>()).is_some()
+}
+
 /// The lines that a reader would type.
 fn lines_of(script: &str) -> impl Iterator<Item = String> {
     script.lines().map(without_comments).filter(|line| !line.is_empty() && !line.starts_with('#'))

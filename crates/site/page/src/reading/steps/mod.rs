@@ -15,6 +15,7 @@ mod tries;
 mod typed;
 
 pub use attempt::Progress;
+pub use copying::is_beginning_of;
 pub use credit::Learned;
 pub use onward::Finished;
 pub use status::{Cue, StepState, StepsStatus};
@@ -437,6 +438,11 @@ impl Steps {
         }
 
         let new_inputs = session.log.get(self.transcript.inputs_seen..).unwrap_or_default();
+        if new_inputs.iter().any(|logged| self.begins_next_step(session, &logged.input)) {
+            self.move_on(effects);
+            self.give_cue();
+        }
+
         let mut news = self.transcript.observe(cluster, frame);
         news.has_activity |= std::mem::take(&mut self.turn.has_earlier_work);
         self.turn.has_work |= news.has_activity;

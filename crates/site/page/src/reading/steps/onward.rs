@@ -1,8 +1,9 @@
-//! How a step ends, and how the next one begins: only when the reader asks for it.
+//! How a step ends, and how the next one begins: only when the reader asks for it, or enters its command.
 
-use super::{Effect, Steps, Turn};
+use super::copying::{Sequel, is_beginning_of, sequel};
+use super::{Effect, Steps, Turn, is_line_of};
 use crate::provenance::Section;
-use protocol::Session;
+use protocol::{Input, Session};
 use serde::{Deserialize, Serialize};
 
 /// The step of a note that was finished last. It is stored with the session, so that a reload does not move on.
@@ -36,6 +37,19 @@ impl Steps {
     /// Whether the current step of a note is done.
     pub(super) fn awaits_next(&self, session: &Session) -> bool {
         !self.text.has_pages() && self.current < self.scope.end && self.is_done(session, self.current)
+    }
+
+    /// Whether an input is the command of the step after a finished one.
+    pub(super) fn begins_next_step(&self, session: &Session, input: &Input) -> bool {
+        let Input::Submit { text, .. } = input else { return false };
+        if !self.awaits_next(session) || self.plan.is_some() || self.current + 1 == self.scope.end {
+            return false;
+        }
+
+        // A step can be done before its last line, with which the next one may begin too.
+        let finished = &self.tasks[self.current];
+        let is_copying = sequel(finished, &self.transcript.entries) == Some(Sequel::Line) && is_line_of(finished, text);
+        !is_copying && is_beginning_of(&self.tasks[self.current + 1], text)
     }
 
     pub(super) fn finish_step(&mut self, session: &Session, effects: &mut Vec<Effect>) {

@@ -170,10 +170,19 @@ impl CuriousReader<'_> {
         self.count(format!("fits after repairs {repairs:?}"));
     }
 
+    /// Enters a line, unless that would begin the next step.
+    fn try_out(&mut self, line: &str) {
+        let status = self.reader.status();
+        let next = self.tasks.get(status.current + 1).filter(|_| status.done[status.current]);
+        if !next.is_some_and(|task| page::reading::is_beginning_of(task, line)) {
+            self.reader.try_out(line);
+        }
+    }
+
     fn look_around(&mut self) {
         let looks = if self.reader.tab.core().session().has_kubernetes() { LOOKS_AT_KUBERNETES } else { LOOKS_AT_ETCD };
         let look = looks[self.below(looks.len())];
-        self.reader.try_out(look);
+        self.try_out(look);
     }
 
     /// What the reader does between the last of these steps and Next.
@@ -184,14 +193,14 @@ impl CuriousReader<'_> {
         let lines = scripts.filter(|script| !script.contains("<<") && !script.contains("\\\n")).flat_map(str::lines);
         let variants: Vec<String> = lines.map(with_other_value).collect();
         if let Some(variant) = variants.get(self.below(variants.len().max(1))) {
-            self.reader.try_out(variant);
+            self.try_out(variant);
         }
 
         for command in std::mem::take(&mut self.reader.offered) {
             // The reader cannot work an editor.
             if !command.split(' ').any(|word| matches!(word, "edit" | "nano" | "vi" | "vim")) {
                 self.count("accepted tips".to_owned());
-                self.reader.try_out(&command);
+                self.try_out(&command);
             }
         }
 
@@ -261,7 +270,7 @@ impl CuriousReader<'_> {
 
             self.do_step(index, mishap);
             if mishap == Some(Mishap::Repeat) {
-                self.tasks[index].scripts().for_each(|script| self.reader.try_out(script));
+                self.tasks[index].clone().scripts().for_each(|script| self.try_out(script));
             }
             if index + 1 < steps.end {
                 self.experiment(steps.start..index + 1);

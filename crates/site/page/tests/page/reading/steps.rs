@@ -88,7 +88,7 @@ fn a_finished_step_stays_until_next_and_the_next_one_ignores_what_came_before() 
     let mut reader = reader();
     reader.goes_on = false;
     reader.click(Request::Next);
-    for line in ["etcdctl put color blue", "etcdctl get color", "etcdctl get size"] {
+    for line in ["etcdctl put color blue", "etcdctl get color --prefix", "etcdctl get size"] {
         reader.enter(line);
     }
 
@@ -101,6 +101,38 @@ fn a_finished_step_stays_until_next_and_the_next_one_ignores_what_came_before() 
         reader.click(Request::Next);
         reader.pause(1);
     }
+}
+
+#[test]
+fn the_command_of_the_next_step_begins_it_and_counts() {
+    let mut reader = reader();
+    reader.goes_on = false;
+    for line in ["etcdctl put color blue", COPY] {
+        reader.enter(line);
+    }
+    assert_eq!(reader.states(), [Done, Later, Later], "that of a later step does not");
+
+    reader.enter("etcdctl  get color");
+    assert_eq!((reader.states(), reader.status().current), (vec![Done, Done, Later], 1));
+
+    reader.reload();
+    reader.pause(1);
+    reader.enter(COPY);
+    assert_eq!((reader.states(), reader.status().levels[2]), (vec![Done; 3], Some(Level::Helped)));
+}
+
+#[test]
+fn the_last_line_of_a_finished_step_does_not_begin_the_next_one() {
+    let note = NOTE.replacen("etcdctl put color blue", "etcdctl put color blue\netcdctl get color", 1);
+    let mut reader = Reader { goes_on: false, ..Reader::arrive(Browser::start(), &parse(&note)) };
+
+    for line in ["etcdctl put color blue", "etcdctl get color"] {
+        reader.enter(line);
+    }
+    assert_eq!(reader.states(), [Done, Later, Later]);
+
+    reader.enter("etcdctl get color");
+    assert_eq!(reader.states(), [Done, Done, Later]);
 }
 
 #[test]
