@@ -2,7 +2,7 @@
 import { button, expect, test, violations } from '../support/site';
 
 test('the tools are in one menu, and tabs and Interrupt appear when they have a use', async ({ site, page }) => {
-  const controls = page.getByRole('region', { name: 'Console', exact: true }).locator('button:visible');
+  const controls = page.getByRole('region', { name: 'Console', exact: true }).locator('button:visible:not(.skip-link)');
   await site.ready('etcd');
   await site.useTool('Clear');
   await expect(controls).toHaveCount(1);
