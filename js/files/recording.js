@@ -44,13 +44,13 @@ function button(label, classes, press) {
   return created;
 }
 
-/** It has the markup of the site's own player (src/views/player/bar.rs). */
+/** It has the markup of the site's own player (src/views/player). */
 class Player {
   /** The index of the visible step, and for how many milliseconds it has played by itself. */
   at = 0;
   time = 0;
   playsByItself = false;
-  /** @type {Element | null} The control that gets the focus back when the site replaces the prerendered page. */
+  /** @type {Element | null} The control that gets the focus at first, and when the site replaces the prerendered page. */
   focused = null;
 
   stills = element('div', { class: 'stills', role: 'img', 'aria-label': 'The cluster in the recording' });
@@ -58,9 +58,9 @@ class Player {
   label = element('p', {}, element('strong', {}, 'Recording.'), ' Your live cluster is loading.');
   banner = element('div', { class: 'recorded-bar' }, element('span', { class: 'spinner' }), this.label);
 
-  caption = element('div', { class: 'player-caption', 'aria-live': 'polite', 'aria-atomic': 'true' });
+  caption = element('div', { class: 'player-caption', id: 'recorded-caption', 'aria-live': 'polite', 'aria-atomic': 'true' });
   back = button('Back', 'button', () => this.go(this.at - 1, false));
-  next = button('Next', 'button primary', () => this.go(this.at + 1, this.playsByItself));
+  next = button('', 'button primary player-main', () => this.go(this.isAtEnd() ? 0 : this.at + 1, this.playsByItself));
   play = button('', 'button plain player-play', () => this.go(this.isAtEnd() ? 0 : this.at, !this.playsByItself));
   card = element('div', { class: 'front-story recorded' });
 
@@ -69,6 +69,8 @@ class Player {
     this.name = name;
     this.recording = recording;
     this.timer = setInterval(() => this.tick(), TICK);
+    this.next.setAttribute('aria-describedby', this.caption.id);
+    if (document.activeElement?.matches('button[data-break]')) this.focused = this.next;
 
     this.segments = recording.steps.map(({ title }, index) => {
       const segment = button('', '', () => this.go(index, false));
@@ -113,7 +115,7 @@ class Player {
       segment.setAttribute('aria-current', number === index ? 'step' : 'false');
     }
     this.back.setAttribute('aria-disabled', String(index === 0));
-    this.next.setAttribute('aria-disabled', String(this.isAtEnd()));
+    this.next.textContent = this.isAtEnd() ? 'Replay' : 'Next';
     this.play.textContent = this.playsByItself ? 'Stop playing' : 'Play by itself';
   }
 
@@ -129,7 +131,7 @@ class Player {
   /** Whether the live story has caught up or cannot be told, or you have pressed another button. @param {Element} page */
   isOver(page) {
     const hasCaughtUp = page.querySelector(`${LIVE_CARD} .player-progress li:nth-child(${this.at + 1}) [aria-current]:enabled`);
-    const hasEnded = page.querySelector(`${LIVE_CARD} .player-actions button`) || document.querySelector('.banner.failed');
+    const hasEnded = page.querySelector(`${LIVE_CARD} .player-main[data-exit]`) || document.querySelector('.banner.failed');
     const isReplaced = page.querySelector(`button[aria-current=true][data-break]:not([data-break=${this.name}])`);
     return hasCaughtUp || hasEnded || isReplaced;
   }
@@ -145,7 +147,7 @@ class Player {
     const pane = page.querySelector('.pane-cluster');
     pane?.before(this.card);
     pane?.append(this.picture, this.banner);
-    if (this.focused instanceof HTMLElement) this.focused.focus();
+    if (this.focused instanceof HTMLElement) this.focused.focus({ preventScroll: true });
   }
 
   hasFocus() {
@@ -159,9 +161,9 @@ class Player {
     delete root.dataset.recorded;
 
     // The live player goes on in the same way, with the focus on the same button.
-    const live = [...document.querySelectorAll(`${LIVE_CARD} :is(.player, .player-buttons button)`)].filter((part) => part instanceof HTMLElement);
+    const live = [...document.querySelectorAll(`${LIVE_CARD} .player-buttons button`)].filter((part) => part instanceof HTMLElement);
     if (this.playsByItself) live.find((part) => part.matches('.player-play'))?.click();
-    if (focused !== undefined) (live.find((part) => part.textContent === focused) ?? live[0])?.focus();
+    if (focused !== undefined) (live.find((part) => part.textContent === focused) ?? live.find((part) => part.matches('.player-main')))?.focus();
   }
 }
 

@@ -91,6 +91,11 @@ pub fn nobody_has_focus() -> bool {
     focused.is_none_or(|element| element.matches("body, .skip-link, [data-holds-focus]") == Ok(true))
 }
 
+/// Whether an element has the focus. One that is hidden, disabled or gone does not accept it.
+pub fn has_focus(element: &Element) -> bool {
+    document().active_element().as_ref() == Some(element)
+}
+
 /// Moves the focus to an HTML or SVG element.
 pub fn focus_element(element: &Element) {
     if let Some(element) = element.dyn_ref::<web_sys::HtmlElement>() {

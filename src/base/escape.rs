@@ -27,7 +27,7 @@ fn push(close: Rc<dyn Fn()>) {
     on_cleanup(move || OPEN.with_borrow_mut(|open| open.retain(|other| Rc::as_ptr(other).addr() != address)));
 }
 
-/// Listens for the key until the current owner ends. A presenter's remote, on the window, only gets it if nothing is open.
+/// Listens for the key until the current owner ends. A presenter's remote, which listens later, only gets it if nothing is open.
 pub fn listen() {
     dom::listen(document(), ev::keydown, |event| {
         if event.key() == "Escape"

@@ -40,7 +40,7 @@ try {
     await page.waitForTimeout(3_000);
     await page.getByRole('button', { name: 'Next' }).click();
   }
-  await expect(page.getByRole('button', { name: 'Done' })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Take the cluster back' })).toBeVisible();
   await input.fill('kubectl get nodes');
   await input.press('Enter');
   // The diagram shows the last messages one after the other.

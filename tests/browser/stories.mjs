@@ -39,7 +39,7 @@ async function play(page, story) {
     await page.waitForTimeout(GLIDE);
     shots.push(await page.screenshot());
     console.log(`  ${await player.locator('.player-caption').textContent()}`);
-    if (await next.isDisabled()) return shots;
+    if ((await next.count()) === 0) return shots;
 
     const before = (await current.getAttribute('aria-label')) ?? '';
     await next.click();

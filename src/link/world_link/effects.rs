@@ -64,6 +64,7 @@ impl WorldLink {
         show(self.can_answer, &state.can_answer);
         show(self.terminals.open, &state.terminals.open);
         show(self.terminals.active, &state.terminals.active);
+        show(self.terminals.beside, &state.terminals.beside);
         show(self.terminals.prompts, &state.terminals.prompts);
         show(self.prompt, &state.terminals.prompt);
     }

@@ -93,6 +93,10 @@ impl WorldLink {
         self.act(Core::begin_story)
     }
 
+    pub fn keep_story(self) {
+        self.act(Core::keep_story);
+    }
+
     pub fn leave_story(self) {
         self.act(Core::leave_story);
     }
@@ -132,6 +136,18 @@ impl WorldLink {
 
     pub fn select_terminal(self, terminal: TerminalId) {
         self.act(|core| core.select_terminal(terminal));
+    }
+
+    pub fn turn_to_terminal(self, terminal: TerminalId) {
+        self.act(|core| core.turn_to_terminal(terminal));
+    }
+
+    pub fn toggle_split(self) {
+        self.act(Core::toggle_split);
+    }
+
+    pub fn show_another_prompt(self) {
+        self.act(Core::show_another_prompt);
     }
 
     pub fn show_home_terminal(self) {

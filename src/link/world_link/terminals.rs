@@ -12,6 +12,8 @@ pub struct Terminals {
     pub open: RwSignal<Vec<TerminalId>>,
     /// The visible terminal, which receives input.
     pub active: RwSignal<TerminalId>,
+    /// Another one that stays in sight.
+    pub beside: RwSignal<Option<TerminalId>>,
     /// The latest prompt of each terminal, including those without a tab.
     pub prompts: RwSignal<Vec<PromptView>>,
     /// Keys that will be sent together; `None` if the next one can be sent at once.
@@ -23,6 +25,7 @@ impl Terminals {
         Self {
             open: RwSignal::new(vec![TerminalId(0)]),
             active: RwSignal::new(TerminalId(0)),
+            beside: RwSignal::new(None),
             prompts: RwSignal::new(Vec::new()),
             keys: StoredValue::new(None),
         }

@@ -158,7 +158,7 @@ impl PageRunner {
             match effect {
                 RunnerEffect::Send(input) => world.send(&ToWorld::Input(input)),
                 RunnerEffect::Show(terminal) if world.terminals.active.get_untracked() == terminal => {}
-                RunnerEffect::Show(terminal) => world.select_terminal(terminal),
+                RunnerEffect::Show(terminal) => world.turn_to_terminal(terminal),
                 RunnerEffect::Tell(ticket, news) => self.tell(|other| other == ticket, &news),
             }
         }

@@ -49,7 +49,7 @@ fn StoryButtons() -> impl IntoView {
         Memo::new(move |_| world.flows.read().iter().any(|flow| is_website(&flow.namespace, &flow.service)));
 
     view! {
-        <div class="teach-buttons" role="group" aria-label="Stories">
+        <div class="teach-buttons" role="group" aria-label="Stories" data-one-stop="">
             <For each=stories key=|(name, _)| *name children=story_button />
             <div class="teach-tools">
                 <Show when=move || has_website.get()>

@@ -7,7 +7,7 @@ mod why;
 
 pub(crate) use buttons::lazy_story_buttons;
 
-use crate::base::shown::{Closeup, Panel, ShownEvent};
+use crate::base::shown::{Panel, ShownEvent};
 use crate::base::{
     dom,
     flow::FlowLink,
@@ -20,9 +20,9 @@ use crate::link::{
 };
 use crate::views::player::{PlayerBar, PlayerLink, Seat, set_presented};
 use crate::views::timeline;
-use ending::{Choice, Choices};
+use ending::WaysOn;
 use leptos::prelude::*;
-use page::breakage::{Caption, Card, Director, Ending, Repair};
+use page::breakage::{Caption, Card, Director, Ending, Exit, Repair};
 use page::player::{Event, Player};
 use picture::timeline::speed;
 use protocol::ClockControl;
@@ -79,7 +79,7 @@ fn Story() -> impl IntoView {
             start(Some(breakage), repair_first.write_value().take());
             // A frame must not take the focus from the page around it.
             if document().has_focus() == Ok(true) {
-                player.focus();
+                player.take_focus();
                 // On a phone, the buttons can be a screen below the picture.
                 request_animation_frame(|| {
                     if let Ok(Some(picture)) = document().query_selector(".front .pane-cluster") {
@@ -91,11 +91,7 @@ fn Story() -> impl IntoView {
     });
 
     let close = move || {
-        if player.has_focus() {
-            for selector in [".diagram [tabindex='0']", "[data-break][aria-current='true']"] {
-                document().query_selector(selector).iter().flatten().for_each(dom::focus_in_place);
-            }
-        }
+        player.return_focus(&["[data-break][aria-current='true']", ".diagram [tabindex='0']"]);
         set_presented(world.playback, false);
         layout.shown.send(ShownEvent::StoryEnded);
     };
@@ -124,26 +120,29 @@ fn Story() -> impl IntoView {
         }
     });
 
-    // A copy needs no repair. In your cluster, you may have made it yourself, which only the present shows.
+    // You may have made the repair yourself, which only the present shows.
     let repair = Memo::new(move |_| {
         let card = card.read();
         let is_over = matches!(card.ending, Ending::Told(_)) && world.history.looked_at.get().is_none();
-        card.repair.clone().filter(|_| world.playback.is_kept.get()).filter(|repair| {
+        card.repair.clone().filter(|repair| {
             !is_over || !repair.is_done(&world.members.read(), &world.kubernetes.read(), report.read().survey.as_ref())
         })
     });
 
-    let asked = RwSignal::new(None);
-    let on_choice = Callback::new(move |choice| match choice {
-        Choice::AskWhy(subject) => asked.set(Some(subject)),
-        Choice::LookInside(target) => layout.shown.open(Closeup::Inside(target)),
-        Choice::End if repair.read_untracked().is_some() => start(None, repair.get_untracked()),
-        Choice::End | Choice::Cancel => close(),
-        Choice::RepairAndRetry(repair) => {
+    let exits = Memo::new(move |_| card.read().ending.exits(world.playback.is_kept.get(), repair.get()));
+    let labels = Signal::derive(move || exits.read().iter().map(Exit::label).collect::<Vec<_>>());
+    let leave = move |exit: Exit| match exit {
+        Exit::TakeBack | Exit::Done => close(),
+        Exit::Keep => {
+            world.keep_story();
+            close();
+        }
+        Exit::Repair(repair) => start(None, Some(repair)),
+        Exit::RepairAndRetry(repair) => {
             repair_first.set_value(Some(repair));
             layout.shown.send(ShownEvent::StoryBegun(breakage.get_untracked()));
         }
-        Choice::RetryElsewhere => {
+        Exit::RetryElsewhere => {
             card.set(Card::default());
             if matches!(breakage.get_untracked(), Breakage::Etcd(_)) {
                 world.start_fresh_with(protocol::Setup::default(), world.etcd_release());
@@ -152,17 +151,26 @@ fn Story() -> impl IntoView {
             }
             layout.shown.send(ShownEvent::StoryBegun(breakage.get_untracked()));
         }
+    };
+    let on_exit = Callback::new(move |index: usize| {
+        if let Some(exit) = exits.with_untracked(|exits| exits.get(index).cloned()) {
+            leave(exit);
+        }
     });
-    let is_at_end = player.select(Player::is_at_end);
+
+    let asked = RwSignal::new(None);
+    let conclusion = Memo::new(move |_| match &card.read().ending {
+        Ending::Told(conclusion) if player.flow().read().is_at_end() => Some(conclusion.clone()),
+        _ => None,
+    });
+    let ways_on = move |conclusion| view! { <WaysOn breakage=breakage.get() conclusion asked /> };
 
     view! {
         // A followed command has the player meanwhile.
         <Show when=move || world.shown.followed.with(Option::is_none)>
             <Seat panel=Panel::Story>
-                <PlayerBar player on_close=close is_kept=world.playback.is_kept>
-                    <Show when=move || is_at_end.get()>
-                        <Choices card=card.read_only() breakage repair on_choice />
-                    </Show>
+                <PlayerBar player on_close=close exits=labels on_exit is_kept=world.playback.is_kept>
+                    {move || conclusion.get().map(ways_on)}
                 </PlayerBar>
             </Seat>
         </Show>

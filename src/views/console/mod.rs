@@ -35,7 +35,7 @@ use keys::Keys;
 use leptos::{ev, html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use log::Log;
-use page::console::{alias, split::Split};
+use page::console::alias;
 use page::room;
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
 use status::Status;
@@ -54,7 +54,6 @@ pub struct Output {
     drawn: StoredValue<Vec<ScreenOutput>>,
     /// Frames that arrived before the log of their terminal existed.
     early: StoredValue<Vec<(TerminalId, Frame)>, LocalStorage>,
-    split: RwSignal<Split>,
     is_covered: RwSignal<bool>,
     world: ConsoleFacet,
 }
@@ -65,7 +64,6 @@ impl Output {
             logs: StoredValue::new_local(Vec::new()),
             drawn: StoredValue::new(Vec::new()),
             early: StoredValue::new_local(Vec::new()),
-            split: RwSignal::new(Split::new(TerminalId(0))),
             is_covered: RwSignal::new(false),
             world,
         }
@@ -275,7 +273,8 @@ pub fn Console(
                 </div>
                 <Piece>
                     <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
-                        <Screen terminal />
+                        // A terminal beside the active one borrows its screen from here.
+                        <div><Screen terminal /></div>
                     </For>
                 </Piece>
                 <Status running />
@@ -363,6 +362,10 @@ fn TerminalLog(terminal: TerminalId) -> impl IntoView {
     }
 }
 
+fn screen_id(terminal: TerminalId) -> String {
+    format!("screen-{}", terminal.0)
+}
+
 fn screen_hint_id(terminal: TerminalId) -> String {
     format!("screen-hint-{}", terminal.0)
 }
@@ -388,14 +391,18 @@ fn Screen(terminal: TerminalId) -> impl IntoView {
     });
 
     let is_made = Memo::new(move |was_made: Option<&bool>| drawn.is_on.get() || was_made == Some(&true));
+    let is_beside = move || world.terminals.beside.get() == Some(terminal);
+    let name =
+        move || if is_beside() { format!("Screen of terminal {}", terminal.0 + 1) } else { "Console screen".into() };
 
     view! {
         <div
             class="full"
+            id=screen_id(terminal)
             role="region"
-            aria-label="Console screen"
+            aria-label=name
             tabindex="-1"
-            hidden=move || !drawn.is_on.get() || world.terminals.active.get() != terminal
+            hidden=move || !drawn.is_on.get() || world.terminals.active.get() != terminal && !is_beside()
             on:click=move |_: MouseEvent| {
                 // The screen covers the prompt, so a tap is the only way to open a phone's keyboard.
                 if selection::in_page().is_none() {

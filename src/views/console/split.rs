@@ -3,11 +3,12 @@
 use super::{Output, PROMPT, selection};
 use crate::base::{
     dom,
+    island::relocate,
     lazy::{LazyView, wasm_split},
 };
-use crate::link::world_link::{ConsoleFacet, Phase, Terminals};
+use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::{html, prelude::*};
-use page::console::split::{Split, invitation};
+use page::console::split::invitation;
 use protocol::{PromptState, TERMINALS_MAX, TerminalId};
 
 #[wasm_split(views, fallible)]
@@ -15,28 +16,15 @@ pub(crate) fn lazy_split() -> LazyView {
     Ok(ViewFn::from(SplitView))
 }
 
-/// The open terminals besides the active one, each with whether it shows a prompt. Reactive.
-fn others(terminals: Terminals) -> Vec<(TerminalId, bool)> {
-    let prompts = terminals.prompts.read();
-    let is_free = |terminal| prompts.iter().any(|own| own.terminal == terminal && own.state != PromptState::Running);
-
-    let others = terminals.open.get().into_iter().filter(|other| *other != terminals.active.get());
-    others.map(|other| (other, is_free(other))).collect()
-}
-
 /// Shows a second terminal, preferably one in which a program runs, or hides it again.
 #[component]
 pub fn SplitButton() -> impl IntoView {
-    let terminals = ConsoleFacet::from_context().terminals;
-    let split = expect_context::<Output>().split;
-    let toggle = move |_| {
-        let other = untrack(|| others(terminals)).into_iter().min_by_key(|(_, is_free)| *is_free);
-        split.update(|split| *split = split.with(other.map(|(other, _)| other).filter(|_| split.beside().is_none())));
-    };
+    let world = ConsoleFacet::from_context();
+    let terminals = world.terminals;
 
     view! {
-        <button type="button" hidden=move || terminals.open.with(Vec::len) == 1 on:click=toggle>
-            {move || if split.get().beside().is_some() { "Show one terminal" } else { "Show two terminals" }}
+        <button type="button" hidden=move || terminals.open.with(Vec::len) == 1 on:click=move |_| world.toggle_split()>
+            {move || if terminals.beside.get().is_some() { "Show one terminal" } else { "Show two terminals" }}
         </button>
     }
 }
@@ -46,19 +34,12 @@ pub fn SplitButton() -> impl IntoView {
 fn SplitView() -> impl IntoView {
     let world = ConsoleFacet::from_context();
     let output: Output = expect_context();
-    let (terminals, split) = (world.terminals, output.split);
-
-    Effect::new(move || split.update(|split| *split = split.following(terminals.active.get(), &terminals.open.read())));
-    let beside = Memo::new(move |_| split.get().beside());
+    let terminals = world.terminals;
+    let beside = terminals.beside;
 
     // The running command moves aside, and you get a prompt.
     let accept = move |_| {
-        let running = terminals.active.get_untracked();
-        match untrack(|| others(terminals)).into_iter().find(|(_, is_free)| *is_free) {
-            Some((free, _)) => world.select_terminal(free),
-            None => world.open_terminal(),
-        }
-        split.set(Split::new(terminals.active.get_untracked()).with(Some(running)));
+        world.show_another_prompt();
         dom::focus(PROMPT);
     };
     let offer = Memo::new(move |_| {
@@ -80,7 +61,7 @@ fn SplitView() -> impl IntoView {
     }
 }
 
-/// A terminal that is not the active one. It borrows the lines of that terminal's hidden log.
+/// A terminal that is not the active one. It borrows the lines of that terminal's hidden log, and its screen.
 #[component]
 fn Beside(terminal: TerminalId) -> impl IntoView {
     let world = ConsoleFacet::from_context();
@@ -98,6 +79,13 @@ fn Beside(terminal: TerminalId) -> impl IntoView {
             let home = document().get_element_by_id(&super::tabs::log_id(terminal));
             home.zip(lines.try_get_value()).into_iter().for_each(|(home, lines)| _ = home.append_child(&lines));
         });
+    });
+
+    let flow = NodeRef::<html::Div>::new();
+    Effect::new(move || {
+        if let Some((flow, screen)) = flow.get().zip(document().get_element_by_id(&super::screen_id(terminal))) {
+            relocate(&screen, &flow);
+        }
     });
 
     let prompt = move || {
@@ -122,7 +110,7 @@ fn Beside(terminal: TerminalId) -> impl IntoView {
             <p class="split-label">
                 <button type="button" on:click=type_here>"Type in terminal " {number}</button>
             </p>
-            <div class="flow" on:click=activate>
+            <div class="flow" node_ref=flow on:click=activate>
                 <div class="flow-text">
                     <div
                         class="console-log"

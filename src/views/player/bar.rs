@@ -1,12 +1,16 @@
 //! What you see of a player: its title, its progress, the caption and the buttons.
 
-use super::{PlayerLink, Players, set_presented};
+use super::{PlayerLink, Players, buttons::Buttons, set_presented};
 use crate::base::escape::close_on_escape;
 use crate::base::{component::Family, flow::FlowLink};
 use crate::link::world_link::PlayerFacet;
+use crate::views::hooks::after;
 use leptos::{html, prelude::*};
-use page::player::{Direction, Event, Player, Step};
+use page::player::{Event, Player, Step};
 use picture::insides::split_at_names;
+
+/// In milliseconds. Most steps come sooner, and would make the words about their wait flash.
+const WAIT_DELAY: u64 = 400;
 
 /// A card in a narrow place, and a bar in a wide one.
 #[component]
@@ -15,6 +19,12 @@ pub fn PlayerBar(
     /// Ends what the player shows. Without it, the bar has no button for that.
     #[prop(optional, into)]
     on_close: Option<Callback<()>>,
+    /// The labels of the ways out at the last step. The main button takes the first, and replays without one.
+    #[prop(optional, into)]
+    exits: Signal<Vec<&'static str>>,
+    /// Gets the index of the one that you have pressed.
+    #[prop(optional)]
+    on_exit: Option<Callback<usize>>,
     /// A figure in a text cannot be presented, and the remote leaves it alone.
     #[prop(optional)]
     is_figure: bool,
@@ -31,7 +41,7 @@ pub fn PlayerBar(
     let title = Memo::new(move |_| player.script.read().title.clone());
     let step = Memo::new(move |_| {
         let script = player.script.read();
-        let waiting = || Step { text: script.waiting_words.into(), ..Step::default() };
+        let waiting = || Step { text: script.waiting_words.clone(), ..Step::default() };
         script.steps.get(player.at.get()).cloned().unwrap_or_else(waiting)
     });
     let has_steps = Memo::new(move |_| player.script.with(|script| script.steps.len() + script.steps_to_come > 1));
@@ -48,7 +58,7 @@ pub fn PlayerBar(
     });
 
     view! {
-        <section class="player" id=player.id() aria-label=title tabindex="-1" data-keeps-focus="">
+        <section class="player" id=player.id("bar") aria-label=title tabindex="-1" data-keeps-focus=".player-main">
             <div class="player-grid">
                 <p class="player-title eyebrow" class:is-kept=is_kept aria-live="polite">
                     {move || if is_kept.get() { "This is now your cluster.".to_owned() } else { title.get() }}
@@ -56,15 +66,9 @@ pub fn PlayerBar(
                 <Show when=move || has_steps.get()>
                     <Progress player />
                 </Show>
-                <Caption step evidence />
-                <div class="player-actions">{children.map(|children| children())}</div>
-                <div class="player-buttons">
-                    <Show when=move || has_steps.get()>
-                        <Move player direction=Direction::Back />
-                        <Move player direction=Direction::Next />
-                        <PlayByItself player />
-                    </Show>
-                </div>
+                <Caption id=player.id("caption") step evidence />
+                <div class="player-actions"><Wait player />{children.map(|children| children())}</div>
+                <Buttons player has_steps exits on_exit />
                 <div class="player-tools">
                     {(!is_figure).then(|| view! { <PresentButton /> })}
                     {on_close.map(|on_close| view! {
@@ -98,7 +102,7 @@ pub fn PresentButton() -> impl IntoView {
             type="button"
             class="icon-button present-button"
             aria-label=move || if is_presented.get() { "Leave the presentation" } else { "Present" }
-            title=move || if is_presented.get() { "Leave the presentation (Escape)" } else { "Present on the full screen (F)" }
+            title=move || if is_presented.get() { "Leave the presentation (Escape)" } else { "Present on the full screen" }
             on:click=move |_| set_presented(playback, !is_presented.get_untracked())
         >
             <svg viewBox="0 0 20 20" aria-hidden="true">
@@ -108,7 +112,7 @@ pub fn PresentButton() -> impl IntoView {
     }
 }
 
-/// A segment for each step. Those that are known lead to their step.
+/// A segment for each step. Those that are known lead to their step. They share a tab stop, because the arrow keys step.
 #[component]
 fn Progress(player: PlayerLink) -> impl IntoView {
     let count = Memo::new(move |_| player.script.with(|script| script.steps.len() + script.steps_to_come));
@@ -126,6 +130,7 @@ fn Progress(player: PlayerLink) -> impl IntoView {
                     aria-label=move || format!("Step {}: {}", index + 1, words().as_deref().unwrap_or("still to come"))
                     title=words
                     aria-current=move || (index == player.at.get()).then_some("step")
+                    tabindex=move || if index == player.at.get() { "0" } else { "-1" }
                     disabled=move || step.read().is_none()
                     on:click=move |_| player.send(Event::Go(index))
                 ></button>
@@ -137,7 +142,7 @@ fn Progress(player: PlayerLink) -> impl IntoView {
 }
 
 #[component]
-fn Caption(step: Memo<Step>, evidence: Option<ViewFn>) -> impl IntoView {
+fn Caption(id: String, step: Memo<Step>, evidence: Option<ViewFn>) -> impl IntoView {
     let piece = |(text, is_name): (String, bool)| view! { <span class:player-name=is_name>{text}</span> };
 
     // With evidence, a low panel scrolls, which a keyboard has to be able to do.
@@ -149,7 +154,7 @@ fn Caption(step: Memo<Step>, evidence: Option<ViewFn>) -> impl IntoView {
     });
 
     view! {
-        <div class="player-caption" aria-live="polite" aria-atomic="true" tabindex=tab_index node_ref=host>
+        <div class="player-caption" id=id aria-live="polite" aria-atomic="true" tabindex=tab_index node_ref=host>
             <Show when=move || !step.read().title.is_empty()>
                 <p class="player-heading">
                     <strong>{move || step.get().title}</strong>
@@ -171,45 +176,21 @@ fn Caption(step: Memo<Step>, evidence: Option<ViewFn>) -> impl IntoView {
     }
 }
 
-/// Back or Next. It keeps the focus at the end, where a disabled button would lose it.
+/// What the step that you have asked for waits for. Before the first step, the caption says that.
 #[component]
-fn Move(player: PlayerLink, direction: Direction) -> impl IntoView {
-    let is_next = direction == Direction::Next;
-    let can_move = player.select(move |player| player.can_move(direction));
-    let is_waiting = player.select(move |player| is_next && player.is_waiting());
+fn Wait(player: PlayerLink) -> impl IntoView {
+    let is_waiting = player.select(Player::is_waiting);
+    let is_long = RwSignal::new(false);
+    Effect::new(move || {
+        is_long.set(false);
+        if is_waiting.get() {
+            after(WAIT_DELAY, move || is_long.set(true));
+        }
+    });
 
-    view! {
-        <button
-            type="button"
-            class="button"
-            class:primary=move || is_next && can_move.get()
-            class:is-waiting=is_waiting
-            aria-disabled=move || (!can_move.get()).to_string()
-            on:click=move |_| {
-                if can_move.get_untracked() {
-                    player.send(Event::Move(direction));
-                }
-            }
-        >
-            <Show when=move || is_waiting.get()>
-                <span class="spinner"></span>
-            </Show>
-            {if is_next { "Next" } else { "Back" }}
-        </button>
-    }
-}
-
-#[component]
-fn PlayByItself(player: PlayerLink) -> impl IntoView {
-    let is_on = player.select(Player::plays_by_itself);
-
-    view! {
-        <button
-            type="button"
-            class="button plain player-play"
-            on:click=move |_| player.send(Event::PlayByItself(!is_on.get_untracked()))
-        >
-            {move || if is_on.get() { "Stop playing" } else { "Play by itself" }}
-        </button>
-    }
+    let words = Memo::new(move |_| {
+        let script = player.script.read();
+        (is_long.get() && is_waiting.get() && !script.steps.is_empty()).then(|| script.waiting_words.clone())
+    });
+    view! { <div class="player-wait" aria-live="polite">{move || words.get().map(|words| view! { <p>{words}</p> })}</div> }
 }

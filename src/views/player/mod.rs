@@ -1,6 +1,7 @@
 //! The one player of stories, followed commands and the examples of the insides. `page::player` decides what it shows.
 
 mod bar;
+mod buttons;
 mod presenter;
 mod save;
 pub mod viewpoint;
@@ -15,6 +16,7 @@ use crate::link::world_link::{Playback, PlayerFacet};
 use crate::views::{hooks::after, panel_frame::InPanel};
 use leptos::prelude::*;
 use page::player::{Direction, Effect as PlayerEffect, Event, Player, Script};
+use web_sys::Element;
 
 /// A player and its script; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -26,6 +28,8 @@ pub struct PlayerLink {
     /// A later player has a higher one.
     number: usize,
     players: Players,
+    /// The control with which you have opened it.
+    opener: StoredValue<Option<Element>, LocalStorage>,
 }
 
 impl PlayerLink {
@@ -36,7 +40,8 @@ impl PlayerLink {
         let players = Players::from_context();
         *players.count.write_value() += 1;
         let at = Memo::new(move |_| flow.read().at());
-        let player = Self { flow, script, at, number: players.count.get_value(), players };
+        let opener = StoredValue::new_local(None);
+        let player = Self { flow, script, at, number: players.count.get_value(), players, opener };
 
         let announcement = Memo::new(move |_| script.read().announcement());
         player.send(announcement.get_untracked());
@@ -58,21 +63,44 @@ impl PlayerLink {
         self.send(Event::Go(0));
     }
 
-    /// The id of its bar.
-    fn id(self) -> String {
-        format!("player-{}", self.number)
+    /// The id of a part of its bar.
+    fn id(self, part: &str) -> String {
+        format!("player-{}-{part}", self.number)
     }
 
-    /// Gives its bar the focus, once that is on the page.
-    pub fn focus(self) {
-        let id = self.id();
+    /// Gives its main button the focus, once that is on the page.
+    fn focus(self) {
+        let id = self.id("main");
         request_animation_frame(move || dom::focus(&id));
     }
 
-    /// Whether the focus is in its bar.
-    pub fn has_focus(self) -> bool {
-        let bar = document().get_element_by_id(&self.id());
-        bar.is_some_and(|bar| bar.contains(document().active_element().as_deref()))
+    /// The same for a player that you have just opened, which remembers where you were.
+    pub fn take_focus(self) {
+        let opener = document().active_element().filter(|focused| focused.matches(".player *") != Ok(true));
+        if opener.is_some() && !dom::nobody_has_focus() {
+            self.opener.set_value(opener);
+        }
+        self.focus();
+    }
+
+    /// Gives the focus back if its bar has it. Call this before the bar closes. If the opener is gone or hidden
+    /// afterward, the first of the `substitutes` gets it, which are selectors.
+    pub fn return_focus(self, substitutes: &[&str]) {
+        let bar = document().get_element_by_id(&self.id("bar"));
+        if bar.is_none_or(|bar| bar.matches(":focus-within") != Ok(true)) {
+            return;
+        }
+
+        let substitutes = substitutes.iter().filter_map(|selector| document().query_selector(selector).ok()?);
+        let places: Vec<Element> = self.opener.get_value().into_iter().chain(substitutes).collect();
+        request_animation_frame(move || {
+            for place in &places {
+                dom::focus_in_place(place);
+                if dom::has_focus(place) {
+                    break;
+                }
+            }
+        });
     }
 }
 

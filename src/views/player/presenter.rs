@@ -35,7 +35,8 @@ fn Presenter() -> impl IntoView {
     let remote = Remote { world, players, router, layout };
 
     viewpoint::follow_address();
-    dom::listen(window(), ev::keydown, move |event| untrack(|| remote.press(&event)));
+    // On the document, it gets a letter before the prompt does.
+    dom::listen(document(), ev::keydown, move |event| untrack(|| remote.press(&event)));
     Effect::watch(move || players.left.get(), move |left, _, _| left.iter().for_each(|way| remote.leave(*way)), false);
 
     // The browser's own key can end full-screen mode.
@@ -80,6 +81,8 @@ impl Remote {
 
         let focus = match () {
             () if is_in(FIELDS) => Focus::Field,
+            // Space goes on to the slide after the last step, instead of closing the presentation.
+            () if is_in(".presented .player-main") => Focus::Other,
             () if is_in("button, summary, a") => Focus::Button,
             () => Focus::Other,
         };

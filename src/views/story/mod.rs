@@ -16,7 +16,7 @@ use protocol::Story;
 use protocol::decisions::{ApiRequest, Target};
 use std::sync::Arc;
 
-/// The id of the timeline's track, which gets the focus after a story.
+/// The id of the timeline's track, which gets the focus after a story whose button is gone.
 pub const TRACK: &str = "timeline-track";
 
 #[wasm_split(views, fallible)]
@@ -42,7 +42,7 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
     let told = story.clone();
     let player = PlayerLink::new(Memo::new(move |_| follow::script(&told, &lookup.read(), request.read().as_ref())));
     let target = follow_insides(world, player, follow::insides(&story));
-    player.focus();
+    player.take_focus();
     // On a phone's front page, you have scrolled down to the console.
     if untrack(|| layout.is_front() || layout.is_etcd()) {
         request_animation_frame(|| {
@@ -66,9 +66,9 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
     });
 
     let close = move || {
+        player.return_focus(&[&format!("#{TRACK}")]);
         set_presented(world.playback, false);
         world.end_story();
-        dom::after(0, || dom::focus(TRACK));
     };
     let trace = move |_| world.follow(command);
     let look_inside = move |_| {
@@ -79,7 +79,13 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
 
     view! {
         <Seat panel=Panel::Follow>
-            <PlayerBar player on_close=close evidence=move || view! { <Evidence player lookup request /> }>
+            <PlayerBar
+                player
+                on_close=close
+                exits=vec!["Done"]
+                on_exit=Callback::new(move |_| close())
+                evidence=move || view! { <Evidence player lookup request /> }
+            >
                 <Show when=move || has_insides>
                     <button
                         type="button"

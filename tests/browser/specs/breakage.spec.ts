@@ -22,7 +22,7 @@ test('each button tells its story, answers Why? and leaves no trace', { tag: '@g
     await expect(page.getByRole('dialog')).toContainText(cause);
     await page.keyboard.press('Escape');
     if (name === 'etcd') expect(await violations(page, '.player')).toEqual([]);
-    await button(page, 'Done').click();
+    await button(page, 'Take the cluster back').click();
     await expect(card(page)).toBeHidden(SLOW);
   }
   await site.answers();

@@ -10,7 +10,7 @@ test('the etcd playground tells a story without loading Kubernetes', async ({ si
 
   await page.getByRole('button', { name: /^Kill the leader/ }).click();
   await playToEnd(player(page, 'Kill the leader'));
-  await expect(button(page, 'Done')).toBeVisible({ timeout: 60_000 });
+  await expect(button(page, 'Take the cluster back')).toBeVisible({ timeout: 60_000 });
   await expect(player(page, 'Kill the leader')).toBeInViewport({ ratio: 1 });
   await expect(page.locator('#etcd-keys')).toContainText('shape');
   expect(await violations(page)).toEqual([]);

@@ -1,6 +1,6 @@
 // The diagram is legible in its main scenes at three sizes, and the layouts for practicing and teaching work.
 import { atEachSize } from '../support/scenes';
-import { next, player, savePicture } from '../support/player';
+import { isAtEnd, next, player, savePicture } from '../support/player';
 import { button, choose, expect, setSpeed, type Site, test } from '../support/site';
 import type { Page } from '@playwright/test';
 
@@ -180,7 +180,7 @@ for (const [width, height] of [[1366, 700], [820, 1100], [390, 664]]) {
             await expect.soft.poll(() => page.evaluate(look), `${title}, step ${step}`).toEqual([]);
           }
           if (process.env.SCENES) await page.screenshot({ path: `${process.env.SCENES}/${width}-${title.replace(/\W/g, '-')}-${step}.png`, animations: 'disabled' });
-          if (await story.getByRole('button', { name: 'Next' }).isDisabled()) break;
+          if (await isAtEnd(story)) break;
           await next(story);
         }
       }

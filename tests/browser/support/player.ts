@@ -15,6 +15,11 @@ export async function next(bar: Locator) {
   await expect(current).not.toHaveAttribute('aria-label', before);
 }
 
+/** Whether the main button is no longer Next. */
+export async function isAtEnd(bar: Locator): Promise<boolean> {
+  return (await bar.getByRole('button', { name: 'Next' }).count()) === 0;
+}
+
 /** Presses Next until the last step, and returns the captions on the way, one in each line. */
 export async function playToEnd(bar: Locator): Promise<string> {
   const captions: string[] = [];
@@ -22,7 +27,7 @@ export async function playToEnd(bar: Locator): Promise<string> {
 
   for (;;) {
     captions.push((await bar.locator('.player-caption').textContent()) ?? '');
-    if (await bar.getByRole('button', { name: 'Next' }).isDisabled()) return captions.join('\n');
+    if (await isAtEnd(bar)) return captions.join('\n');
     await next(bar);
   }
 }

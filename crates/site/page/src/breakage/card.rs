@@ -53,12 +53,58 @@ pub struct Conclusion {
 /// What follows the captions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// With what the story waits for before its first caption.
-    Busy(&'static str),
+    /// With what the story waits for before its next caption.
+    Busy(String),
     Told(Conclusion),
     Refused(Obstacle),
     /// The cluster is repaired, and no story follows.
     Closed,
+}
+
+impl Ending {
+    /// The ways out, of which the first has the player's main button. `is_kept` says whether the story's copy has become
+    /// your cluster, and `repair` is what that still needs.
+    pub fn exits(&self, is_kept: bool, repair: Option<Repair>) -> Vec<Exit> {
+        match (self, repair) {
+            (Self::Busy(_) | Self::Closed, _) => Vec::new(),
+            (Self::Told(_), _) if !is_kept => vec![Exit::TakeBack, Exit::Keep],
+            (Self::Told(_), Some(repair)) => vec![Exit::Repair(repair), Exit::Keep],
+            (Self::Told(_), None) => vec![Exit::Done],
+            (Self::Refused(obstacle), _) => {
+                let retry = obstacle.repair.clone().map(Exit::RepairAndRetry);
+                retry.into_iter().chain([Exit::RetryElsewhere]).collect()
+            }
+        }
+    }
+}
+
+/// A way out of a story that has ended, or cannot begin.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Exit {
+    /// Drops the story's copy, and opens your cluster as it was.
+    TakeBack,
+    /// Leaves you the cluster as the story has left it.
+    Keep,
+    /// Closes a story whose copy is already yours.
+    Done,
+    /// The same, after a repair.
+    Repair(Repair),
+    RepairAndRetry(Repair),
+    /// Tells the story in a new cluster.
+    RetryElsewhere,
+}
+
+impl Exit {
+    /// The text of its button.
+    pub fn label(&self) -> &'static str {
+        match self {
+            Self::TakeBack => "Take the cluster back",
+            Self::Keep => "Keep the result",
+            Self::Done => "Done",
+            Self::Repair(repair) | Self::RepairAndRetry(repair) => repair.label(),
+            Self::RetryElsewhere => "Use a new cluster",
+        }
+    }
 }
 
 /// What the page shows of a story.
@@ -82,7 +128,7 @@ impl Default for Card {
             captions: Vec::new(),
             planned_captions: None,
             began_at: None,
-            ending: Ending::Busy(""),
+            ending: Ending::Busy(String::new()),
             repair: None,
             has_world: false,
         }
@@ -105,7 +151,7 @@ impl Card {
             Ending::Busy(waiting_words) => {
                 let planned = self.planned_captions.unwrap_or(breakage.captions());
                 let steps_to_come = planned.saturating_sub(self.captions.len()).max(1);
-                Script { steps_to_come, waiting_words, ..script }
+                Script { steps_to_come, waiting_words: waiting_words.clone(), ..script }
             }
             Ending::Refused(obstacle) => {
                 let text = format!("{} If you use a new cluster, your work in this one is kept.", obstacle.reason);
@@ -143,5 +189,28 @@ impl Card {
         if let Some(last) = self.captions.last_mut() {
             last.moment.get_or_insert(moment);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_copy_is_taken_back_and_only_your_cluster_is_repaired() {
+        let (told, repair) = (Ending::Told(Conclusion::default()), Repair::StartEtcd);
+
+        assert_eq!(told.exits(false, Some(repair.clone())), [Exit::TakeBack, Exit::Keep]);
+        assert_eq!(told.exits(true, Some(repair.clone())), [Exit::Repair(repair), Exit::Keep]);
+        assert_eq!(told.exits(true, None), [Exit::Done]);
+    }
+
+    #[test]
+    fn a_refusal_prefers_the_repair_to_a_new_cluster() {
+        let obstacle = Obstacle::lasting("A member of etcd is stopped.");
+        assert_eq!(Ending::Refused(obstacle.clone()).exits(false, None), [Exit::RetryElsewhere]);
+
+        let curable = Ending::Refused(obstacle.with(Repair::StartEtcd));
+        assert_eq!(curable.exits(false, None), [Exit::RepairAndRetry(Repair::StartEtcd), Exit::RetryElsewhere]);
     }
 }

@@ -109,7 +109,7 @@ impl<T: Theater> Director<T> {
     /// From here on, nothing that the story does is stored, unless you join in.
     pub(super) async fn enter_copy(&self) -> Result<(), Halt> {
         while !self.theater.begin_story() {
-            self.set_ending(Ending::Busy("Waiting for your commands…"));
+            self.wait_for("your commands");
             self.wait().await?;
         }
         Ok(())
@@ -142,6 +142,11 @@ impl<T: Theater> Director<T> {
 
     fn set_ending(&self, ending: Ending) {
         self.theater.update_card(|card| card.ending = ending);
+    }
+
+    /// Says what keeps the next caption from coming, until that has come.
+    pub(super) fn wait_for(&self, awaited: &str) {
+        self.set_ending(Ending::Busy(format!("Waiting for {awaited}…")));
     }
 
     pub(super) fn set_repair(&self, repair: Option<Repair>) {
@@ -257,11 +262,13 @@ impl<T: Theater> Director<T> {
     /// Once the last caption is read, hurries to the first event since a time that `pick` accepts.
     pub(super) async fn next<R>(
         &self,
+        awaited: &str,
         since: u64,
         limit: u64,
         pick: &dyn Fn(&Event) -> Option<R>,
     ) -> Result<Option<(u64, R)>, Halt> {
         self.read().await?;
+        self.wait_for(awaited);
         let find = |report: &Timeline| {
             report.marks.iter().filter(|mark| mark.at >= since).find_map(|mark| Some((mark.at, pick(&mark.event)?)))
         };
@@ -298,12 +305,14 @@ impl<T: Theater> Director<T> {
         self.theater.update_card(|card| {
             card.hold_last_caption(now);
             card.captions.push(caption);
+            card.ending = Ending::Busy("Waiting for the cluster to react…".into());
         });
     }
 
     /// Like [`Self::watch`], and then lets some world time pass.
     pub(super) async fn pass(&self, time: u64) -> Result<(), Halt> {
         self.watch().await?;
+        self.wait_for(&format!("{} seconds to pass in the cluster", time / SECOND));
         self.hurry((time, time), &|_| false).await
     }
 
@@ -338,6 +347,7 @@ impl<T: Theater> Director<T> {
 
     /// Hurries to the end of the command that has started at a time. Returns whether it has succeeded.
     pub(super) async fn succeeds(&self, started: u64) -> Result<bool, Halt> {
+        self.wait_for("the command in the console to end");
         self.hurry((90 * SECOND, STRIDE), &|report| end_of_command(report, started).is_some()).await?;
         Ok(matches!(self.theater.with_report(|report| end_of_command(report, started)), Some((0, _))))
     }
@@ -372,12 +382,12 @@ impl<T: Theater> Director<T> {
         self.theater.update_card(|card| {
             card.captions.clear();
             card.planned_captions = None;
-            card.ending = Ending::Busy("Starting the cluster…");
+            card.ending = Ending::Busy("Starting the cluster…".into());
         });
         self.until(&|_| self.theater.status().is_ready.then_some(())).await?;
 
         self.theater.update_card(|card| card.has_world = true);
-        self.set_ending(Ending::Busy("Looking at the cluster…"));
+        self.set_ending(Ending::Busy("Looking at the cluster…".into()));
         self.theater.carry_out(Effect::Play);
         self.request(TimelineRequest::Survey(true));
         self.skip(SECOND / 4).await
@@ -388,12 +398,13 @@ impl<T: Theater> Director<T> {
         let Some(repair) = self.theater.card().repair else { return Ok(()) };
         let survey = self.survey().await?;
         self.set_repair(None);
-        self.set_ending(Ending::Busy(match repair {
+        let words = match repair {
             Repair::RollBack(_) => "Rolling back…",
             Repair::PlugIn(_) => "Plugging the node back in…",
             Repair::StartEtcd => "Starting etcd again…",
             Repair::Revive(..) | Repair::ScaleDns(_) | Repair::StartProxies => "Bringing it back…",
-        }));
+        };
+        self.set_ending(Ending::Busy(words.into()));
         match &repair {
             // You have replaced the image yourself.
             Repair::RollBack(_) if !plan::has_bad_image(&survey) => {}
@@ -404,6 +415,7 @@ impl<T: Theater> Director<T> {
                     None => format!("rollout undo deployment/{DEPLOYMENT}"),
                 };
                 self.succeeds(self.kubectl(&arguments).await?).await?;
+                self.wait_for("the rollback to finish");
             }
             Repair::PlugIn(node) => _ = self.press(&[Part::Node(node.clone())], Fault::Restart).await?,
             Repair::StartEtcd => _ = self.press(&self.members(), Fault::Restart).await?,

@@ -401,6 +401,7 @@ impl<T: Theater> Director<T> {
         const MESSAGES_MAX: usize = 10;
         let campaigns = |member: &MemberView| matches!(member.role, Role::PreCandidate | Role::Candidate);
 
+        self.wait_for("an election timer to run out");
         // The last messages of the old leader can still be answered.
         for _ in 0..MESSAGES_MAX {
             let members = self.theater.members();
@@ -441,7 +442,7 @@ impl<T: Theater> Director<T> {
     async fn election(&self, old: &MemberView) -> Result<(), Halt> {
         let is_successor =
             |event: &Event| matches!(event, Event::Leader(Some(name)) if *name != old.name).then_some(());
-        let elected = self.next(self.began.get(), TIMEOUT, &is_successor).await?;
+        let elected = self.next("a new leader", self.began.get(), TIMEOUT, &is_successor).await?;
         let (at, ()) = elected.ok_or_else(|| Halt::Strayed("No other member has become the leader.".into()))?;
 
         let new = self.leader()?;
@@ -459,6 +460,7 @@ impl<T: Theater> Director<T> {
 
     /// Hurries until a condition holds for the members. Returns whether it does in time.
     async fn members_reach(&self, condition: &dyn Fn(&[MemberView]) -> bool) -> Result<bool, Halt> {
+        self.wait_for("the members to catch up");
         let holds = || condition(&self.theater.members());
         self.hurry((TIMEOUT, SECOND / 2), &|_| holds()).await?;
         Ok(holds())

@@ -9,7 +9,7 @@ mod plan;
 mod proxies;
 mod stories;
 
-pub use card::{Caption, Card, Conclusion, Ending};
+pub use card::{Caption, Card, Conclusion, Ending, Exit};
 pub use director::Director;
 pub use etcd::{EtcdStory, STORY_KEY, leader, needs_api_variable};
 pub(crate) use outages::DNS_REPLICAS;

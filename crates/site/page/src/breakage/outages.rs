@@ -2,11 +2,11 @@
 
 use super::director::{Director, Halt};
 use super::plan::{Obstacle, Repair, scale_dns};
-use super::stories::{SOON, deployment, replica_set, subject, website};
+use super::stories::{CREATED, READY, SOON, deployment, replica_set, subject, website};
 use super::{Conclusion, Theater};
 use crate::words::count;
 use calendar::micros::SECOND;
-use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, PodChange, SERVICE};
+use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, SERVICE};
 use protocol::{Fault, Part, PodState, Program, Subject};
 
 /// How long a story watches the visitors, and how long it waits to show that something does not happen.
@@ -62,7 +62,7 @@ impl<T: Theater> Director<T> {
             }
             _ => None,
         };
-        if let Some((at, process)) = self.next(self.began.get(), SOON, &exits).await? {
+        if let Some((at, process)) = self.next("the controllers to notice", self.began.get(), SOON, &exits).await? {
             let text = "The controller manager cannot renew its claim to lead, so it restarts and waits. \
                 Nobody would replace a lost pod.";
             self.say(at, "The controllers give up", text, vec![process, Program::ApiServer.all()]);
@@ -82,8 +82,7 @@ impl<T: Theater> Director<T> {
         .await?;
 
         let deleted_at = self.delete_pod(pod).await?;
-        let (at, new) =
-            self.pods(deleted_at, SOON, &|change| *change == PodChange::Created, "No new pod was created.").await?;
+        let (at, new) = self.pods(deleted_at, SOON, &CREATED).await?;
         let text = "The controller manager creates a new one as usual. That needs no scheduler.";
         self.say_by(Program::ControllerManager.all(), at, "You delete a pod", text, vec![replica_set(pod)]);
 
@@ -214,9 +213,7 @@ impl<T: Theater> Director<T> {
         self.say_still_running("The kernel forwards the requests, and it keeps its rules.");
 
         let deleted_at = self.delete_pod(pod).await?;
-        let (at, new) = self
-            .pods(deleted_at, SOON, &|change| *change == PodChange::Ready, "No replacement has become ready.")
-            .await?;
+        let (at, new) = self.pods(deleted_at, SOON, &READY).await?;
         let text = "Its replacement has another address, which nobody writes into the rules.";
         self.say(
             at,

@@ -15,6 +15,23 @@ use std::sync::Arc;
 /// How long a story waits for something that usually takes seconds.
 pub(super) const SOON: u64 = 90 * SECOND;
 
+/// A change of the Deployment's pods that a story waits for.
+pub(super) struct Awaited<'a> {
+    test: fn(&PodChange) -> bool,
+    /// What follows "Waiting for".
+    words: &'a str,
+    /// What the story says if it does not come.
+    missing: &'a str,
+}
+
+pub(super) const CREATED: Awaited<'_> =
+    Awaited { test: |change| *change == PodChange::Created, words: "a new pod", missing: "No new pod was created." };
+pub(super) const READY: Awaited<'_> = Awaited {
+    test: |change| *change == PodChange::Ready,
+    words: "a replacement to become ready",
+    missing: "No replacement has become ready.",
+};
+
 pub(super) fn subject(kind: &str, name: &str) -> Subject {
     Subject { kind: kind.into(), namespace: NAMESPACE.into(), name: name.into() }
 }
@@ -96,8 +113,7 @@ impl<T: Theater> Director<T> {
         }
 
         self.theater.carry_out(Effect::Play);
-        let (at, new) =
-            self.pods(began, SOON, &|change| *change == PodChange::Created, "No new pod was created.").await?;
+        let (at, new) = self.pods(began, SOON, &CREATED).await?;
         self.replacement(at).await?;
         Ok(Conclusion {
             subject: subject("Pod", &new.first.pod),
@@ -154,20 +170,24 @@ impl<T: Theater> Director<T> {
         }
 
         self.theater.carry_out(Effect::Play);
-        let is_created = |change: &PodChange| *change == PodChange::Created;
-        let (at, mut new) = self.pods(began, SOON, &is_created, "No rollout has begun.").await?;
+        let created = Awaited { missing: "No rollout has begun.", ..CREATED };
+        let (at, mut new) = self.pods(began, SOON, &created).await?;
         if !is_told {
             if new.count > 1 {
                 // A ReplicaSet creates its pods in batches, and the last one may still be on its way.
                 self.skip(SECOND).await?;
-                new = self.pods(began, SOON, &is_created, "No rollout has begun.").await?.1;
+                new = self.pods(began, SOON, &created).await?.1;
             }
             let text = format!("The Deployment tries the new image on {}.", count(new.count, "new pod"));
             self.say_by(manager, at, "A rollout begins", text, vec![deployment(), Program::ApiServer.all()]);
         }
 
-        let fails = |change: &PodChange| matches!(change, PodChange::Failing(_) | PodChange::Unschedulable);
-        let (at, new) = self.pods(at, SOON, &fails, "The new pods have not failed.").await?;
+        let failed = Awaited {
+            test: |change| matches!(change, PodChange::Failing(_) | PodChange::Unschedulable),
+            words: "a node to try the new image",
+            missing: "The new pods have not failed.",
+        };
+        let (at, new) = self.pods(at, SOON, &failed).await?;
         self.say_stuck(at, &new, "");
 
         self.watch().await?;
@@ -201,8 +221,12 @@ impl<T: Theater> Director<T> {
         self.say_by(manager.clone(), lost_at, format!("{node} is NotReady"), text, [part.clone(), website()].concat());
 
         self.watch().await?;
-        let missing = format!("The pods on {node} have not been evicted.");
-        let (at, _) = self.pods(lost_at, SKIP_LIMIT, &|change| *change == PodChange::Evicted, &missing).await?;
+        let evicted = Awaited {
+            test: |change| *change == PodChange::Evicted,
+            words: &format!("Kubernetes to give up on {node}"),
+            missing: &format!("The pods on {node} have not been evicted."),
+        };
+        let (at, _) = self.pods(lost_at, SKIP_LIMIT, &evicted).await?;
         let text = format!("Kubernetes gave the node {} to come back. Now it gives up.", span(at - lost_at));
         // A second later, their replacements are already running.
         self.next_moment.set(Some(at));
@@ -220,32 +244,30 @@ impl<T: Theater> Director<T> {
     pub(super) async fn not_ready(&self, node: &str) -> Result<u64, Halt> {
         self.watch().await?;
         let lost = Event::Node { name: node.into(), is_ready: false };
-        let found = self.next(self.began.get(), 3 * SOON, &|event| (*event == lost).then_some(())).await?;
+        let awaited = format!("Kubernetes to find {node} NotReady");
+        let found = self.next(&awaited, self.began.get(), 3 * SOON, &|event| (*event == lost).then_some(())).await?;
         found.map(|(at, ())| at).ok_or_else(|| Halt::Strayed(format!("{node} still counts as ready.")))
     }
 
-    /// The next change of the Deployment's pods that passes a test.
-    pub(super) async fn pods(
-        &self,
-        since: u64,
-        limit: u64,
-        test: &dyn Fn(&PodChange) -> bool,
-        missing: &str,
-    ) -> Result<(u64, Pods), Halt> {
+    /// The next such change of the Deployment's pods.
+    pub(super) async fn pods(&self, since: u64, limit: u64, awaited: &Awaited<'_>) -> Result<(u64, Pods), Halt> {
+        let Awaited { test, words, missing } = *awaited;
         let pick = |event: &Event| match event {
             Event::Pods(pods) if pods.namespace == NAMESPACE && pods.workload == DEPLOYMENT && test(&pods.change) => {
                 Some(pods.clone())
             }
             _ => None,
         };
-        self.next(since, limit, &pick).await?.ok_or_else(|| Halt::Strayed(missing.into()))
+        self.next(words, since, limit, &pick).await?.ok_or_else(|| Halt::Strayed(missing.into()))
     }
 
     /// Tells what becomes of the pods that are created at a time.
     async fn replacement(&self, since: u64) -> Result<(), Halt> {
-        let decides =
-            |change: &PodChange| matches!(change, PodChange::Ready | PodChange::Unschedulable | PodChange::Failing(_));
-        let outcome = || self.pods(since, SOON, &decides, "No replacement has become ready.");
+        let decided = Awaited {
+            test: |change| matches!(change, PodChange::Ready | PodChange::Unschedulable | PodChange::Failing(_)),
+            ..READY
+        };
+        let outcome = || self.pods(since, SOON, &decided);
         if outcome().await?.1.change == PodChange::Ready {
             // The picture of the last caption runs on, and would soon have more new pods than the caption.
             let is_complete = |report: &Timeline| {

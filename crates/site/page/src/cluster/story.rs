@@ -42,6 +42,14 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
+    /// Makes the story's copy your cluster, as an input of yours would.
+    pub fn keep_story(&mut self) {
+        self.keep_copy();
+        if !self.keeper.may_write() {
+            self.take_over();
+        }
+    }
+
     /// Whether this world only brings your cluster back after a story, so that no other cluster has started.
     pub fn is_back_from_story(&self) -> bool {
         self.run.story.has_replaced_copy

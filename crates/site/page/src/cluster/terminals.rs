@@ -17,7 +17,9 @@ pub struct Terminals {
     pub open: Vec<TerminalId>,
     /// The visible terminal, which receives input.
     pub active: TerminalId,
-    /// Its prompt, once the worker has reported it.
+    /// Another one that stays in sight.
+    pub beside: Option<TerminalId>,
+    /// The prompt of the active one, once the worker has reported it.
     pub prompt: Option<PromptView>,
     /// The latest prompt of each terminal, including those without a tab.
     pub prompts: Vec<PromptView>,
@@ -27,7 +29,7 @@ pub struct Terminals {
 impl Default for Terminals {
     fn default() -> Self {
         let first = TerminalId(0);
-        Self { open: vec![first], active: first, prompt: None, prompts: Vec::new(), are_reported: false }
+        Self { open: vec![first], active: first, beside: None, prompt: None, prompts: Vec::new(), are_reported: false }
     }
 }
 
@@ -50,6 +52,28 @@ impl Terminals {
         }
     }
 
+    /// If you choose the terminal beside, the two stay where they are; any other replaces the active one.
+    fn select(&mut self, terminal: TerminalId) {
+        if self.beside == Some(terminal) {
+            self.beside = Some(self.active).filter(|left| self.open.contains(left));
+        }
+
+        self.insert(terminal);
+        self.active = terminal;
+        self.prompt = self.prompts.iter().find(|prompt| prompt.terminal == terminal).cloned();
+    }
+
+    /// The same, but a running program stays in sight.
+    fn turn_to(&mut self, terminal: TerminalId) {
+        let left = self.active;
+        let is_running = self.prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running);
+
+        self.select(terminal);
+        if is_running && left != terminal {
+            self.beside = Some(left);
+        }
+    }
+
     fn insert(&mut self, terminal: TerminalId) {
         if let Err(position) = self.open.binary_search(&terminal) {
             self.open.insert(position, terminal);
@@ -60,12 +84,24 @@ impl Terminals {
 impl<B: Browser> Cluster<'_, B> {
     /// Makes a terminal visible, and gives it a tab if it has just been opened.
     pub fn select_terminal(&mut self, terminal: TerminalId) {
-        let terminals = &mut self.state.terminals;
-        terminals.insert(terminal);
-        terminals.active = terminal;
-        terminals.prompt = terminals.prompts.iter().find(|prompt| prompt.terminal == terminal).cloned();
-
+        self.state.terminals.select(terminal);
         self.run_queued();
+    }
+
+    /// The same for a button, which never hides what is running.
+    pub fn turn_to_terminal(&mut self, terminal: TerminalId) {
+        self.state.terminals.turn_to(terminal);
+        self.run_queued();
+    }
+
+    /// Shows a second terminal, preferably one in which a program runs, or hides it again.
+    pub fn toggle_split(&mut self) {
+        let Terminals { open, active, beside, prompts, .. } = &mut self.state.terminals;
+        let is_free = |terminal| prompts.iter().any(|it| it.terminal == terminal && it.state != PromptState::Running);
+
+        if beside.take().is_none() {
+            *beside = open.iter().copied().filter(|other| *other != *active).min_by_key(|other| is_free(*other));
+        }
     }
 
     /// Leaves a busy terminal for one that is idle on the console's own machine, or opens one. It does nothing while a
@@ -81,7 +117,7 @@ impl<B: Browser> Cluster<'_, B> {
         }
 
         match self.idle_terminal() {
-            Some(idle) => self.select_terminal(idle),
+            Some(idle) => self.turn_to_terminal(idle),
             None if terminals.open.len() < TERMINALS_MAX as usize => self.open_terminal(),
             None => {
                 self.queue.pop_front();
@@ -93,12 +129,15 @@ impl<B: Browser> Cluster<'_, B> {
     /// Leaves a shell on another machine or in a pod for a terminal on the console's own machine, if there is room
     /// for one.
     pub fn show_home_terminal(&mut self) {
-        if !self.state.terminals.prompt.as_ref().is_some_and(|prompt| prompt.is_nested) {
-            return;
+        if self.state.terminals.prompt.as_ref().is_some_and(|prompt| prompt.is_nested) {
+            self.show_another_prompt();
         }
+    }
 
+    /// Turns to another terminal that is idle on the console's own machine, or opens one.
+    pub fn show_another_prompt(&mut self) {
         match self.idle_terminal() {
-            Some(idle) => self.select_terminal(idle),
+            Some(idle) => self.turn_to_terminal(idle),
             None => self.open_terminal(),
         }
     }
@@ -153,7 +192,7 @@ impl<B: Browser> Cluster<'_, B> {
         let open = &self.state.terminals.open;
         if let Some(terminal) = (0..TERMINALS_MAX).map(TerminalId).find(|terminal| !open.contains(terminal)) {
             give(self, Input::OpenTerminal { terminal });
-            self.select_terminal(terminal);
+            self.turn_to_terminal(terminal);
         }
     }
 
@@ -168,6 +207,7 @@ impl<B: Browser> Cluster<'_, B> {
         let terminals = &mut self.state.terminals;
         terminals.prompts.retain(|prompt| prompt.terminal != terminal);
         terminals.open.remove(position);
+        terminals.beside.take_if(|beside| *beside == terminal);
         if terminals.active == terminal {
             let neighbor = terminals.open[position.min(terminals.open.len() - 1)];
             self.select_terminal(neighbor);

@@ -1,37 +1,4 @@
-//! Two terminals side by side: the active one has the prompt, and the other one stays in sight.
-
-use protocol::TerminalId;
-
-/// Which terminals the console shows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Split {
-    active: TerminalId,
-    beside: Option<TerminalId>,
-}
-
-impl Split {
-    pub fn new(active: TerminalId) -> Self {
-        Self { active, beside: None }
-    }
-
-    /// The terminal that is shown beside the active one.
-    pub fn beside(self) -> Option<TerminalId> {
-        self.beside
-    }
-
-    /// Follows the tabs. If you choose the terminal beside, the two stay where they are; any other replaces the active one.
-    #[must_use]
-    pub fn following(self, active: TerminalId, open: &[TerminalId]) -> Self {
-        let beside = if self.beside == Some(active) { Some(self.active) } else { self.beside };
-        Self { active, beside: beside.filter(|beside| *beside != active && open.contains(beside)) }
-    }
-
-    /// Shows a terminal beside the active one, or none.
-    #[must_use]
-    pub fn with(self, beside: Option<TerminalId>) -> Self {
-        Self { beside: beside.filter(|beside| *beside != self.active), ..self }
-    }
-}
+//! The offer of a second terminal.
 
 /// What to do in a second terminal while a command runs; `None` unless it is one that waits for other clients.
 pub fn invitation(command: &str) -> Option<&'static str> {
@@ -48,19 +15,6 @@ pub fn invitation(command: &str) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    const OPEN: [TerminalId; 3] = [TerminalId(0), TerminalId(1), TerminalId(2)];
-
-    #[test]
-    fn both_terminals_stay_until_one_is_closed() {
-        let [first, second, third] = OPEN;
-        let split = Split::new(first).with(Some(second));
-
-        assert_eq!(split.following(second, &OPEN).beside(), Some(first));
-        assert_eq!(split.following(third, &OPEN).beside(), Some(second));
-        assert_eq!(split.following(first, &[first, third]).beside(), None);
-        assert_eq!(split.following(second, &[second, third]).beside(), None);
-    }
 
     #[test]
     fn only_commands_that_wait_for_others_invite_a_second_terminal() {

@@ -45,8 +45,8 @@ pub struct Script {
     pub steps: Vec<Step>,
     /// How many steps are still expected. The script is complete if there are none.
     pub steps_to_come: usize,
-    /// What the player says until there is a first step.
-    pub waiting_words: &'static str,
+    /// What the step that is to come waits for.
+    pub waiting_words: String,
 }
 
 impl Script {

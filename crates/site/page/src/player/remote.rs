@@ -49,13 +49,16 @@ pub fn command(key: &str, focus: Focus, setting: Setting) -> Option<Command> {
         "ArrowUp" if is_presented => go(Direction::Back),
         "Home" => Command::Play(Event::Go(0)),
         "End" => Command::Play(Event::GoToLatest),
-        "f" => Command::TogglePresentation,
 
         " " if focus == Focus::Button => return None,
         " " if setting == Setting::Classroom => Command::ToggleClock,
         " " => go(Direction::Next),
+
+        // Without an audience, letters go to the prompt.
+        _ if setting == Setting::InPlayer => return None,
+        "f" => Command::TogglePresentation,
         // A remote's button for a blank screen sends one of these.
-        "b" | "." if setting != Setting::InPlayer => Command::ToggleClock,
+        "b" | "." => Command::ToggleClock,
         _ => return None,
     })
 }
@@ -71,6 +74,14 @@ mod tests {
         assert_eq!(command("PageDown", Focus::Field, Setting::Classroom), NEXT);
         for key in ["ArrowRight", " ", "f", "b", "Home", "Escape"] {
             assert_eq!(command(key, Focus::Field, Setting::Classroom), None, "{key}");
+        }
+    }
+
+    #[test]
+    fn letters_only_work_before_an_audience() {
+        for key in ["f", "b", "."] {
+            assert!(command(key, Focus::Button, Setting::Classroom).is_some(), "{key}");
+            assert_eq!(command(key, Focus::Button, Setting::InPlayer), None, "{key}");
         }
     }
 

@@ -48,6 +48,35 @@ fn a_button_takes_an_idle_terminal_on_the_first_machine_or_opens_one() {
 }
 
 #[test]
+fn a_button_leaves_a_running_program_in_sight_until_one_of_the_two_is_closed() {
+    let [first, second, third] = [0, 1, 2].map(TerminalId);
+    let tab = Browser::start().ready_tab();
+    let shown = || {
+        let core = tab.core();
+        (core.state().terminals.active, core.state().terminals.beside)
+    };
+
+    tab.act(Core::open_terminal);
+    assert_eq!(shown(), (second, None), "an idle terminal needs no room");
+    tab.enter("etcdctl watch color");
+    tab.act(|core| core.run("echo pressed".into()));
+    tab.settle();
+    assert_eq!(shown(), (first, Some(second)));
+
+    tab.act(|core| core.select_terminal(second));
+    assert_eq!(shown(), (second, Some(first)));
+    tab.act(Core::open_terminal);
+    assert_eq!(shown(), (third, Some(second)));
+    tab.act(|core| core.close_terminal(third));
+    assert_eq!(shown(), (second, None));
+
+    tab.act(Core::toggle_split);
+    assert_eq!(shown(), (second, Some(first)));
+    tab.act(|core| core.close_terminal(first));
+    assert_eq!(shown(), (second, None));
+}
+
+#[test]
 fn ctrl_c_does_not_discard_the_command_of_a_button() {
     let tab = Browser::start().ready_tab();
     tab.act(|core| core.submit("sleep 1000".into()));

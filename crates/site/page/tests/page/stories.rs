@@ -86,6 +86,20 @@ fn any_input_of_yours_keeps_the_copy_and_only_a_change_ends_the_story() {
 }
 
 #[test]
+fn a_result_that_you_keep_is_stored_without_an_input_of_yours() {
+    let browser = Browser::start();
+    let tab = browser.ready_tab();
+    watch(&tab);
+    tab.act(Core::keep_story);
+    tab.act(Core::leave_story);
+    assert!(!tab.core().is_back_from_story());
+
+    tab.idle();
+    tab.close();
+    assert_eq!(browser.ready_tab().lines(), [STORY]);
+}
+
+#[test]
 fn watching_in_a_second_tab_leaves_the_first_at_work() {
     let browser = Browser::start();
     let first = browser.ready_tab();
