@@ -10,6 +10,7 @@ pub mod inside;
 pub mod island;
 pub mod layout;
 pub mod lazy;
+pub mod one_stop;
 pub mod paint;
 pub mod panic;
 pub mod router;

@@ -6,6 +6,7 @@ use crate::base::{
     escape,
     layout::{Layout, MarkedBody, Piece, Stage, mark_page, prerendered::Prerendered},
     lazy::{Downloads, Lazy},
+    one_stop::OneStop,
     route::Route,
     router::Router,
 };
@@ -95,6 +96,7 @@ fn Site() -> impl IntoView {
             <EmbedBar />
         </Show>
         <OpenDialog />
+        <OneStop />
     }
 }
 
@@ -131,7 +133,11 @@ fn PageTitle() -> impl IntoView {
             _ => route.title(None),
         }
     });
-    view! { <Title text=move || title.get() /> }
+    view! {
+        <Title text=move || title.get() />
+        // A link loads no new document, so a screen reader would not notice the new page.
+        <p class="visually-hidden" aria-live="polite">{move || (router.visits.get() > 0).then(|| title.get())}</p>
+    }
 }
 
 /// The title bar of an embedded page, with a link to the full site that includes the current session.

@@ -1,5 +1,6 @@
 //! The console: a log and an input line, as accessible as a page and as familiar as a terminal.
 
+mod anywhere;
 mod evidence;
 pub mod field;
 mod full_screen;
@@ -14,6 +15,7 @@ pub mod selection;
 mod split;
 mod status;
 mod tabs;
+mod to_stories;
 mod waiting;
 pub mod waterfall;
 
@@ -197,6 +199,7 @@ pub fn Console(
     let layout: Layout = expect_context();
     let keys = Keys::new(world, output, layout);
     provide_context(keys);
+    anywhere::listen(keys, layout);
     ask_before_closing(world, output);
     world.on_frame(move |frame: &Frame| {
         if !frame.console.is_empty() || !frame.commands.is_empty() {
@@ -255,6 +258,7 @@ pub fn Console(
             on:dblclick=|event: MouseEvent| _ = selection::extend_to_name(&event)
         >
             <h2 class="visually-hidden">"Console"</h2>
+            <to_stories::ToStories />
             <Piece><TerminalTabs /></Piece>
             {children()}
             <div class="console-body">

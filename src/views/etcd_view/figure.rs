@@ -140,5 +140,5 @@ fn WholeTables(scene: Memo<Scene>, opened: Memo<KeysQuery>, frame: NodeRef<Div>)
     });
 
     let click = move |event| _ = rows.click(&event);
-    view! { <div class="store-tables" class:scrolls=scrolls role="group" aria-label="The store" node_ref=host on:click=click></div> }
+    view! { <div class="store-tables" class:scrolls=scrolls role="group" aria-label="The store" data-one-stop="" node_ref=host on:click=click></div> }
 }

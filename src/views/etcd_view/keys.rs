@@ -167,7 +167,7 @@ pub(super) fn Tables(scene: Memo<Scene>, shown: Signal<bool>) -> impl IntoView {
             is_browsed.set_value(true);
         }
     };
-    view! { <div class="store-tables" role="group" aria-label="The store" tabindex="0" node_ref=host on:click=click></div> }
+    view! { <div class="store-tables" role="group" aria-label="The store" data-one-stop="" tabindex="0" node_ref=host on:click=click></div> }
 }
 
 /// The buttons that step through the revisions.
@@ -190,7 +190,7 @@ fn Revisions(keys: Memo<KeysView>, query: RwSignal<KeysQuery>) -> impl IntoView 
     let is_past = move || keys.read().earlier.is_some();
 
     view! {
-        <div class="store-revisions" class:is-past=is_past role="group" aria-label="Revision">
+        <div class="store-revisions" class:is-past=is_past role="group" aria-label="Revision" data-one-stop="">
             <span aria-hidden="true">"revision"</span>
             {step(0, "Previous revision", "M12 5l-5 5 5 5")}
             <b>{move || keys.with(|keys| keys.earlier.unwrap_or(keys.revision))}</b>

@@ -63,7 +63,7 @@ pub fn StillStore(store: Memo<Option<Store>>) -> impl IntoView {
     view! {
         <div class="store">
             <div class="store-head"><div node_ref=sentences></div></div>
-            <div class="store-tables" role="group" aria-label="The store" tabindex="0" node_ref=tables on:click=click></div>
+            <div class="store-tables" role="group" aria-label="The store" data-one-stop="" tabindex="0" node_ref=tables on:click=click></div>
         </div>
         <Show when=move || selected().is_some()><InPanel>{panel}</InPanel></Show>
     }

@@ -17,7 +17,8 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
   const leader = await site.leader();
   const member = MEMBERS.find((name) => name !== leader) ?? '';
   await page.keyboard.press('Shift+Tab');
-  await tabTo(page, member, 'Shift+Tab');
+  await tabTo(page, MEMBERS[0], 'Shift+Tab');
+  await tabTo(page, member, 'ArrowRight');
   await page.keyboard.press('Enter');
   const panel = page.getByRole('region', { name: `${member} details` });
   await expect(panel).toBeVisible();

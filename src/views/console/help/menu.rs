@@ -8,7 +8,7 @@ use crate::base::{
     router::Router,
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
-use crate::views::console::{Output, PROMPT, keys::Keys, split::SplitButton, type_on};
+use crate::views::console::{Output, PROMPT, anywhere, keys::Keys, split::SplitButton, type_on};
 use leptos::{ev, html, prelude::*};
 use leptos_use_event_listener::use_event_listener;
 use protocol::TERMINALS_MAX;
@@ -55,6 +55,8 @@ pub fn ToolMenu(tips: Tips, #[prop(into)] on_explain: Callback<()>) -> impl Into
         dialogs.open(SiteDialog::Report { quote });
     };
 
+    let (types_anywhere, set_types_anywhere) = anywhere::use_is_on();
+
     // A frame has no menu Layout.
     let is_embedded = expect_context::<Router>().embedded;
     let offers_all_tools = move || is_embedded && layout.hides(|tools| tools.tabs && tools.timeline);
@@ -98,6 +100,13 @@ pub fn ToolMenu(tips: Tips, #[prop(into)] on_explain: Callback<()>) -> impl Into
             </button>
             <button type="button" class="tip-switch" on:click=move |_| tips.switch()>
                 {move || if tips.are_on.get() { "Turn tips off" } else { "Turn tips on" }}
+            </button>
+            <button
+                type="button"
+                title="Whether what you type outside of a field goes to the prompt"
+                on:click=move |_| set_types_anywhere.set(!types_anywhere.get_untracked())
+            >
+                {move || if types_anywhere.get() { "Turn off typing from anywhere" } else { "Turn on typing from anywhere" }}
             </button>
             <button type="button" on:click=report>"Report a mistake"</button>
             <p class="console-keys">

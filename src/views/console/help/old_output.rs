@@ -44,7 +44,7 @@ fn move_focus(event: &KeyboardEvent) -> Option<()> {
     // A control in a folded tip does not accept the focus.
     for control in controls.iter().filter(|control| **control != target) {
         dom::focus_element(control);
-        if document().active_element().as_ref() == Some(control) {
+        if dom::has_focus(control) {
             event.prevent_default();
             break;
         }

@@ -51,7 +51,7 @@ pub fn page(base: &str) -> String {
     ]);
 
     format!(
-        "<div class=\"front-head\"><h1>{title}</h1>{pages}</div>{hint}<div class=\"front-buttons\" role=\"group\" \
+        "<div class=\"front-head\"><h1>{title}</h1>{pages}</div>{hint}<div class=\"front-buttons\" data-one-stop role=\"group\" \
          aria-label=\"Stories\">{buttons}</div>{starters}{CONTROLS}<div class=\"front-more\"><h2>Go on with \
          etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
         title = ETCD.title,

@@ -54,6 +54,7 @@ pub fn draw(manager: &ControlLoops, selection: Option<&str>, stage: usize) -> Pi
 
     let choices = div("in-choices", loops.iter().map(|it| choice(it, it.name == shown.name)).collect())
         .with("role", "group")
+        .with("data-one-stop", "")
         .with("aria-label", "Controllers");
 
     let pass = shown.pass.as_ref().filter(|_| shown.is_enabled);

@@ -96,6 +96,8 @@ kinds! {
         Theme: "kubarium.theme";
         /// `on` or `off`.
         Tips: "kubarium.tips";
+        /// Whether what you type outside of a field goes to the prompt: `true` or `false`.
+        TypingAnywhere: "kubarium.typing-anywhere";
     }
 }
 
