@@ -41,7 +41,8 @@ class Typist {
       if (await isAtEnd(bar)) return captions.join('\n');
 
       await this.press('Enter');
-      await expect(current).not.toHaveAttribute('aria-label', step);
+      // A step can skip five minutes of the cluster's time.
+      await expect(current).not.toHaveAttribute('aria-label', step, { timeout: 240_000 });
     }
   }
 
