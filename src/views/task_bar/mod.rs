@@ -14,7 +14,7 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
 };
-use crate::views::hooks::{closest, keep_focus};
+use crate::views::hooks::closest;
 use crate::views::prose::Prose;
 use card::Card;
 use leptos::prelude::*;
@@ -100,7 +100,7 @@ fn draw(
     let help = Memo::new(move |_| bar.read().help.clone());
     let next = Memo::new(move |_| bar.read().next.clone());
 
-    keep_focus(root, move || bar.track());
+    let way_on = Memo::new(move |_| bar.read().way_on().map(|button| format!("Enter presses “{}”.", button.label)));
 
     // The bar itself has the focus once the button that you have pressed is gone.
     let go_on = move |event: KeyboardEvent| {
@@ -156,6 +156,7 @@ fn draw(
                 class:has-one-button=move || help.read().len() + next.read().iter().len() == 1
                 aria-label=move || if is_current.get() { Some("Your task") } else { other_name }
                 tabindex="-1"
+                data-keeps-focus=""
                 data-state=move || state.get().name()
                 node_ref=root
                 on:keydown=go_on
@@ -178,6 +179,7 @@ fn draw(
                             {move || view! { <Prose text=reply.get() /> }}
                         </p>
                         <div class="task-remarks" aria-live="polite">{remarks.run()}</div>
+                        <p class="visually-hidden" aria-live="polite">{move || way_on.get()}</p>
                     </div>
                     <div class="task-buttons">
                         <For each=move || help.get() key=|button| button.label.clone() children=help_button />
