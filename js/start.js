@@ -45,6 +45,27 @@ for (const button of document.querySelectorAll('#shell [data-break]')) {
   });
 }
 
+// The same goes for a command, which the site's code puts at the prompt (src/pages/notes/put.rs).
+for (const [index, command] of shell.querySelectorAll('[data-put]').entries()) {
+  command.addEventListener('click', () => {
+    if (shell.isConnected) document.documentElement.dataset.earlyPut = String(index);
+  });
+}
+
+// The poster's − and + only count. The live diagram then runs the command (src/views/diagram/scaler.rs).
+addEventListener('click', ({ target }) => {
+  const change = Number(target.closest?.('.poster [data-scale]')?.dataset.scale);
+  if (!change) return;
+
+  const scaler = [...document.querySelectorAll('.poster .scaler')].find((it) => it.getBoundingClientRect().width > 0);
+  const before = Number(scaler.querySelector('.scaler-number').textContent);
+  const after = Math.max(0, Math.min(before + change, Number(scaler.dataset.most)));
+  for (const number of document.querySelectorAll('.poster .scaler-number')) number.textContent = String(after);
+
+  const { dataset } = document.documentElement;
+  dataset.scaleBy = String(Number(dataset.scaleBy ?? 0) + after - before);
+});
+
 // Until the cluster has replaced the poster, a button plays a recording of its story, and a part is introduced.
 addEventListener('click', ({ target }) => {
   const button = target.closest?.('button[data-break]');

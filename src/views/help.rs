@@ -75,7 +75,7 @@ pub fn TipCard(
 
     let (sentence, rest) = help::first_sentence(&tip.text);
     let (sentence, rest) = (sentence.to_owned(), rest.to_owned());
-    let chain = tip.explanation.map(|why| view! { <Chain why /> });
+    let chain = tip.explanation.map(|why| view! { <Chain why on_fill /> });
     let has_links = note.is_some() || search.is_some();
     let has_more = has_more || has_links || !rest.is_empty() || excerpt.is_some() || chain.is_some();
 
@@ -116,9 +116,17 @@ pub fn TipCard(
 
 /// The whole answer of which a tip is the short form, folded.
 #[component]
-fn Chain(why: Why) -> impl IntoView {
-    let step = |step: Step| {
-        let command = step.command.map(|command| view! { <code translate="no">{command}</code> });
+fn Chain(why: Why, on_fill: Callback<String>) -> impl IntoView {
+    let button = move |command: String| {
+        let text = command.clone();
+        view! {
+            <button type="button" class="object-command" title="Put at the prompt" on:click=move |_| on_fill.run(command.clone())>
+                <code translate="no">{text}</code>
+            </button>
+        }
+    };
+    let step = move |step: Step| {
+        let command = step.command.map(button);
         view! { <li><span><Prose text=step.text /></span>{command}</li> }
     };
 

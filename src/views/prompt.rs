@@ -2,9 +2,10 @@
 
 use crate::base::dom;
 use crate::base::verbatim::verbatim;
-use crate::views::console::field;
+use crate::views::{chips::Chips, console::field};
 use leptos::{html::Textarea, prelude::*};
 use page::console::{
+    chips::Chip,
     keyboard::Chord,
     keymap,
     line::Line,
@@ -16,6 +17,9 @@ use web_sys::KeyboardEvent;
 /// The characters that a phone's keyboard hides behind another key.
 const SYMBOLS: [&str; 6] = ["-", "/", "=", ":", "'", "|"];
 
+/// The screens that have the row of keys (`style/drills.css`).
+const WITH_KEYS: &str = "(pointer: coarse), (max-width: 30rem)";
+
 /// What a key asks for, beyond editing the line.
 pub enum Request {
     Submit(String),
@@ -23,6 +27,8 @@ pub enum Request {
     /// The previous command, if the field has no history of its own.
     Recall,
     Complete(Line),
+    /// The line has changed, and needs other chips.
+    Edited(Line),
 }
 
 impl From<Request> for Event {
@@ -32,6 +38,7 @@ impl From<Request> for Event {
             Request::Explain(text) => Self::Command(Command::Explain(text)),
             Request::Recall => Self::Recall,
             Request::Complete(line) => Self::Complete(line),
+            Request::Edited(line) => Self::Edited(line),
         }
     }
 }
@@ -45,6 +52,8 @@ pub struct Field {
     is_shell: bool,
     /// Whether that shell waits for the rest of a command.
     pub is_continuing: StoredValue<bool>,
+    /// The line, for the chips.
+    shown: RwSignal<Line>,
 }
 
 impl Field {
@@ -54,6 +63,7 @@ impl Field {
             readline: StoredValue::default(),
             is_shell: false,
             is_continuing: StoredValue::new(false),
+            shown: RwSignal::default(),
         }
     }
 
@@ -76,6 +86,7 @@ impl Field {
         if let Some(area) = self.area.get_untracked() {
             field::write(&area, line);
             field::fit(&area);
+            self.shown.set(line.clone());
         }
     }
 
@@ -89,6 +100,18 @@ impl Field {
     pub fn insert(self, text: &str) {
         let line = self.line();
         self.show(&line.replaced(line.cursor, text));
+    }
+
+    /// Adds a word that you have tapped.
+    pub fn put(self, chip: &Chip) {
+        self.focus();
+        self.show(&chip.put_into(&self.line()));
+    }
+
+    /// Replaces the line with a command that you have pressed, and runs nothing.
+    pub fn fill(self, command: String) {
+        self.focus();
+        self.show(&Line::at_end(command));
     }
 
     /// Empties the prompt, and returns its text.
@@ -174,6 +197,10 @@ where
             on_event.run(request.into());
         }
     };
+    let follow_edit = move |event| {
+        field::fit(&event_target(&event));
+        field.shown.set(field.line());
+    };
     field::follow_width(field.area);
 
     view! {
@@ -189,20 +216,18 @@ where
                 maxlength="2000"
                 enterkeyhint="go"
                 on:keydown=press
-                on:input=|event| field::fit(&event_target(&event))
+                on:input=follow_edit
             />
             {children.map(|children| children())}
         </div>
     }
 }
 
-/// The keys that are hard to reach on a phone.
+/// The likely next words, and the keys that are hard to reach on a phone.
 #[component]
 pub fn Keys<Asked>(
     field: Field,
-    /// The program whose name has a key.
-    #[prop(into)]
-    tool: Signal<String>,
+    chips: Memo<Vec<Chip>>,
     on_insert: Callback<String>,
     on_event: Callback<Asked>,
     /// Further keys.
@@ -213,13 +238,22 @@ where
     Asked: From<Request> + 'static,
 {
     let ask = move |request: Request| on_event.run(request.into());
-    let tool_word = move || format!("{} ", tool.read());
+    let line = Memo::new(move |_| field.shown.get());
+    let follow = move |line: &Line, _: Option<&Line>, _: Option<()>| {
+        if dom::matches_media(WITH_KEYS) {
+            ask(Request::Edited(line.clone()));
+        }
+    };
+    Effect::watch(move || line.get(), follow, false);
+
     let symbol = |symbol: &'static str| {
         view! { <button type="button" on:click=move |_| on_insert.run(symbol.to_owned())>{symbol}</button> }
     };
+    let on_pick = Callback::new(move |chip: Chip| field.put(&chip));
+
     view! {
         <div class="drill-keys">
-            <button type="button" on:click=move |_| on_insert.run(tool_word())>{tool_word}</button>
+            <Chips chips are_useful=true on_pick />
             <button type="button" on:click=move |_| ask(Request::Complete(field.line()))>"Tab"</button>
             <button type="button" aria-label="Previous command" on:click=move |_| ask(Request::Recall)>
                 "↑"

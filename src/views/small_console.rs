@@ -3,7 +3,7 @@
 use super::console::selection;
 use super::prompt::{Field, Keys, Prompt, Request};
 use leptos::prelude::*;
-use page::console::line::Line;
+use page::console::{chips::Chip, line::Line};
 use web_sys::MouseEvent;
 
 /// What you do at the prompt.
@@ -13,6 +13,8 @@ pub enum Typing {
     GoOn,
     Interrupt,
     Complete(Line),
+    /// The line needs other chips.
+    Edited(Line),
 }
 
 /// Lines of output, which stay scrolled to their end.
@@ -30,7 +32,7 @@ pub fn Log(label: &'static str, field: Field, children: Children) -> impl IntoVi
 pub fn ShellPrompt(
     field: Field,
     label: &'static str,
-    has_kubernetes: bool,
+    chips: Memo<Vec<Chip>>,
     /// What the shell shows before your line.
     sign: Memo<String>,
     is_busy: Memo<bool>,
@@ -48,6 +50,7 @@ pub fn ShellPrompt(
         }
         Request::Submit(text) => on_typing.run(Typing::Enter(text)),
         Request::Complete(line) => on_typing.run(Typing::Complete(line)),
+        Request::Edited(line) => on_typing.run(Typing::Edited(line)),
         Request::Recall => field.recall(),
         Request::Explain(_) => {}
     });
@@ -55,7 +58,6 @@ pub fn ShellPrompt(
     let on_insert = Callback::new(move |text: String| field.insert(&text));
 
     let placeholder = Signal::derive(move || if is_busy.get() { "Running… Ctrl-C stops it" } else { "Type a command" });
-    let tool = if has_kubernetes { "kubectl" } else { "etcdctl" };
 
     view! {
         <div class="small-prompt">
@@ -65,7 +67,7 @@ pub fn ShellPrompt(
         <p class="small-choices" role="status">{choices}</p>
         // The prompt keeps the focus, and with it a phone's keyboard.
         <div on:mousedown=|event: MouseEvent| event.prevent_default()>
-            <Keys field tool=tool.to_owned() on_insert on_event>
+            <Keys field chips on_insert on_event>
                 <button type="button" on:click=move |_| on_interrupt.run(())>"Ctrl-C"</button>
             </Keys>
         </div>

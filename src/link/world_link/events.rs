@@ -113,6 +113,12 @@ impl WorldLink {
         self.act(|core| core.run(script));
     }
 
+    /// The same for a button whose result you should see, although the picture may show an earlier moment.
+    pub fn run_in_present(self, script: String) {
+        self.look_at(None);
+        self.run(script);
+    }
+
     /// Does what the button for a fault says, with a command if the fault alone would not.
     pub fn press_fault(self, part: &Part, fault: Fault) {
         let nodes = self.nodes();

@@ -10,6 +10,7 @@ use crate::views::prompt::{Keys, Prompt};
 use crate::views::prose::Prose;
 use crate::views::task_bar::{Placement, TaskBar};
 use leptos::{html::Div, prelude::*};
+use page::console::chips::Chip;
 use page::drills::{Action, Command, Event, Purpose, Round, Turn};
 use page::today::is_returning;
 use web_sys::MouseEvent;
@@ -44,6 +45,9 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
         field.focus();
         field.insert(&text);
     });
+    let on_pick = Callback::new(move |name: String| field.put(&Chip::name(&name)));
+
+    let chips = link.select(Round::chips);
 
     let on_press = Callback::new(move |action: Action| {
         on_event.run(match action {
@@ -71,7 +75,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
         <div class="drill-round" data-tool=tool on:mousedown=keep_focus_in_prompt>
             <div class="drill-main">
                 <Top link />
-                <TaskBar bar on_press placement=Placement::Alone on_pick=on_insert><ModelLine link /></TaskBar>
+                <TaskBar bar on_press placement=Placement::Alone on_pick><ModelLine link /></TaskBar>
                 <p id="drill-task" hidden>{move || bar.read().task.replace('`', "")}</p>
                 <div class="drill-console">
                     <Log link />
@@ -84,7 +88,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
                         </div>
                     </Prompt>
                     <p class="drill-candidates" translate="no">{choices}</p>
-                    <Keys field tool on_insert on_event />
+                    <Keys field chips on_insert on_event />
                 </div>
                 <Explanations link />
                 <p class="drill-hint" id="drill-hint"><Prose text=HINT /></p>

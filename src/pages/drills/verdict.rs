@@ -6,16 +6,23 @@ use crate::base::dom;
 use crate::views::help::{TipCard, WordByWord};
 use crate::views::hooks::in_next_frame;
 use leptos::{html::Div, prelude::*};
-use page::console::line::Line;
 use page::drills::{Purpose, Turn};
 use protocol::help::Word;
 
-/// The line to type, in the task bar, where a phone's keyboard leaves it in sight.
+/// The line to type or to press, in the task bar, where a phone's keyboard leaves it in sight.
 #[component]
 pub fn ModelLine(link: RoundLink) -> impl IntoView {
     let model = link.select_turn(Turn::model_line);
-    let draw = |(label, line): (&'static str, String)| {
-        view! { <p class="drill-answer"><span>{label}</span>" "<CommandLine line /></p> }
+    let draw = move |(label, line): (&'static str, String)| {
+        let command = line.clone();
+        view! {
+            <p class="drill-answer">
+                <span>{label}</span>" "
+                <button type="button" title="Put at the prompt" on:click=move |_| link.field.fill(command.clone())>
+                    <CommandLine line />
+                </button>
+            </p>
+        }
     };
     view! { <div id="drill-example" aria-live="polite">{move || model.get().map(draw)}</div> }
 }
@@ -38,10 +45,7 @@ pub fn Explanations(link: RoundLink) -> impl IntoView {
         }
     });
 
-    let on_fill = Callback::new(move |command| {
-        link.field.focus();
-        link.field.show(&Line::at_end(command));
-    });
+    let on_fill = Callback::new(move |command| link.field.fill(command));
     let gloss =
         |words: Vec<Word>| (!words.is_empty()).then(|| view! { <div class="drill-words"><WordByWord words /></div> });
 

@@ -1,6 +1,6 @@
 //! HTML from the build, with the components that bring it to life.
 
-use super::{buttons::CommandButtons, islands::Islands, terms::Terms};
+use super::{buttons::CommandButtons, islands::Islands, put, terms::Terms};
 use crate::base::{
     component::named,
     dom,
@@ -67,6 +67,7 @@ pub fn Body(
     let components = move || {
         let root = is_filled.get().then(|| root.get_untracked())??;
         let text = Text::new(root.into(), data.clone());
+        untrack(|| put::follow_presses(text.root()));
         Some(view! {
             <CommandButtons root=text.root() />
             <Terms root=text.root() />

@@ -9,6 +9,7 @@ mod islands;
 mod messages;
 mod nav;
 mod pane;
+mod put;
 mod run;
 mod scroll;
 pub mod search;

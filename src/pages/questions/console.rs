@@ -31,12 +31,13 @@ pub fn Console(
             Typing::GoOn => _ = task.go_on(),
             Typing::Interrupt => link.send(Event::Interrupt),
             Typing::Complete(line) => link.send(Event::Complete(line)),
+            Typing::Edited(line) => link.send(Event::Edited(line)),
         });
         view! {
             <ShellPrompt
                 field=link.field
                 label=input_name
-                has_kubernetes=link.peek(Asking::has_kubernetes)
+                chips=link.select(Asking::chips)
                 sign=link.select(|asking| asking.terminal.prompt.as_ref().map(|it| it.text.clone()).unwrap_or_default())
                 is_busy=link.select(Asking::is_busy)
                 is_continuing=link.select(|asking| asking.terminal.is_continuing())

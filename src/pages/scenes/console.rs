@@ -32,12 +32,13 @@ pub fn Console(
             Typing::GoOn => _ = task.go_on(),
             Typing::Interrupt => link.send(Event::Interrupt),
             Typing::Complete(line) => link.send(Event::Complete(line)),
+            Typing::Edited(line) => link.send(Event::Edited(line)),
         });
         view! {
             <ShellPrompt
                 field=link.field
                 label=INPUT_NAME
-                has_kubernetes=link.peek(|stage| stage.scene.has_kubernetes())
+                chips=link.select(Stage::chips)
                 sign=link.select(|stage| stage.main_run().prompt.clone())
                 is_busy=link.select(|stage| stage.main_run().is_busy())
                 is_continuing=link.select(|stage| stage.main_run().is_continuing)

@@ -6,6 +6,7 @@ use crate::base::{
     dom, fetch,
     layout::{Breakage, ClusterView, Layout, Purpose, Stage, prerendered::Prerendered},
     lazy::Lazy,
+    route::Route,
     router::{MAIN, Router},
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
@@ -58,7 +59,7 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     let layout: Layout = expect_context();
     let world = WorkbenchFacet::from_context();
     let press = move |event: MouseEvent| {
-        if let Some(command) = closest(&event, ".front-try").and_then(|link| dom::query(&link, "code")) {
+        if let Some(command) = closest(&event, "a.front-try").and_then(|link| dom::query(&link, "code")) {
             world.run(command.text_content().unwrap_or_default());
         }
         if let Some(pressed) = closest(&event, BUTTONS).as_ref().and_then(breakage) {
@@ -74,9 +75,20 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     });
     world.on_reset(move || has_output.set(false));
 
+    // A phone has the console below its first screen, so your latest command takes the place of the suggestion.
+    let latest = move || {
+        let (id, command) = world.playback.latest.get()?;
+        Some(view! {
+            <button type="button" class="front-try front-latest" on:click=move |_| world.replay(id)>
+                <code translate="no">{command}</code>" "<span>"Follow"</span>
+            </button>
+        })
+    };
+
     view! {
         <div class="front-part" class:console-used=has_output on:click=press>
             {move || part(text, 0)}
+            {latest}
             <Show when=move || layout.is_etcd()>
                 <Lazy view=lazy_choices fallback=|| () />
             </Show>
@@ -188,5 +200,6 @@ pub fn Poster() -> impl IntoView {
             _ => {}
         }
     });
-    move || html.get().map(|html| view! { <div class="poster" inner_html=html></div> })
+    let has_scaler = move || router.route.get() == Route::Front;
+    move || html.get().map(|html| view! { <div class="poster" class:has-scaler=has_scaler inner_html=html></div> })
 }

@@ -2,7 +2,7 @@
 
 use crate::base::dialog::Dialog;
 use crate::link::world_link::BreakageFacet;
-use crate::views::{causes::AfterCauses, prose::Prose};
+use crate::views::{causes::AfterCauses, objects::Command, prose::Prose};
 use leptos::prelude::*;
 use protocol::{Step, Subject, ToWorld};
 
@@ -17,8 +17,9 @@ pub fn Answer(subject: Subject, asked: RwSignal<Option<Subject>>) -> impl IntoVi
     let question = Memo::new(move |_| why.get().map_or("Looking for the causes…".into(), |why| why.question));
     let steps = Memo::new(move |_| why.get().map(|why| why.steps));
 
-    let step = |step: Step| {
-        view! { <li><p><Prose text=step.text /></p>{step.command.map(|command| view! { <code>{command}</code> })}</li> }
+    let command = move |line: String| view! { <Command line on:click=move |_| asked.set(None) /> };
+    let step = move |step: Step| {
+        view! { <li><p><Prose text=step.text /></p>{step.command.map(command)}</li> }
     };
 
     view! {

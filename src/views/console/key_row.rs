@@ -1,8 +1,9 @@
-//! A row with the keys that phone keyboards lack.
+//! A row with the likely next words, and the keys that phone keyboards lack.
 
-use super::keys::Keys;
-use leptos::prelude::*;
-use web_sys::{MouseEvent, PointerEvent};
+use super::{PROMPT, keys::Keys, next_words::lazy_next_words};
+use crate::base::{dom, lazy::Lazy};
+use leptos::{ev, prelude::*};
+use web_sys::{Element, MouseEvent, PointerEvent};
 
 /// The label, the accessible name and the key of each button.
 const KEYS: [(&str, &str, &str); 10] = [
@@ -22,6 +23,16 @@ const KEYS: [(&str, &str, &str); 10] = [
 #[component]
 pub fn KeyRow() -> impl IntoView {
     let keys: Keys = expect_context();
+
+    // Chips need the code of the shell, so they wait until you turn to the prompt.
+    let wants_chips = RwSignal::new(false);
+    dom::listen(document(), ev::focusin, move |event| {
+        let is_prompt = event_target::<Element>(&event).id() == PROMPT;
+        if is_prompt && !wants_chips.get_untracked() && dom::matches_media("(pointer: coarse)") {
+            wants_chips.set(true);
+        }
+    });
+
     // The on-screen keyboard stays open, because the button does not take the focus from the prompt.
     let stay = || |event: PointerEvent| event.prevent_default();
     let key = move |(label, name, key): (&'static str, &'static str, &'static str)| {
@@ -38,6 +49,7 @@ pub fn KeyRow() -> impl IntoView {
     };
     view! {
         <div class="key-row" role="group" aria-label="Keys">
+            <Show when=move || wants_chips.get()><Lazy view=lazy_next_words fallback=|| () /></Show>
             <button
                 type="button"
                 aria-label="Control"

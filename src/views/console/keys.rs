@@ -7,6 +7,7 @@ use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::task_bar::TaskPlace;
 use leptos::prelude::*;
 use page::console::{
+    chips::Chip,
     history::History,
     keyboard::{Chord, KeyEvent},
     keymap::{self, Command},
@@ -46,6 +47,8 @@ pub struct Keys {
     unsent: StoredValue<Unsent>,
     /// The pending completion request, and the line for which it was sent.
     requested: StoredValue<Option<(u64, Line, Completion)>>,
+    /// The line in the field, for the chips.
+    pub shown: RwSignal<Line>,
     pub candidates: RwSignal<Vec<Candidate>>,
     /// The position in the line of the word that they complete, in bytes.
     candidates_start: StoredValue<usize>,
@@ -74,6 +77,7 @@ impl Keys {
             hidden: StoredValue::default(),
             unsent: StoredValue::default(),
             requested: StoredValue::default(),
+            shown: RwSignal::default(),
             candidates: RwSignal::default(),
             candidates_start: StoredValue::new(0),
             search_result: RwSignal::default(),
@@ -120,6 +124,7 @@ impl Keys {
             if let Some(text) = world.draft.get() {
                 // A button may have opened another cluster for it.
                 self.take_seat();
+                self.open_early();
                 self.run(Command::Abort);
                 self.show(&Line::at_end(text));
                 dom::focus(PROMPT);
@@ -135,8 +140,7 @@ impl Keys {
         });
 
         let insert_picked = move |code: &String, _: Option<&String>, _| {
-            self.candidates_start.set_value(self.line().cursor);
-            self.pick(code);
+            self.put(&Chip::name(code));
             dom::focus(PROMPT);
         };
         Effect::watch(move || self.task.picked.get(), insert_picked, false);
@@ -285,8 +289,7 @@ impl Keys {
 
         if !self.world.takes_keys() {
             self.readline.update_value(|readline| readline.typed(&line));
-            self.refresh(&line);
-            return self.suggest();
+            return self.refresh(&line);
         }
 
         let typed = line.text.replace(SENTINEL, "");
@@ -301,14 +304,11 @@ impl Keys {
         self.send_field();
     }
 
-    /// Lists the completions without a Tab, as words to tap. Typing is slow on a phone.
-    fn suggest(self) {
-        let line = self.line();
-        let is_for_shell = self.prompt_state() == Some(PromptState::Ready) && !line.text.trim().is_empty();
-        if is_for_shell && self.layout.has_task.get_untracked() && dom::matches_media("(pointer: coarse)") {
-            let id = self.world.complete(line.text.clone(), line.cursor);
-            self.requested.set_value(Some((id, line, Completion::List)));
-        }
+    /// Adds a word that you have tapped.
+    pub fn put(self, chip: &Chip) {
+        let line = chip.put_into(&self.line());
+        self.show(&line);
+        self.readline.update_value(|readline| readline.typed(&line));
     }
 
     /// Puts a listed completion in the place of the word at the cursor.
@@ -316,7 +316,6 @@ impl Keys {
         let line = self.line().replaced(self.candidates_start.get_value(), text);
         self.show(&line);
         self.readline.update_value(|readline| readline.typed(&line));
-        self.suggest();
     }
 
     /// Sends a key to the full-screen program; `false` if it belongs to the browser.
@@ -410,6 +409,7 @@ impl Keys {
             |readline: &Readline| readline.is_searching().then(|| readline.found().unwrap_or(no_match).to_owned());
         self.search_result.set(self.readline.with_value(result));
         self.candidates.set(Vec::new());
+        self.shown.set(line.clone());
     }
 
     /// Lets you type while the cluster is starting.

@@ -8,6 +8,7 @@ mod input;
 mod key_row;
 mod keys;
 mod log;
+mod next_words;
 mod pins;
 mod preview;
 pub mod selection;

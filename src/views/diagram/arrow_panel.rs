@@ -5,7 +5,7 @@ use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::shown::{Selection, ShownEvent};
 use crate::base::{dom, route::Route, router::Router};
 use crate::link::world_link::DiagramFacet;
-use crate::views::panel_frame::PanelFrame;
+use crate::views::{panel_frame::PanelFrame, task_bar::TaskPlace, visitors::VisitorsButton};
 use leptos::{either::Either, prelude::*};
 use leptos_use_interval_fn::use_interval_fn;
 use picture::explanation::{self, Message, Traffic};
@@ -58,9 +58,16 @@ fn ArrowPanel(arrow: Arrow) -> impl IntoView {
             request_animation_frame(|| dom::focus(NEXT));
         }
     };
+    let task: TaskPlace = expect_context();
+    let visitors = move || {
+        let service = surface.service().filter(|_| *arrow.read_value() == Arrow::Visitors && !task.is_exercise())?;
+        Some(view! { <VisitorsButton namespace=service.namespace service=service.name /> })
+    };
+
     let title = words.title.clone();
     let buttons = move || {
         view! {
+            {visitors}
             <button type="button" class="button" id=NEXT aria-description=format!("{title}. {}", words.meaning) on:click=next>"Next arrow"</button>
             <a href=router.href(&Route::Note(words.note.into()))>"Read the note"</a>
         }

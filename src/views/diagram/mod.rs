@@ -9,6 +9,7 @@ mod keys;
 mod packets;
 mod pointing;
 mod rooms;
+mod scaler;
 mod scene;
 mod surface;
 mod svg;

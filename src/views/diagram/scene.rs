@@ -6,10 +6,12 @@ use super::{
     keys,
     packets::Packets,
     pointing::{self, Marks},
+    scaler::use_scaling,
 };
 use crate::base::{dom, layout::Layout};
 use crate::link::store;
 use crate::link::world_link::{DiagramFacet, Known, Scene};
+use crate::views::scaling::Scaling;
 use leptos::prelude::*;
 use lesson::spotlight::Detail;
 use picture::diagram::backlog::{Backlog, is_crowded, is_in_vain, is_worth_playing, with_losses};
@@ -39,6 +41,7 @@ pub struct Stage {
     /// The part under the pointer, or with the keyboard's focus.
     pub pointed: RwSignal<Option<Part>>,
     pub has_arrows: RwSignal<bool>,
+    pub scaling: Scaling,
     shown: Rc<RefCell<Scene>>,
     planner: Rc<RefCell<Option<Planner>>>,
     /// The objects of the latest scene that was drawn, as they arrived and decoded.
@@ -68,6 +71,7 @@ impl Stage {
             unfolded,
             pointed: RwSignal::default(),
             has_arrows: RwSignal::default(),
+            scaling: use_scaling(world),
             shown: Rc::default(),
             planner: Rc::default(),
             objects: Rc::default(),
@@ -109,7 +113,7 @@ impl Stage {
     }
 
     /// Plans the current scene, and passes the plan on. `None` before the first layout.
-    fn with_plan<T>(&self, then: impl FnOnce(&Plan, &Sight) -> T) -> Option<T> {
+    pub(super) fn with_plan<T>(&self, then: impl FnOnce(&Plan, &Sight) -> T) -> Option<T> {
         let scene = self.shown.borrow();
         if self.objects.borrow().0 != scene.known.objects {
             self.objects.replace((scene.known.objects.clone(), scene.known.objects.open().unwrap_or_default()));
@@ -120,6 +124,7 @@ impl Stage {
         let selected = self.world.shown.part.get_untracked();
         let mut sight = Sight::new(&scene, &objects.1, flow.as_ref(), &spotlight, &unfolded);
         sight.selected = selected.as_ref();
+        sight.replicas = self.scaling.replicas.get_untracked();
         sight.tells_causes = match sight.cast() {
             Some(cast) => cast.has(Detail::Causes),
             None => self.world.lab.with_untracked(Option::is_none),
@@ -173,6 +178,12 @@ impl Stage {
         self.has_arrows.maybe_update(|before| std::mem::replace(before, has_arrows) != has_arrows);
         keys::keep_a_stop(&drawing.root);
         self.play_etcd_request(drawing);
+        self.take_early_presses();
+    }
+
+    /// Whether the cluster has reported the objects of the current scene.
+    pub(super) fn has_objects(&self) -> bool {
+        !self.objects.borrow().1.spaces.is_empty()
     }
 
     /// Looks for a new request of `etcdctl`, also while the diagram is hidden.

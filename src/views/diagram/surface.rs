@@ -3,6 +3,7 @@
 use super::draw::Drawing;
 use leptos::{html, prelude::*};
 use picture::press::{Arrow, Control};
+use protocol::Subject;
 use std::{cell::RefCell, rc::Weak};
 use web_sys::Element;
 
@@ -32,6 +33,12 @@ impl Surface {
     /// See [`Drawing::controls`].
     pub(super) fn controls(self) -> Vec<(Control, Element)> {
         self.with_drawing(|drawing| Some(drawing.controls())).unwrap_or_default()
+    }
+
+    /// The Service in front of the nodes.
+    pub(super) fn service(self) -> Option<Subject> {
+        let mut stops = self.controls().into_iter().filter(|(_, element)| element.class_list().contains("stop"));
+        stops.find_map(|(control, _)| control.part()?.subject().filter(|subject| subject.kind == "Service"))
     }
 
     /// The arrows with their elements, in the order of the document.

@@ -126,6 +126,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 Some(at) => drop(all.remove(at)),
                 None => all.push(fold),
             }),
+            press::Effect::Scale(change) => stage.read_value().scale_by(change),
             press::Effect::Select(selection) => world.shown.send(ShownEvent::Clicked(selection)),
         }
     };
@@ -232,6 +233,7 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
     Effect::new(move |_| {
         marked.unfolded.track();
         marked.pointed.track();
+        marked.scaling.replicas.track();
         world.shown.part.track();
         world.highlighted.track();
         world.shown.subject.track();

@@ -12,7 +12,9 @@ pub fn Command(#[prop(into)] line: Signal<String>) -> impl IntoView {
 
     let put = move |_| {
         layout.reveal(Pane::Console);
-        world.draft.set(Some(line.get_untracked()));
+        // By then, the prompt can take the focus: it is visible, and no dialog lies over it.
+        let line = line.get_untracked();
+        request_animation_frame(move || world.draft.set(Some(line)));
     };
 
     view! {

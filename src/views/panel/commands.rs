@@ -11,7 +11,6 @@ pub fn Commands(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
     let layout: Layout = expect_context();
     let all = if world.has_kubernetes() { commands(&name) } else { Vec::new() };
-    let shell = all.iter().find(|line| line.ends_with("-- sh")).cloned();
     let button = move |line: String| {
         // The label is the command without its arguments; the button's accessible name is the whole line.
         let label = line.split(' ').take(2).collect::<Vec<_>>().join(" ");
@@ -25,18 +24,9 @@ pub fn Commands(name: Part) -> impl IntoView {
             <button type="button" class="button" aria-label=line title=title on:click=put><code>{label}</code></button>
         }
     };
-    let terminal = shell.map(|line| {
-        let open = move |_| {
-            layout.reveal(Pane::Console);
-            world.open_terminal();
-            world.submit(line.clone());
-        };
-        view! { <button type="button" class="button primary" on:click=open>"Open a terminal here"</button> }
-    });
     (!all.is_empty()).then(|| {
         view! {
             <div class="actions" role="group" aria-label="Commands for the console">
-                {terminal}
                 {all.into_iter().map(button).collect_view()}
             </div>
         }

@@ -2,6 +2,7 @@
 
 mod actions;
 mod commands;
+mod deeds;
 mod now;
 mod object;
 mod part;

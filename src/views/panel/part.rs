@@ -1,8 +1,8 @@
-//! The panel of a component or an object: what it is, what it is doing, and what you can do with it.
+//! The panel of a component or an object: its trouble, what it is, what it is doing, and what you can do with it.
 
 use super::actions::{Faults, MainFaults, RareFaults};
 use super::object::{Causes, Details, Sections};
-use super::{commands::Commands, now::Now, partners::Partners, pods::Pods, watches::Watches};
+use super::{commands::Commands, deeds::Deeds, now::Now, partners::Partners, pods::Pods, watches::Watches};
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{
     component::{Family, is_meant, target_of, title},
@@ -23,7 +23,7 @@ use leptos::{either::EitherOf4, prelude::*};
 use page::shown::Brief;
 use picture::icon::Icon;
 use picture::insides::suggestions::Situation;
-use picture::panel::{away, commands::Section, is_group, summary};
+use picture::panel::{actions::card_of, away, commands::Section, is_group, summary, trouble::trouble};
 use protocol::{Part, Program, decisions::Component};
 
 #[wasm_split(views, fallible)]
@@ -67,13 +67,23 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
 
     let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));
     let is_object = subject.is_some();
+    let card = Memo::new(move |_| {
+        let subject = part.read_value().subject()?;
+        card_of(&world.inside.objects.read().open()?, &subject).cloned()
+    });
+    let trouble = Memo::new(move |_| {
+        trouble(&part.read_value(), &scene(world), card.read().as_ref(), world.lab.read().is_none())
+    });
+    let unseen = RwSignal::new(None::<String>);
+    let deeds = subject.clone();
+
     let short_title = subject.as_ref().map_or_else(|| title(&name), |it| format!("{} {}", it.kind, it.name));
     let icon = Icon::of(&name);
     let heading = move || (icon.map(program_icon), short_title.clone());
     let content = move || match (subject.clone(), section.get()) {
         _ if shows_more.get() => EitherOf4::A(view! { <RareFaults faults /> }),
         (None, _) | (_, Section::Status) => {
-            EitherOf4::B(view! { <Status name=part.get_value() is_known is_present /> })
+            EitherOf4::B(view! { <Status name=part.get_value() is_known is_present trouble /> })
         }
         (Some(subject), Section::Why) => EitherOf4::C(view! { <Causes subject /> }),
         (Some(subject), section) => EitherOf4::D(view! { <Details subject section /> }),
@@ -88,15 +98,23 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
             {look_inside}
             {is_object.then(|| view! { <Sections chosen=section /> })}
             <MainFaults faults shows_more />
+            {deeds.clone().map(|subject| view! { <Deeds subject card unseen /> })}
         }
     };
 
-    view! { <PanelFrame title=title(&name) heading state family=Family::of(&name) buttons>{content}</PanelFrame> }
+    view! {
+        <PanelFrame title=title(&name) heading state family=Family::of(&name) buttons>
+            <div class="panel-ran" role="status">
+                {move || unseen.get().map(|command| view! { <code translate="no">{command}</code> })}
+            </div>
+            {content}
+        </PanelFrame>
+    }
 }
 
 /// What a part is and does.
 #[component]
-fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>) -> impl IntoView {
+fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>, trouble: Memo<Option<String>>) -> impl IntoView {
     let world = PanelFacet::from_context();
     let part = StoredValue::new(name.clone());
 
@@ -114,7 +132,9 @@ fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>) -> impl Into
     };
     let activity = move || {
         if is_plain_member.get() {
-            return role.get().map(|words| view! { <p class="panel-now">{words}</p> }.into_any());
+            // The trouble of a member that is down says the same.
+            let role = role.get().filter(|role| trouble.read().as_ref() != Some(role));
+            return role.map(|words| view! { <p class="panel-now">{words}</p> }.into_any());
         }
         let target = target.clone().filter(|_| is_present.get())?;
         let outage = view! { <Outage component=target.component /> };
@@ -129,6 +149,7 @@ fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>) -> impl Into
     let pods = if let Part::Node(node) = &name { Some(view! { <Pods node=node.clone() /> }) } else { None };
 
     view! {
+        {move || trouble.get().map(|words| view! { <p class="panel-trouble">{words}</p> })}
         <Show when=move || !is_explained()><About part=part.get_value() has_kubernetes /></Show>
         {activity}
         {facts}

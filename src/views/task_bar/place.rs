@@ -7,9 +7,12 @@ use crate::base::{
     island::Place,
     layout::{Layout, Pane},
 };
+use crate::link::world_link::PanelFacet;
 use leptos::{html, prelude::*};
 use std::sync::Arc;
 use web_sys::Element;
+
+const NAMES: &str = ":is(.task-title, .task-more) code:not(pre *, a *, button *, .button *)";
 
 /// Whether a line of output is one that a task has asked for.
 pub type IsEvidence = Arc<dyn Fn(&str) -> bool + Send + Sync>;
@@ -64,6 +67,18 @@ impl TaskPlace {
     /// Whether the page has a task.
     pub fn is_taken(self) -> bool {
         !self.claims.read().is_empty()
+    }
+
+    /// Whether you are in an exercise, which no button may solve for you.
+    pub fn is_exercise(self) -> bool {
+        self.is_taken() || PanelFacet::from_context().lab.read().is_some()
+    }
+
+    /// The names and paths that you can see in the task.
+    pub fn names(self) -> Vec<String> {
+        let Some(root) = untrack(|| self.current()?.root.get()) else { return Vec::new() };
+        let visible = dom::all(&root, NAMES).into_iter().filter(|code| code.get_bounding_client_rect().width() > 0.0);
+        visible.filter_map(|code| code.text_content()).collect()
     }
 
     /// Reads on toward the task, or goes on from it; `false` if it is your turn.

@@ -29,8 +29,9 @@ pub const SHELL_END: &str = "<!-- end of the shell -->";
 const SITE_DESCRIPTION: &str = "Learn Kubernetes and etcd on a simulated cluster in your browser. Practice kubectl and \
     etcdctl with labs, drills and mock CKA and CKAD exams. No account needed.";
 
-/// The keyboard's way to the introductions of the poster. It only shows while it has the focus.
-const POSTER_BUTTON: &str = "<button type=\"button\" class=\"skip-link\" data-intro>Introduce each part</button>";
+/// The keyboard's way to the poster's + and to its introductions. Each only shows while it has the focus.
+const POSTER_BUTTONS: &str = "<button type=\"button\" class=\"skip-link\" data-scale=\"1\">Add a pod to web</button>\
+    <button type=\"button\" class=\"skip-link\" data-intro>Introduce each part</button>";
 
 /// A route as a file.
 struct Route {
@@ -214,7 +215,7 @@ fn replace_between(page: &str, from: &str, to: &str, words: &str) -> Result<Stri
 
 /// The diagram before the cluster runs.
 pub fn poster_content() -> String {
-    picture::poster::markup() + POSTER_BUTTON
+    picture::poster::markup() + POSTER_BUTTONS
 }
 
 /// The site's header, as far as it works without a script.
@@ -233,7 +234,7 @@ fn main(base: &str, route: &Route, body: &str, poster: &str) -> String {
     if path == "index" || path == "etcd" {
         let (class, picture) = match path {
             "etcd" => (" etcd-page", "<div class=\"starting\"><p>Starting the cluster…</p></div>".to_owned()),
-            _ => ("", poster.to_owned()),
+            _ => ("", poster.replacen("class=\"poster", "class=\"poster has-scaler", 1)),
         };
         return format!(
             "<main class=\"workbench front{class}\">{body}<div class=\"pane pane-cluster\"><div class=\"cluster\"><div \

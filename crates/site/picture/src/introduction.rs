@@ -15,10 +15,12 @@ pub enum Introduction {
 }
 
 impl Introduction {
-    pub fn of(control: &Control) -> Self {
+    /// `None` for a button that already works on the poster.
+    pub fn of(control: &Control) -> Option<Self> {
         let section = |id: &str, family| Self::Section { id: id.to_owned(), family };
 
-        match control {
+        Some(match control {
+            Control::Scale(_) => return None,
             Control::Part(part) => section(content_ids(part, true)[0], Family::of(part)),
             Control::Key(_) => section(lesson::spotlight::ETCD, Family::Etcd),
             Control::Power(_) => section("power-switch", Family::Node),
@@ -26,7 +28,7 @@ impl Introduction {
             Control::Fold(Fold::Objects) => section("object", Family::Node),
             Control::Arrow(Arrow::Call { from, to }) => Self::Arrow(explanation::of_call(from, to, &[], 0)),
             Control::Arrow(Arrow::Visitors) => Self::Arrow(explanation::of_visitors(None)),
-        }
+        })
     }
 
     /// The value of `data-intro`, by which `js/files/poster.js` finds the text for a shape.

@@ -39,6 +39,7 @@ pub mod records;
 mod reference;
 pub mod restore;
 pub mod routes;
+pub mod scaler;
 pub mod scene;
 pub mod schedule;
 pub mod seating;

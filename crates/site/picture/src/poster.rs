@@ -125,10 +125,10 @@ pub(crate) fn healthy_member() -> MemberView {
 pub fn introductions() -> Vec<Introduction> {
     let (scene, flow) = first_scene();
     let still = Still { scene: &scene, flow: Some(&flow), spotlight: &Spotlight::default() };
-    let pictures = SHAPES.map(|shape| still.draw(shape));
+    let pictures = SHAPES.map(|shape| still.draw(shape, None));
 
     let mut all = Vec::new();
-    for introduction in pictures.iter().flat_map(Node::actions).map(Introduction::of) {
+    for introduction in pictures.iter().flat_map(Node::actions).filter_map(Introduction::of) {
         if !all.contains(&introduction) {
             all.push(introduction);
         }
@@ -140,7 +140,7 @@ pub fn introductions() -> Vec<Introduction> {
 /// Gives everything that you can press the id of its introduction.
 fn with_introductions(mut node: Node) -> Node {
     node.kids = node.kids.into_iter().map(with_introductions).collect();
-    match node.action.as_ref().map(Introduction::of) {
+    match node.action.as_ref().and_then(Introduction::of) {
         Some(introduction) => node.with("data-intro", introduction.id()),
         None => node,
     }
@@ -151,7 +151,8 @@ pub fn markup() -> String {
     let (scene, flow) = first_scene();
     let still = Still { scene: &scene, flow: Some(&flow), spotlight: &Spotlight::default() };
 
-    let pictures = SHAPES.map(|shape| still.write(&with_introductions(still.draw(shape)))).join("\n");
+    let pictures =
+        SHAPES.map(|shape| still.write(&with_introductions(still.draw(shape, Some(PODS.len() as u32))))).join("\n");
     let pictures = PODS.iter().fold(pictures, |text, (name, _)| text.replace(name, "web"));
     let about = "A cluster with a control plane and two workers. A Service leads visitors to three pods.";
     format!("<div class=\"stills\" role=\"img\" aria-label=\"{about}\">\n{pictures}\n</div>\n")

@@ -19,6 +19,8 @@ pub enum Control {
     Arrow(Arrow),
     /// A key of your own in etcd.
     Key(String),
+    /// − or +, with its change of the replicas.
+    Scale(i32),
 }
 
 /// What the diagram leaves out until you ask for it.
@@ -37,6 +39,7 @@ pub enum Effect {
     Switch(Part, Fault),
     ToggleFold(Fold),
     Select(Selection),
+    Scale(i32),
 }
 
 impl Control {
@@ -50,6 +53,7 @@ impl Control {
             Self::Arrow(arrow) => Effect::Select(Selection::Arrow(arrow)),
             Self::Key(key) => Effect::Select(Selection::Key(key.into_bytes())),
             Self::Fold(fold) => Effect::ToggleFold(fold),
+            Self::Scale(change) => Effect::Scale(change),
             Self::Power(node) => {
                 let node = Part::Node(node);
                 let fault = if known.is_off(&node) { Fault::Restart } else { Fault::Stop };

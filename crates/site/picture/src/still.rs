@@ -21,7 +21,7 @@ pub const SHAPES: [Shape; 4] = [
     ("for-high", (1_220.0, 832.0)),
 ];
 /// The attributes that a picture without buttons needs.
-const KEPT: [&str; 12] = [
+const KEPT: [&str; 14] = [
     "class",
     "viewBox",
     "preserveAspectRatio",
@@ -34,6 +34,8 @@ const KEPT: [&str; 12] = [
     "d",
     "transform",
     "data-intro",
+    "data-most",
+    "data-scale",
 ];
 
 /// A moment in a cluster with [`Nodes::FEW`].
@@ -59,22 +61,24 @@ pub fn ground(size: Point) -> Ground {
 impl Still<'_> {
     /// An `<svg>` element for one shape.
     pub fn markup(&self, shape: Shape) -> String {
-        self.write(&self.draw(shape))
+        self.write(&self.draw(shape, None))
     }
 
     /// The same for a step of a story, whose pods stay where the `planner` has had them before.
     pub fn markup_after(&self, planner: &mut Planner, class: &str) -> String {
-        self.write(&self.draw_after(planner, class))
+        self.write(&self.draw_after(planner, class, None))
     }
 
-    pub(crate) fn draw(&self, (class, size): Shape) -> Node {
-        self.draw_after(&mut Planner::new(ground(size)), class)
+    /// With `replicas`, it has the buttons that change them.
+    pub(crate) fn draw(&self, (class, size): Shape, replicas: Option<u32>) -> Node {
+        self.draw_after(&mut Planner::new(ground(size)), class, replicas)
     }
 
-    fn draw_after(&self, planner: &mut Planner, class: &str) -> Node {
+    fn draw_after(&self, planner: &mut Planner, class: &str, replicas: Option<u32>) -> Node {
         let objects = self.scene.known.objects.open().unwrap_or_default();
         let mut sight = Sight::new(self.scene, &objects, self.flow, self.spotlight, &[]);
         sight.is_brief = true;
+        sight.replicas = replicas;
         sight.is_step = !self.spotlight.is_whole_cluster();
         let plan = planner.plan(&sight);
         let svg = el("svg", &format!("scene {class}")).with("viewBox", &plan.picture.view_box());

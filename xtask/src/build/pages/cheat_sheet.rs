@@ -79,8 +79,8 @@ impl Sheets<'_> {
         let omission = if tool == "etcdctl" { ", without the tools' logs" } else { "" };
         format!(
             "<div class=\"cheat-sheet\">{pages}{}<p>The output comes from Kubarium's simulated cluster{omission}. A ★ marks the \
-             everyday commands. <span class=\"on-screen\"><b>Try it</b> prepares a cluster for the task, with other names, and checks \
-             your command.</span></p><input type=\"checkbox\" id=\"print-all\"> <label for=\"print-all\">Print all \
+             everyday commands. <span class=\"on-screen\">Press a command to put it at the prompt of your own cluster. \
+             <b>Try it</b> prepares a cluster for the task, with other names, and checks your command.</span></p><input type=\"checkbox\" id=\"print-all\"> <label for=\"print-all\">Print all \
              commands with their output, instead of the everyday ones on one page</label>{}<nav \
              aria-label=\"Subjects\"><ul>{contents}{appendix_contents}</ul></nav>{sections}<div \
              class=\"prose\">{appendix}</div><div class=\"track-nav\">{}</div></div>{}",
@@ -113,7 +113,7 @@ impl Sheets<'_> {
 
     fn section(&self, deck: &Deck) -> String {
         let examples = self.examples.iter().filter(|example| deck.drills.iter().any(|drill| drill.id == example.id));
-        let rows: String = examples.map(|example| self.row(example)).collect();
+        let rows: String = examples.map(|example| self.row(deck, example)).collect();
 
         format!(
             "<h2 class=\"index-title\" id=\"{slug}\">{} <a href=\"{}drills#{slug}\">Practice these</a></h2>{}<dl>{rows}</dl>",
@@ -124,7 +124,7 @@ impl Sheets<'_> {
         )
     }
 
-    fn row(&self, example: &Example) -> String {
+    fn row(&self, deck: &Deck, example: &Example) -> String {
         let mut output: String = example.output.iter().map(|line| escape(&printable(line)) + "\n").collect();
         match example.omitted_lines {
             0 if example.keeps_running => output.push_str("<i>… keeps running</i>"),
@@ -139,12 +139,13 @@ impl Sheets<'_> {
         }
 
         format!(
-            "<div id=\"{id}\"><dt>{star}{task} <a href=\"{base}drills#{id}\">Try it</a>{remarks}</dt><dd><pre><code>\
-             {command}</code>\n<samp>{output}</samp></pre></dd></div>",
+            "<div id=\"{id}\"><dt>{star}{task} <a href=\"{base}drills#{id}\">Try it</a>{remarks}</dt><dd><pre><span \
+             role=\"button\" tabindex=\"0\" data-put=\"{cluster}\"><code>{command}</code></span>\n<samp>{output}</samp></pre></dd></div>",
             id = escape(&example.id),
             star = if self.drills.core.contains(&example.id) { "★ " } else { "" },
             task = with_code(&example.task),
             base = self.base,
+            cluster = if deck.world.kubernetes.is_some() { "kubernetes" } else { "etcd" },
             command = escape(&example.command),
         )
     }

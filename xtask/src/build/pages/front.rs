@@ -62,8 +62,12 @@ fn uses(base: &str, content: &Content) -> String {
 
 /// What the console suggests while it is empty: commands as HTML, each with what it does.
 pub fn starters(commands: [(&str, &str); 3]) -> String {
-    let rows = commands.map(|(command, about)| format!("<dt><code>{command}</code></dt><dd>{about}</dd>"));
-    format!("<div class=\"front-starters\"><p>Type a command, such as</p><dl>{}</dl></div>", rows.concat())
+    let rows = commands.map(|(command, about)| {
+        format!(
+            "<button type=\"button\" data-put><code translate=\"no\">{command}</code> <span>{about}</span></button>"
+        )
+    });
+    format!("<div class=\"front-starters\"><p>Type a command, or pick one</p><div>{}</div></div>", rows.concat())
 }
 
 /// The sentence beside the title. Its link answers a visitor's first question: how real is this?

@@ -1,6 +1,7 @@
 //! What keys, clicks and output mean in a console.
 
 pub mod alias;
+pub mod chips;
 pub(crate) mod continued;
 pub mod history;
 pub mod keyboard;

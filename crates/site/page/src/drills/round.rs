@@ -3,7 +3,7 @@
 use super::bookmark::{Bookmark, KeptTurn};
 use super::completion::{Candidates, Completion};
 use super::{Answer, Comeback, Grade, Mode, Purpose, Turn, plan};
-use crate::console::line::Line;
+use crate::console::{chips::Chip, line::Line};
 use crate::store::Records;
 use crate::store::kinds::drills::{Recall, Record};
 use lesson::drill::{Drills, Question, Staging};
@@ -49,6 +49,8 @@ pub enum Event {
     Recall,
     /// The learner wants the word before the cursor completed.
     Complete(Line),
+    /// The line has changed on a screen that shows [`Round::chips`].
+    Edited(Line),
     /// The answer to [`Effect::Complete`], with the line that is at the prompt now.
     Completed {
         candidates: Candidates,
@@ -138,6 +140,12 @@ impl Round {
         &self.completion.choices
     }
 
+    /// The words to tap. They know the task's text, and nothing of its answers.
+    pub fn chips(&self) -> Vec<Chip> {
+        let Some(turn) = self.current() else { return Vec::new() };
+        self.completion.chips(&turn.deck.tool, &self.task().unwrap_or_default())
+    }
+
     /// All turns of the round, also the future ones.
     pub fn turns(&self) -> &[Turn] {
         &self.turns
@@ -196,6 +204,11 @@ impl Round {
             Event::Complete(line) => {
                 if self.task().is_some() {
                     let id = self.completion.request(line.clone());
+                    self.effects.push(Effect::Complete { id, line });
+                }
+            }
+            Event::Edited(line) => {
+                if let Some(id) = self.completion.request_chips(&line).filter(|_| self.task().is_some()) {
                     self.effects.push(Effect::Complete { id, line });
                 }
             }

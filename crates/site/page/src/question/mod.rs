@@ -15,7 +15,7 @@ pub use terminal::{Printed, Terminal};
 pub use truth::{Mistake, Truth, Turn, Way, Wiring};
 
 use crate::cluster::Scene;
-use crate::console::line::Line;
+use crate::console::{chips::Chip, line::Line};
 use crate::drills::Completion;
 use crate::store::kinds::learning::{Level, Levels, Miss};
 use calendar::micros::SECOND;
@@ -52,6 +52,8 @@ pub enum Event {
     /// Hurries to the end of the command in the console.
     SkipAhead,
     Complete(Line),
+    /// The line has changed on a screen that shows [`Asking::chips`].
+    Edited(Line),
     /// A report of the worker, with the current line of the prompt.
     Report(FromWorld, Line),
     /// The worker has ended, for this reason.
@@ -205,8 +207,12 @@ impl Asking {
             Event::Interrupt => self.queued.clear(),
             Event::Complete(line) if has_console => {
                 let id = self.completion.request(line.clone());
-                let cursor = u32::try_from(line.cursor).unwrap_or(u32::MAX);
-                self.send(ToWorld::Complete { id, terminal: TERMINAL, line: line.text, cursor });
+                self.complete(id, line);
+            }
+            Event::Edited(line) => {
+                if let Some(id) = self.completion.request_chips(&line).filter(|_| has_console) {
+                    self.complete(id, line);
+                }
             }
 
             event @ Event::Press(_) if self.takes_presses() => self.change_answer(&event),
@@ -260,6 +266,11 @@ impl Asking {
     /// The words to choose from, if the latest completion has several.
     pub fn choices(&self) -> &[String] {
         &self.completion.choices
+    }
+
+    /// The words to tap.
+    pub fn chips(&self) -> Vec<Chip> {
+        self.completion.chips(if self.has_kubernetes() { "kubectl" } else { "etcdctl" }, "")
     }
 
     /// The commands that tell the faults apart.
@@ -358,6 +369,11 @@ impl Asking {
             self.phase = Phase::Failed(reason);
         }
         self.effects.push(Effect::End);
+    }
+
+    fn complete(&mut self, id: u64, line: Line) {
+        let cursor = u32::try_from(line.cursor).unwrap_or(u32::MAX);
+        self.send(ToWorld::Complete { id, terminal: TERMINAL, line: line.text, cursor });
     }
 
     fn give(&mut self, input: Input) {

@@ -17,7 +17,7 @@ pub use run::{Phase, Run};
 pub use series::{COLUMNS, Column, Series};
 pub use transcript::{Line, LineKind};
 
-use crate::console::line::Line as PromptLine;
+use crate::console::{chips::Chip, line::Line as PromptLine};
 use crate::drills::{Candidates, Completion};
 use crate::route::Route;
 use crate::store::kinds::learning::Level;
@@ -47,6 +47,8 @@ pub enum Event {
     Complete(PromptLine),
     /// The answer to that, with the current line of the prompt.
     Completed(Candidates, PromptLine),
+    /// The line has changed on a screen that shows [`Stage::chips`].
+    Edited(PromptLine),
     /// Shows the next stage of help.
     Hint,
     /// Hurries until the latest control has had its effect.
@@ -144,6 +146,11 @@ impl Stage {
             Event::Complete(line) => {
                 let id = self.completion.request(line.clone());
                 self.runs.last_mut().expect("a scene has a side").complete(id, line);
+            }
+            Event::Edited(line) => {
+                if let Some(id) = self.completion.request_chips(&line) {
+                    self.runs.last_mut().expect("a scene has a side").complete(id, line);
+                }
             }
             Event::Completed(candidates, typed) => {
                 effects.extend(self.completion.finish(candidates, &typed, "").map(Effect::Show));
@@ -243,6 +250,11 @@ impl Stage {
     /// The words to choose from, if the latest completion has several.
     pub fn completions(&self) -> &[String] {
         &self.completion.choices
+    }
+
+    /// The words to tap.
+    pub fn chips(&self) -> Vec<Chip> {
+        self.completion.chips(if self.scene.has_kubernetes() { "kubectl" } else { "etcdctl" }, "")
     }
 
     /// The side that the goal is about, and that the console continues with.

@@ -19,6 +19,7 @@ use crate::pods::{Census, Filling, Homes, is_own, pitch};
 use crate::press::{Fold, Node};
 use crate::records::{self, List, Memory, Record, Scope};
 use crate::routes::Routes;
+use crate::scaler::Scaler;
 use crate::seating::Seating;
 use crate::state::State;
 use crate::{kubernetes, layers, machines, outline};
@@ -161,12 +162,14 @@ impl Planner {
 
         let (records, tints) = self.memory.read(sight, Scope::Yours);
         let mut picture = self.picture(sight, &records);
+        let scaler = sight.replicas.and_then(|replicas| Scaler::place(&mut picture, replicas, &sight.scene.known));
         let lead = front::lead(sight);
         let rooms = self.rooms(&picture, sight, &Census::of(sight, lead, &tints));
 
         // In a cluster that is still growing, as in the essay, a name server without pods is no fault.
         let is_early = sight.objects.name_server.as_ref().is_some_and(|server| server.pods.is_empty());
         let mut front = Front::new(sight, &picture, lead, !(is_early && self.ground.assembled.is_some()));
+        front.scaler = scaler;
         let list = list_of(&records, &picture, &front, sight);
         if let Some(notice) = notice(&rooms, &list, &front, sight) {
             // Whether the visitors are served matters more than a second word on a trouble.

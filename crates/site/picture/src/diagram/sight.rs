@@ -26,6 +26,8 @@ pub struct Sight<'a> {
     pub is_brief: bool,
     /// The part whose panel is open.
     pub selected: Option<&'a Part>,
+    /// The number between − and +; `None` for a picture without them.
+    pub replicas: Option<u32>,
     cards: Vec<&'a Card>,
     troubled: Vec<&'a Card>,
 }
@@ -52,6 +54,7 @@ impl<'a> Sight<'a> {
             is_step: false,
             is_brief: false,
             selected: None,
+            replicas: None,
             troubled: cards.iter().copied().filter(|card| !card.trouble.is_empty()).collect(),
             cards,
         }

@@ -8,6 +8,7 @@ use crate::layout::{Rect, TWO_LINES};
 use crate::objects::look::health_class;
 use crate::pods::{marks, marks_width};
 use crate::press::Node;
+use crate::scaler::Scaler;
 use crate::shapes::{button, lift, part, path_at, rect, spoken_object, text};
 use lesson::spotlight::Spotlight;
 use protocol::decisions::Component;
@@ -21,6 +22,7 @@ const PEOPLE: &str =
 impl Front {
     pub fn draw(&self, spotlight: &Spotlight) -> Vec<Node> {
         let mut drawn: Vec<Node> = self.stops.iter().map(|stop| stop.draw(spotlight)).collect();
+        drawn.extend(self.scaler.map(Scaler::draw));
         drawn.extend(self.margin.map(hints));
         drawn.extend(self.notice.as_ref().map(|(at, words)| notice(words, *at)));
         drawn
@@ -128,7 +130,8 @@ fn hints(room: Rect) -> Node {
             ("caption", 67.0, "at the caller."),
         ],
         (190.0.., _) => &[("click-hint", 17.0, "Select any part or arrow")],
-        (_, 72.0..) => &[("click-hint", 14.0, "Select"), ("click-hint", 30.0, "any part")],
+        (100.0.., 36.0..) => &[("click-hint", 14.0, "Click any part"), ("click-hint", 30.0, "or arrow.")],
+        (_, 36.0..) => &[("click-hint", 14.0, "Select"), ("click-hint", 30.0, "any part")],
         _ => &[],
     };
     el("g", "").kids(lines.iter().map(|(class, y, words)| text(class, (room.x, room.y + y), words)).collect())

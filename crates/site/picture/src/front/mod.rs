@@ -8,6 +8,7 @@ use crate::labels::{LINE, STRONG, crosses, width, wrap};
 use crate::layout::{Picture, Point, Rect, TWO_LINES};
 use crate::objects::look::{self, Mark, count, qualified};
 use crate::press::{Arrow, Control};
+use crate::scaler::Scaler;
 use protocol::facts::{Facts, Lookup, LookupResult, NameServer, ServiceAddress};
 use protocol::objects::{Card, Health, LinkState};
 use protocol::{Flow, Part, ServiceView};
@@ -62,6 +63,7 @@ pub struct Front {
     notice: Option<(Rect, Notice)>,
     /// Where the diagram explains itself.
     margin: Option<Rect>,
+    pub scaler: Option<Scaler>,
 }
 
 /// The part that stands for the cluster's name server.

@@ -14,7 +14,7 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
     let Some(last) = log.requests.last() else {
         return Picture::idle(
             "No request of yours is on record",
-            "Run a kubectl command, and watch its request pass the stages.",
+            "The API server checks every request in stages. Run a kubectl command to send it one.",
         );
     };
     let pages: Vec<String> = log.requests.iter().map(id).collect();
@@ -227,47 +227,65 @@ fn watchers(request: &ApiRequest) -> Station {
     Station::new(WORDS, Verdict::Passed, groups.into_iter().map(chip).collect())
 }
 
+/// What a request asks for: `create the Pod web`, `list pods`.
+fn purpose(ApiRequest { verb, resource, kind, object, .. }: &ApiRequest) -> String {
+    if object.name.is_empty() {
+        format!("{verb} {resource}")
+    } else if kind.is_empty() || resource.contains('/') {
+        format!("{verb} {resource} for {}", object.name)
+    } else {
+        format!("{verb} the {kind} {}", object.name)
+    }
+}
+
 pub fn sentence(request: &ApiRequest) -> String {
     let ApiRequest { verb, resource, .. } = request;
     let Some(user) = &request.user else {
         return "The API server does not accept the credentials, so it looks no further.".into();
     };
     let awaited = if request.stage == ApiStage::Storage { "etcd" } else { "an admission webhook" };
+    let purpose = purpose(request);
 
     match (&request.outcome, request.stage) {
         (ApiOutcome::Stored { revision }, _) if request.watchers.is_empty() => {
-            format!("The request passed every check, and the API server stored the change as revision {revision}.")
+            format!(
+                "The request to {purpose} passed every check, and the API server stored the change as revision {revision}."
+            )
         }
         (ApiOutcome::Stored { revision }, _) => format!(
-            "The request passed every check. The API server stored the change as revision {revision}, and told {}.",
+            "The request to {purpose} passed every check. The API server stored the change as revision {revision}, and told {}.",
             count(request.watchers.len(), "watcher")
         ),
         (ApiOutcome::Refused { .. }, ApiStage::Authorization) => {
             format!("No rule allows the user {user} to {verb} {resource}, so the request ends at authorization.")
         }
         (ApiOutcome::Refused { .. }, ApiStage::Decoding) => {
-            "The request does not fit the schema of this resource. Nothing reaches etcd.".into()
+            format!("The request to {purpose} does not fit the schema. Nothing reaches etcd.")
         }
         (ApiOutcome::Refused { code: 500.., .. }, ApiStage::Mutation | ApiStage::Validation) => {
-            "The request may be fine, but a check of admission could not be completed. Nothing reaches etcd.".into()
+            format!("A check of admission could not be completed for the request to {purpose}. Nothing reaches etcd.")
         }
         (ApiOutcome::Refused { .. }, ApiStage::Mutation | ApiStage::Validation) => {
-            format!("{user} may {verb} {resource}, but the API server refuses this one. Nothing reaches etcd.")
+            format!("{user} may {verb} {resource}, but the API server refuses to {purpose}. Nothing reaches etcd.")
         }
-        (ApiOutcome::Refused { code: 404, .. }, _) => "What the request names does not exist.".into(),
+        (ApiOutcome::Refused { code: 404, .. }, _) => {
+            format!("The request to {purpose} names something that does not exist.")
+        }
         (ApiOutcome::Refused { code: 409, .. }, _) => {
-            "The request conflicts with what is already stored, so nothing changes.".into()
+            format!("The request to {purpose} conflicts with what is already stored, so nothing changes.")
         }
         (ApiOutcome::Refused { .. }, _) => {
-            "No check has refused the request, but the API server could not carry it out.".into()
+            format!("No check has refused the request to {purpose}, but the API server could not carry it out.")
         }
         (_, ApiStage::Forwarding) => {
-            "The answer is not in etcd, so the API server passes the request on to a node.".into()
+            format!("etcd has no answer to the request to {purpose}, so the API server passes it on to a node.")
         }
-        (ApiOutcome::Waiting, _) => format!("The API server is waiting for {awaited}."),
-        (ApiOutcome::Abandoned, _) => format!("The client gave up while the API server was waiting for {awaited}."),
+        (ApiOutcome::Waiting, _) => format!("To {purpose}, the API server is waiting for {awaited}."),
+        (ApiOutcome::Abandoned, _) => {
+            format!("The client gave up its request to {purpose} while the API server was waiting for {awaited}.")
+        }
         (ApiOutcome::Answered, _) if request.is_write => {
-            "The request passed every check, and needed no write of its own.".into()
+            format!("The request to {purpose} passed every check, and needed no write of its own.")
         }
         (ApiOutcome::Answered, _) if verb == "watch" => {
             format!("{user} may watch {resource}. The API server keeps the connection open, and sends each change.")

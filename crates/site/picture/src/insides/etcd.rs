@@ -23,7 +23,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture
     if store.writes.is_empty() {
         let (lead_in, way) = unfinished(store, store.pending.as_ref(), stage);
         let body = div("in-etcd", vec![way, el("p", "in-note").text("No keys yet")]);
-        let sentence = trouble(store).unwrap_or("Each write gets the next revision, and appears here as a dot.".into());
+        let sentence = trouble(store).unwrap_or("etcd has no keys yet. Each write gets the next revision.".into());
         return Picture { body, lead_in, sentence, is_trouble: trouble(store).is_some(), ..Picture::default() };
     }
     let pages: Vec<String> = store.writes.iter().map(id).collect();
@@ -282,7 +282,7 @@ fn sentence(store: &Revisions, write: &KeyWrite) -> String {
     let lesson = if store.voters > 1 {
         "etcd committed the write once a majority had it."
     } else {
-        "Each write gets the next revision, here a dot."
+        "Each write gets the next revision."
     };
     format!("{writer} {verb} {}.{} {lesson}", cut(&write.key, 100), gloss(write))
 }

@@ -130,18 +130,20 @@ fn lead_in(port: &ServicePort) -> Vec<String> {
 
 fn sentence(port: &ServicePort) -> String {
     let ServicePort { address, service, .. } = port;
+    let name = &service.name;
     let picked = reached(port).filter(|backend| Some(&backend.address) == port.picked.as_ref());
     let yours =
         picked.map(|it| format!(" Yours went to {}.", it.pod.as_ref().unwrap_or(&it.address))).unwrap_or_default();
 
     match port.backends.len() {
         0 => format!(
-            "{} has no ready endpoint for this node, so kube-proxy wrote a rule that blocks connections to {address}.",
-            service.name
+            "{name} has no ready endpoint for this node, so kube-proxy wrote a rule that blocks connections to {address}."
         ),
-        1 => format!("The rules from kube-proxy send each connection for {address} to the only endpoint.{yours}"),
+        1 => format!(
+            "The rules from kube-proxy send each connection for {name} ({address}) to the only endpoint.{yours}"
+        ),
         choices => format!(
-            "The rules from kube-proxy send each connection for {address} to one of {choices} endpoints.{yours}"
+            "The rules from kube-proxy send each connection for {name} ({address}) to one of {choices} endpoints.{yours}"
         ),
     }
 }

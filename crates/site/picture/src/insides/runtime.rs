@@ -146,7 +146,7 @@ fn sentence(sandbox: &SandboxState) -> String {
         }
         None => format!("The sandbox of {pod} has {network}, but no container yet."),
         Some(ContainerState { name, exit_code: Some(code), .. }) => format!(
-            "The container {name} exited with {code}. Its sandbox keeps {network}, and the kubelet decides about a restart."
+            "The container {name} of {pod} exited with {code}. Its sandbox keeps {network}, and the kubelet decides about a restart."
         ),
         Some(ContainerState { name, attempt: 1.., .. }) => {
             format!("The runtime replaced {name} with a new container. The sandbox of {pod} has {network}.")

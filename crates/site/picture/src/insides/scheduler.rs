@@ -25,7 +25,10 @@ const SHADES: [&str; 6] = ["c-scheduler", "c-proxy", "c-kcm", "c-kubelet", "c-ru
 /// The queue is only known for a scheduler that `is_live`.
 pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>, stage: usize) -> Picture {
     if scheduling.cycles.is_empty() {
-        return Picture::idle("No decision is on record", "Create a pod, and watch the scheduler choose.");
+        return Picture::idle(
+            "No decision is on record",
+            "The scheduler picks a node for each new pod, so create one.",
+        );
     }
     let pages: Vec<String> = scheduling.cycles.iter().map(id).collect();
     let index = selected(&pages, selection)
@@ -343,10 +346,10 @@ fn sentence(cycle: &SchedulingCycle) -> String {
                 "No node passes the filters, so {pod} stays Pending. The scheduler tries again when the cluster changes."
             );
         }
-        (_, [only]) => format!("Only {} passes the filters.", only.node.name),
+        (_, [only]) => format!("For {pod}, only {} passes the filters.", only.node.name),
         (_, [winner, second, ..]) => match Advantage::of(winner, second) {
-            Some(advantage) => format!("{} wins, because {}.", winner.node.name, advantage.words()),
-            None => format!("The best nodes tie, and {} is picked at random.", winner.node.name),
+            Some(advantage) => format!("For {pod}, {} wins, because {}.", winner.node.name, advantage.words()),
+            None => format!("For {pod}, the best nodes tie, and {} is picked at random.", winner.node.name),
         },
     };
     format!("{choice} The scheduler only writes that name into the pod.")

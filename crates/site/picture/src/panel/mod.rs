@@ -1,10 +1,12 @@
 //! What the panel of a component or an object says and offers.
 
+pub mod actions;
 pub(crate) mod briefs;
 pub mod commands;
 pub mod faults;
 pub mod partners;
 pub mod summary;
+pub mod trouble;
 
 use crate::component::{Family, is_meant};
 use crate::{front::name_server_part, state::State};
@@ -36,7 +38,7 @@ pub fn away(name: &Part, setup: Setup, scene: &Scene) -> &'static str {
 
     match Family::of(name) {
         _ if is_group(name, scene) => "Look inside to see its current state.",
-        Family::Etcd => "This cluster does not have this member. The diagram shows the members that it has.",
+        Family::Etcd => "This cluster does not have this member.",
         Family::Kubelet if setup == Setup::ControlPlane && name.node() == Some(protocol::Nodes::FIRST) => {
             "In this cluster, the kubelet does only one thing: it starts the static pods in \
              /etc/kubernetes/manifests."

@@ -1,6 +1,6 @@
 //! The state of a part in a few words.
 
-use crate::state::role_word;
+use crate::{component::title, state::role_word};
 use page::cluster::{Known, Scene};
 use protocol::{MemberView, Nodes, Part, Power, Program, Role};
 
@@ -40,16 +40,17 @@ pub fn is_plain_member(part: &Part, known: &Known) -> bool {
 pub fn role(part: &Part, members: &[MemberView]) -> Option<String> {
     let member = members.iter().find(|member| member.part() == *part)?;
     let MemberView { term, last_index, commit, .. } = member;
+    let name = title(part);
 
     let doing = match (member.power, member.role, &member.leader) {
         (Power::Stopped, ..) => {
-            return Some("It is stopped. A cluster works while a majority of its members does.".into());
+            return Some(format!("{name} is stopped. A cluster works while a majority of its members does."));
         }
-        (Power::Paused, ..) => return Some("It is paused: it keeps its memory, but does not answer.".into()),
-        (_, Role::Leader, _) => format!("It is the leader of term {term}, and puts all writes in order."),
-        (_, Role::Learner, _) => "It is a learner: it copies the leader's log, but has no vote.".to_owned(),
-        (_, _, Some(leader)) => format!("It follows {leader} in term {term}, and passes writes on to it."),
-        (_, _, None) => "It knows no leader, so it cannot accept a write.".to_owned(),
+        (Power::Paused, ..) => return Some(format!("{name} is paused: it keeps its memory, but does not answer.")),
+        (_, Role::Leader, _) => format!("{name} is the leader of term {term}, and puts all writes in order."),
+        (_, Role::Learner, _) => format!("{name} is a learner: it copies the leader's log, but has no vote."),
+        (_, _, Some(leader)) => format!("{name} follows {leader} in term {term}, and passes writes on to it."),
+        (_, _, None) => format!("{name} knows no leader, so it cannot accept a write."),
     };
     let committed = if commit >= last_index { "all committed".to_owned() } else { format!("committed up to {commit}") };
     Some(format!("{doing} Its log reaches entry {last_index}, {committed}."))
@@ -71,7 +72,7 @@ mod tests {
         assert_eq!(
             role(&part, &[member]).as_deref(),
             Some(
-                "It follows etcd-1 in term 1, and passes writes on to it. Its log reaches entry 9, committed up to 8."
+                "etcd-0 follows etcd-1 in term 1, and passes writes on to it. Its log reaches entry 9, committed up to 8."
             )
         );
     }

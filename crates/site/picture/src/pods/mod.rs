@@ -9,7 +9,7 @@ mod words;
 pub use arrange::{Filling, Form, ONE_ROW, Slot};
 pub use draw::{mark, marks, marks_width, shares};
 pub use occupant::{Census, Contents, Kind, Occupant};
-pub use seats::pitch;
+pub use seats::{pitch, seats_in};
 pub use words::without_hash;
 
 use crate::layout::Picture;

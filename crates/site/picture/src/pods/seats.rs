@@ -25,6 +25,11 @@ pub fn pitch(picture: &Picture) -> f32 {
     if picture.is_wide() { TWO_LINES + 8.0 } else { picture.target + 4.0 }
 }
 
+/// How many pods of a room can have a tile.
+pub fn seats_in(room: &Room, picture: &Picture) -> usize {
+    Grid::of_tiles(room, picture).wide
+}
+
 /// The seats of a room, in the order in which they are taken.
 #[derive(Default)]
 struct Grid {

@@ -334,6 +334,31 @@ fn complete(learner: &mut Learner<'_>, asked: &str, words: &[&str], typed: &str)
 }
 
 #[test]
+fn chips_are_the_same_for_tasks_with_other_answers() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+
+    for drill in ["keys/put", "keys/get", "keys/del"] {
+        let mut learner = Learner::new(&store, drill, Mode::Asking).start();
+        let typed = Line::at_end("etcdctl ".into());
+        let request = learner.round.handle(Event::Edited(typed.clone()), learner.context);
+        let [Effect::Complete { id, .. }] = request[..] else { panic!("{request:?}") };
+
+        let words = ["alarm ", "del ", "get ", "put "].map(str::to_owned).into();
+        let answer = Event::Completed { candidates: Candidates { id, start: 8, words }, typed };
+        assert_eq!(learner.round.handle(answer, learner.context), []);
+
+        let (names, words): (Vec<_>, Vec<_>) = learner.round.chips().into_iter().partition(|chip| chip.is_name);
+        assert_eq!(
+            words.iter().map(|chip| chip.text.trim_end()).collect::<Vec<_>>(),
+            ["put", "get", "del", "--", "alarm"]
+        );
+        let task = learner.turn().question.as_ref().unwrap().task();
+        assert!(!names.is_empty() && names.iter().all(|name| task.contains(name.text.trim_end())), "{names:?}");
+    }
+}
+
+#[test]
 fn a_word_is_completed_by_the_shell_or_else_from_the_task() {
     let profile = Profile::default();
     let store = Store::new(&profile);

@@ -39,7 +39,7 @@ fn the_api_server_shows_the_write_of_a_command_rather_than_its_last_read() {
     assert_shows(&picture, &["create pods web", "by ClusterRole edit", "+ priority", "revision 42", "kubelet ×2"]);
     assert_eq!(
         picture.sentence,
-        "The request passed every check. The API server stored the change as revision 42, and told 3 watchers."
+        "The request to create the Pod web passed every check. The API server stored the change as revision 42, and told 3 watchers."
     );
     assert!(!picture.is_trouble);
 }
@@ -192,10 +192,10 @@ fn the_scheduler_names_the_score_that_has_decided() {
     assert_shows(&won, &["requests 250m CPU", "290 web bound", "does not tolerate its taint"]);
     assert!(won.lead_in[1].ends_with("They leave 2 of 3 nodes."));
     assert_eq!(won.lead_in[2], "worker1 scores 80 points more than worker2, mostly because that spreads the replicas.");
-    assert!(won.sentence.starts_with("worker1 wins, because that spreads the replicas."));
+    assert!(won.sentence.starts_with("For web, worker1 wins, because that spreads the replicas."));
 
     let tied = picture(Decisions::Scheduler(cycle(&[200, 200], Placement::Bound)));
-    assert!(tied.sentence.starts_with("The best nodes tie, and worker1 is picked at random."));
+    assert!(tied.sentence.starts_with("For web, the best nodes tie, and worker1 is picked at random."));
 }
 
 #[test]
@@ -209,8 +209,8 @@ fn the_reason_for_a_better_fit_agrees_with_the_numbers() {
         picture(Decisions::Scheduler(scheduling)).sentence
     };
 
-    assert!(sentence(900, 900).starts_with("worker1 wins, because more of its CPU stays free."));
-    assert!(sentence(500, 700).starts_with("worker1 wins, because it runs fewer containers without requests"));
+    assert!(sentence(900, 900).starts_with("For web, worker1 wins, because more of its CPU stays free."));
+    assert!(sentence(500, 700).starts_with("For web, worker1 wins, because it runs fewer containers without requests"));
 }
 
 #[test]

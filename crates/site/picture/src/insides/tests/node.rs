@@ -90,7 +90,7 @@ fn the_runtime_only_shows_the_latest_attempt_of_a_container() {
     assert!(!restarted.is_trouble);
 
     let crashed = runtime(&[("app", 0, Some(137))]);
-    assert!(crashed.sentence.starts_with("The container app exited with 137."));
+    assert!(crashed.sentence.starts_with("The container app of web exited with 137."));
     assert!(crashed.is_trouble);
 }
 

@@ -1,0 +1,49 @@
+//! Scales a workload with a command in the console.
+
+use crate::link::world_link::ConsoleFacet;
+use crate::views::hooks::after;
+use leptos::prelude::*;
+use picture::panel::actions::scale;
+use protocol::{PromptState, Subject};
+
+/// How many milliseconds the page gets to hear of a change after its command has ended.
+const REPORTED_MS: u64 = 1_500;
+
+/// The number beside − and +; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Scaling {
+    world: ConsoleFacet,
+    /// What the workload wants, or what you have just asked for, so that quick presses add up. `None` without a workload.
+    pub replicas: Memo<Option<u32>>,
+    asked: RwSignal<Option<u32>>,
+}
+
+impl Scaling {
+    /// `stored` is the number in the workload's record.
+    pub fn new(stored: Memo<Option<u32>>) -> Self {
+        let world = ConsoleFacet::from_context();
+        let asked = RwSignal::new(None);
+        world.on_reset(move || asked.set(None));
+
+        // Once the console is idle, the record decides again, because the command may have failed.
+        let is_busy = Memo::new(move |_| {
+            let is_running = world.prompt.read().as_ref().is_none_or(|prompt| prompt.state == PromptState::Running);
+            is_running || world.queued.get() > 0
+        });
+        Effect::new(move || {
+            if asked.read().is_some() && !is_busy.get() {
+                after(REPORTED_MS, move || asked.set(None));
+            }
+        });
+
+        Self { world, asked, replicas: Memo::new(move |_| stored.get().map(|stored| asked.get().unwrap_or(stored))) }
+    }
+
+    /// Runs the command, and returns it.
+    pub fn ask(self, subject: &Subject, replicas: u32) -> String {
+        let command = scale(subject, replicas);
+        self.asked.set(Some(replicas));
+        self.world.run_in_present(command.clone());
+        command
+    }
+}
