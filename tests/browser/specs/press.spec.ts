@@ -1,0 +1,216 @@
+// Whatever the page offers takes one press, and the console shows the command.
+import type { Locator, Page } from '@playwright/test';
+import { arrowTo, button, excess, expect, hold, tabTo, test, violations } from '../support/site';
+
+const SLOW = { timeout: 120_000 };
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
+const WITH_KEYBOARD = { width: 390, height: 360 };
+
+const scale = (replicas: number) => `kubectl scale deployment web --replicas=${replicas}`;
+const runningPods = (page: Page) => page.getByRole('button', { name: /^pod default\/web-[\w-]+, Running$/ });
+const chips = (page: Page) => page.getByRole('group', { name: 'Next words' });
+const chip = (page: Page, word: string) => chips(page).getByRole('button', { name: word, exact: true });
+
+/** Returns a function that lists the components that have lit up from now on, each at its first time. */
+async function watchLights(page: Page): Promise<() => Promise<string[]>> {
+  const seen = await page.evaluateHandle(() => {
+    const classes = new Set<string>();
+    const look = () => document.querySelectorAll('.packets .sender').forEach((it) => classes.add(it.classList[1]));
+    new MutationObserver(look).observe(document.body, { childList: true, subtree: true, attributeFilter: ['class'] });
+    return classes;
+  });
+  return () => seen.evaluate((classes) => [...classes]);
+}
+
+async function expectFourthPod(page: Page, log: Locator, lights: () => Promise<string[]>) {
+  await expect(log).toContainText(scale(4), SLOW);
+  await expect(runningPods(page)).toHaveCount(4, SLOW);
+  await expect.poll(lights).toEqual(['c-learner', 'c-kcm', 'c-scheduler', 'c-kubelet']);
+}
+
+async function openFront(page: Page) {
+  await page.goto('');
+  await expect(button(page, 'Scale web up')).toBeVisible(SLOW);
+  await expect(page.locator('.poster')).toHaveCount(0);
+}
+
+test('one click scales web, each component lights up in its turn, and Follow explains it', async ({ site, page }) => {
+  await openFront(page);
+  const lights = await watchLights(page);
+  await button(page, 'Scale web up').click();
+  await expectFourthPod(page, site.log, lights);
+  expect(await violations(page)).toEqual([]);
+
+  await button(page, `Follow: ${scale(4)}`).click();
+  await expect(page.getByRole('region', { name: /^Follow kubectl scale/ })).toBeVisible();
+});
+
+test('the keyboard scales web, up to what the picture can draw, for as long as web exists', async ({ site, page }) => {
+  await openFront(page);
+  const lights = await watchLights(page);
+  const more = button(page, 'Scale web up');
+  await arrowTo(page, 'Scale web up');
+  await page.keyboard.press('Enter');
+  await expectFourthPod(page, site.log, lights);
+  await expect(more).toBeFocused();
+
+  // Quick presses add up.
+  const most = Number(await page.locator('.diagram .scaler').getAttribute('data-most'));
+  for (let replicas = 4; replicas <= most; replicas += 1) await page.keyboard.press('Enter');
+  await expect(more).toBeDisabled();
+  await expect(runningPods(page)).toHaveCount(most, SLOW);
+  await expect(site.log).not.toContainText(scale(most + 1));
+
+  await site.run('kubectl delete deployment web');
+  await expect(more).toHaveCount(0);
+});
+
+test('presses before the cluster has loaded are not lost', async ({ site, page }) => {
+  const releaseSite = await hold(page, /site.*\.wasm/);
+  const releaseWorker = await hold(page, /start-worker/);
+  const onPoster = (change: number) => page.locator(`.poster .scaler [data-scale="${change}"]:visible`);
+  await page.goto('', { waitUntil: 'domcontentloaded' });
+  await expect(page.locator('#shell[data-started]')).toBeAttached();
+
+  await tabTo(page, 'Add a pod to web');
+  await page.keyboard.press('Enter');
+  await onPoster(1).click();
+  await expect(page.locator('.poster .scaler-number:visible')).toHaveText('5');
+  await expect(page.getByText('Your choice runs as soon as it is ready')).toBeVisible();
+  await page.getByRole('button', { name: /^kubectl get pods/ }).click();
+
+  releaseSite();
+  await expect(site.input).toHaveValue('kubectl get pods', SLOW);
+  await onPoster(-1).click();
+  const lights = await watchLights(page);
+  releaseWorker();
+  await expectFourthPod(page, site.log, lights);
+  await expect(site.input).toHaveValue('kubectl get pods');
+});
+
+test('a panel begins with its trouble, and ends with commands', async ({ site, page }) => {
+  await site.ready('');
+  const deed = (name: string) => site.panel.getByRole('group', { name: 'What you can do' }).getByRole('button', { name });
+
+  await site.component('deployment default/web').click();
+  await deed('Scale down').click();
+  await expect(site.log).toContainText(scale(2));
+  await deed('Restart').click();
+  await expect(site.log).toContainText('deployment.apps/web restarted');
+
+  await site.component('service default/website').first().click();
+  await deed('Stop the visitors').click();
+  await deed('Send visitors').click();
+  await expect(deed('Stop the visitors')).toBeVisible();
+  await deed('Send a request').click();
+  await expect(site.log).toContainText('HTTP/1.1 200 OK');
+
+  await site.run(`kubectl run crash --image=busybox -- sh -c 'echo last "words"; exit 1'`);
+  await site.component('pod default/crash').first().click();
+  await expect(site.panel.locator('.panel-trouble')).toContainText(/^The pod crash fails with/, SLOW);
+  for (const part of [site.panel.locator('.panel-trouble'), deed('Delete')]) await expect(part).toBeInViewport({ ratio: 0.99 });
+  expect(await violations(page)).toEqual([]);
+  await deed('Read the log').click();
+  await expect(site.log).toContainText('last words');
+  await deed('Delete').click();
+  await expect(site.log).toContainText('pod "crash" deleted');
+  await expect(deed('Delete')).toHaveCount(0);
+});
+
+test('in an exercise, a panel runs no command for you', async ({ site, page }) => {
+  await site.ready('labs/crash-loop');
+  await page.getByRole('button', { name: /^Pod / }).first().click(SLOW);
+  await expect(site.panel.getByRole('button', { name: /^kubectl describe/ })).toBeAttached();
+  await expect(site.panel.locator('.facts')).toBeAttached();
+  await expect(site.panel.getByRole('group', { name: 'What you can do' })).toHaveCount(0);
+});
+
+test('a line of a cheat sheet goes to the prompt of a cluster that can run it', async ({ site, page }) => {
+  await page.goto('docs/etcdctl-cheat-sheet');
+  const line = page.locator('[id="members/member-list"]').getByRole('button');
+  await line.click();
+  await expect(site.input).toHaveValue('etcdctl member list', SLOW);
+  await expect(line).toBeInViewport();
+  await page.keyboard.press('Enter');
+  await expect(site.log).toContainText('started, etcd-2', SLOW);
+
+  await page.locator('[id="keys/get"]').getByRole('button').press('Enter');
+  await expect(site.input).toHaveValue(/^etcdctl get \//);
+  await expect(site.input).toBeFocused();
+});
+
+test.describe('on a phone', () => {
+  test.use(PHONE);
+
+  test('one tap scales web, and its command is in sight', async ({ site, page }) => {
+    await openFront(page);
+    const lights = await watchLights(page);
+    await button(page, 'Scale web up').tap();
+    await expectFourthPod(page, site.log, lights);
+    await expect(page.locator('.front-try:visible')).toContainText(scale(4));
+    await expect(page.locator('.front-try:visible')).toBeInViewport({ ratio: 1 });
+  });
+
+  test('put and get take no typed character', async ({ site, page }) => {
+    await site.open('etcd');
+    await expect(site.input).toBeEditable(SLOW);
+    await site.input.tap();
+    await page.setViewportSize(WITH_KEYBOARD);
+
+    await page.getByRole('button', { name: /^etcdctl put color blue/ }).tap();
+    await expect(site.input).toHaveValue('etcdctl put color blue');
+    await page.keyboard.press('Enter');
+    await expect(site.log).toContainText('OK');
+
+    for (const word of ['etcdctl', 'get', 'color']) await chip(page, word).tap();
+    await expect(site.input).toHaveValue('etcdctl get color ');
+    await page.keyboard.press('Enter');
+    await expect(site.log.getByText('blue', { exact: true })).toBeVisible();
+
+    await button(page, 'Keys').tap();
+    await button(page, 'Up').tap();
+    await expect(site.input).toHaveValue(/^etcdctl get color/);
+  });
+
+  test('the first five drills take no typed character, as examples and from memory', async ({ page }) => {
+    test.slow();
+    const title = page.locator('.drills .task-title');
+    const prompt = page.getByRole('textbox', { name: 'Your command' });
+    const answers: [RegExp, (names: string[]) => string[]][] = [
+      [/^Store \w+ under/, ([value, key]) => ['put', key, value]],
+      [/^Read the key/, ([key]) => ['get', key]],
+      [/^Delete the key/, ([key]) => ['del', key]],
+      [/^Read all keys/, ([prefix]) => ['get', prefix, '--', '--prefix']],
+      [/^List the members/, () => ['member', 'list']],
+    ];
+
+    await page.goto('drills#keys/put,keys/get,keys/del,ranges/get-prefix,members/member-list');
+    await page.setViewportSize(WITH_KEYBOARD);
+    const fromMemory = new Set<RegExp>();
+    for (let turn = 1; turn <= 2 * answers.length; turn += 1) {
+      await expect(title).toContainText(`Drill ${turn} of`);
+      await expect(title).not.toContainText('Preparing', SLOW);
+
+      if (await page.locator('.drill-badge', { hasText: 'Example' }).isVisible()) {
+        await page.locator('#drill-example').getByRole('button').tap();
+      } else {
+        const task = await title.innerText();
+        const [words, answer] = answers.find(([words]) => words.test(task))!;
+        fromMemory.add(words);
+
+        await chip(page, 'etcdctl').tap();
+        // They are the same in every task.
+        await expect(chips(page).getByRole('button').filter({ hasText: /^(put|get|del)$/ })).toHaveText(['put', 'get', 'del']);
+        for (const word of answer(await title.locator('code').allTextContents())) await chip(page, word).tap();
+      }
+
+      await expect(prompt).toBeFocused();
+      await page.keyboard.press('Enter');
+      await expect(page.locator('.drills .task-reply')).toContainText('Right.');
+      expect((await page.locator('.drill-keys').boundingBox())?.height).toBeLessThan(48);
+      expect(await excess(page)).toBeLessThanOrEqual(0);
+      await page.keyboard.press('Enter');
+    }
+    expect(fromMemory.size).toBe(answers.length);
+  });
+});
