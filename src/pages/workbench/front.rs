@@ -76,6 +76,7 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     world.on_reset(move || has_output.set(false));
 
     // A phone has the console below its first screen, so your latest command takes the place of the suggestion.
+    let has_latest = move || world.playback.latest.read().is_some();
     let latest = move || {
         let (id, command) = world.playback.latest.get()?;
         Some(view! {
@@ -86,7 +87,7 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     };
 
     view! {
-        <div class="front-part" class:console-used=has_output on:click=press>
+        <div class="front-part" class:console-used=has_output class:has-latest=has_latest on:click=press>
             {move || part(text, 0)}
             {latest}
             <Show when=move || layout.is_etcd()>
