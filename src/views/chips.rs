@@ -34,6 +34,7 @@ pub fn Chips(
             class="chips"
             role="group"
             aria-label="Next words"
+            data-one-stop=""
             translate="no"
             hidden=move || wants_keys.get() || !are_useful.get()
             node_ref=row
