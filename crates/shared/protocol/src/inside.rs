@@ -108,6 +108,11 @@ pub struct RaftMember {
     pub membership: crate::raft::Membership,
     /// Whether it is stopped, and its files have been removed.
     pub has_lost_data: bool,
+    /// Whether its process has ended by itself, with an error.
+    pub has_failed: bool,
+    /// The number of keys in its store, while it runs.
+    pub key_count: u64,
+    pub wrong_addresses: Vec<crate::raft::WrongAddress>,
     /// The release of etcd with which it has last started.
     pub version: String,
     /// The names of the members that its messages do not reach, because the network is cut.

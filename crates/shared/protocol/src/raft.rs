@@ -1,5 +1,6 @@
 //! What an etcd member knows about its cluster, and what became of the entries of its log.
 
+pub use crate::store::ListedMember;
 use serde::{Deserialize, Serialize};
 
 /// A process's place in a cluster, according to its own data.
@@ -19,14 +20,16 @@ pub struct Membership {
     pub listed_at: u64,
 }
 
-/// A row of `member list`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListedMember {
-    pub id: u64,
-    /// Empty until the member has started for the first time.
-    pub name: String,
-    pub peer_urls: Vec<String>,
-    pub is_learner: bool,
+/// An address of a running member that has another port than any on which it listens.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WrongAddress {
+    /// Whether the other members call it there. Otherwise, clients do.
+    pub is_for_peers: bool,
+    pub url: String,
+    /// The port of that URL.
+    pub port: u16,
+    /// The port on which it listens instead.
+    pub open_port: u16,
 }
 
 /// What happened when a member applied an entry.

@@ -1,7 +1,7 @@
 //! The latest writes in the store of an etcd member. Only the API servers know who has asked for them.
 
 use super::Reader;
-use crate::inside::{latest_object_writes, still_raft};
+use crate::inside::{beginning, latest_object_writes, still_raft};
 use crate::{cluster::MIRROR, view};
 use etcd::store::{Record, Store};
 use kube_runtime::decisions::is_routine_key;
@@ -144,6 +144,7 @@ impl Reader<'_> {
             _ if record.tombstone => Vec::new(),
             Some(objects) => before.and_then(|before| objects.compare(before, &record.kv.value)).unwrap_or_default(),
             None => {
+                let excerpt = |value: &[u8]| beginning(value, VALUE_MAX);
                 let after = Some(excerpt(&record.kv.value));
                 vec![FieldChange { path: vec!["value".into()], before: before.map(excerpt), after }]
             }
@@ -159,9 +160,4 @@ impl Reader<'_> {
             is_compacted: revision < store.compact_revision(),
         }
     }
-}
-
-fn excerpt(value: &[u8]) -> String {
-    let text = String::from_utf8_lossy(&value[..value.len().min(VALUE_MAX)]);
-    if value.len() > VALUE_MAX { format!("{text}…") } else { text.into_owned() }
 }

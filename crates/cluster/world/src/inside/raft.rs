@@ -1,12 +1,13 @@
 //! The Raft view: timers, votes and logs of the members, and the messages between them.
 
+use super::keys::listed;
 use crate::{
     cluster::{Cluster, Member},
     view, wire,
 };
 use etcd::server::{Msg as EtcdMsg, Server, View};
 use kube_runtime::Msg;
-use protocol::raft::{ListedMember, Membership, Spread};
+use protocol::raft::{Membership, Spread, WrongAddress};
 use protocol::{Happening, RaftMember, RaftView, WireFate, WireMessage};
 use sim::{InFlight, NodeId};
 
@@ -128,19 +129,35 @@ fn member(cluster: &Cluster, member: &Member) -> RaftMember {
         discarded: view::entries(&seen.discarded, 0),
         membership: membership(cluster, member, &seen),
         has_lost_data: view::has_lost_data(cluster, member),
+        has_failed: seen.failure.is_some(),
+        key_count: seen.keys,
+        wrong_addresses: wrong_addresses(cluster, member),
         version: cluster.server(member.node).map(|server| server.config().version.clone()).unwrap_or_default(),
         cut_from: cluster.members().iter().filter(is_cut).map(|other| other.name.clone()).collect(),
         peers: view::peers(&seen),
     }
 }
 
-fn membership(cluster: &Cluster, member: &Member, seen: &View) -> Membership {
-    let listed = |listed: &etcd::rpc::Member| ListedMember {
-        id: listed.id,
-        name: listed.name.clone(),
-        peer_urls: listed.peer_urls.clone(),
-        is_learner: listed.is_learner,
+/// A container can publish its ports under other numbers, so nothing counts as wrong there.
+fn wrong_addresses(cluster: &Cluster, member: &Member) -> Vec<WrongAddress> {
+    let is_comparable = cluster.is_running(member.node) && !member.has_own_network();
+    let Some(config) = cluster.server(member.node).filter(|_| is_comparable).map(Server::config) else {
+        return Vec::new();
     };
+
+    let wrong = |url: &String, is_for_peers: bool| {
+        let sockets = if is_for_peers { &member.peers } else { &member.clients };
+        let port = net::Url::parse(url, "http")?.port;
+        let (_, open_port) = sockets.first().filter(|_| sockets.iter().all(|(_, open)| *open != port))?;
+        Some(WrongAddress { is_for_peers, url: url.clone(), port, open_port: *open_port })
+    };
+    // The others go by their member list, whatever a member advertises later.
+    let for_peers = cluster.unused_peer_url(member).or(config.advertise_peer_urls.first());
+    let for_clients = config.advertise_client_urls.iter().filter_map(|url| wrong(url, false));
+    for_peers.and_then(|url| wrong(url, true)).into_iter().chain(for_clients).collect()
+}
+
+fn membership(cluster: &Cluster, member: &Member, seen: &View) -> Membership {
     let config = cluster.server(member.node).map(Server::config);
 
     Membership {

@@ -16,7 +16,7 @@ pub const REGISTRY: &[u8] = b"/registry/";
 /// Which part of a member's store to show. The default follows the learner's commands.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeysQuery {
-    /// The name of the member. If it is empty, the leader of the cluster that the last command has used.
+    /// The name of the member. If it is empty, the one that has answered the last command, or else the leader.
     pub member: String,
     /// Only keys that begin with this.
     pub prefix: Vec<u8>,
@@ -64,6 +64,8 @@ pub struct KeysView {
     pub queues: Vec<Queue>,
     /// The member list, as this member knows it.
     pub members: Vec<ListedMember>,
+    /// The files of the members on that list, by name.
+    pub databases: Vec<Database>,
     pub alarms: Vec<Alarm>,
     pub accounts: Accounts,
     /// `None` if a later command than those of etcd's tools may have changed the store.
@@ -122,7 +124,7 @@ pub struct Row {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RowContent {
     Key {
-        /// Its beginning, or the gist of an object of Kubernetes.
+        /// Its beginning, the gist of an object of Kubernetes, or the size of binary data.
         value: String,
         /// The revision of its last change.
         revision: i64,
@@ -224,8 +226,19 @@ pub struct Queue {
     pub places: Vec<(Vec<u8>, Option<Client>)>,
 }
 
-/// An entry of the member list.
+/// The database file of a running member. Sizes are in bytes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Database {
+    pub member: String,
+    pub size: u64,
+    /// The part of the file with keys and their history. The rest is free pages.
+    pub size_in_use: u64,
+    /// `None` if it is turned off.
+    pub quota: Option<u64>,
+}
+
+/// An entry of the member list.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListedMember {
     pub id: u64,
     /// Empty until it has started.

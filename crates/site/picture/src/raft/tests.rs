@@ -13,7 +13,8 @@ struct World {
 }
 
 fn row(id: u64, name: &str) -> ListedMember {
-    ListedMember { id, name: name.into(), peer_urls: vec![format!("http://host{id}:2380")], is_learner: false }
+    let [peer_urls, client_urls] = [2380, 2379].map(|port| vec![format!("http://host{id}:{port}")]);
+    ListedMember { id, name: name.into(), peer_urls, client_urls, is_learner: false }
 }
 
 impl World {

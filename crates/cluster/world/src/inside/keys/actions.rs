@@ -163,7 +163,7 @@ pub(super) fn refusal(request: &Request, status: &Status, server: &Server, user:
     Progress::Refused(refusal, status.message.clone())
 }
 
-pub(super) fn listed(member: &rpc::Member) -> ListedMember {
+pub(crate) fn listed(member: &rpc::Member) -> ListedMember {
     let rpc::Member { id, name, peer_urls, client_urls, is_learner } = member.clone();
     ListedMember { id, name, peer_urls, client_urls, is_learner }
 }

@@ -10,8 +10,10 @@ mod operations;
 mod rows;
 mod values;
 
+pub(super) use actions::listed;
 pub(crate) use calls::EtcdCalls;
 pub(crate) use objects::latest_object_writes;
+pub(crate) use values::beginning;
 pub(super) use values::span_of;
 
 use crate::World;
@@ -19,8 +21,8 @@ use crate::cluster::{Cluster, Member};
 use etcd::server::Server;
 use etcd::store::Store;
 use protocol::store::{
-    Action, Changes, Deed, History, KeysQuery, KeysView, LastCommand, Operation, Progress, Row, Span, StillStore,
-    Version,
+    Action, Changes, Database, Deed, History, KeysQuery, KeysView, LastCommand, Operation, Progress, Row, Span,
+    StillStore, Version,
 };
 use sim::{NodeId, Power};
 
@@ -90,7 +92,8 @@ impl KeysCache {
         if let Some((inside, server)) = present.zip(server) {
             let state = server.view();
             view.alarms = actions::alarms(&state.alarms, &state.members);
-            view.members = state.members.iter().map(actions::listed).collect();
+            view.members = state.members.iter().map(listed).collect();
+            view.databases = databases(cluster, member, &peers);
             view.accounts = accounts::list(inside.auth);
 
             (view.leases, view.leases_skipped) =
@@ -144,7 +147,26 @@ impl World {
     }
 }
 
-/// The member whose store says most about the last command: the leader of its cluster, or else the most advanced one.
+/// Servers that were founded with the same flags have the same IDs, which no two members of one cluster have.
+fn databases(cluster: &Cluster, shown: &Member, peers: &[&Member]) -> Vec<Database> {
+    let id = |member: &Member| cluster.server(member.node).and_then(Server::member_id);
+    let database = |member: &&Member| {
+        let server = cluster.server(member.node).filter(|_| member.node == shown.node || id(member) != id(shown))?;
+        let store = server.inside()?.store;
+        Some(Database {
+            member: member.name.clone(),
+            size: store.db_size().unsigned_abs(),
+            size_in_use: store.db_size_in_use().unsigned_abs(),
+            quota: u64::try_from(server.config().quota()).ok(),
+        })
+    };
+
+    let mut databases: Vec<Database> = peers.iter().filter_map(database).collect();
+    databases.sort_by(|one, other| one.member.cmp(&other.member));
+    databases
+}
+
+/// The member that has answered the last command. Otherwise, the leader of its cluster, or else the most advanced one.
 fn default_member<'a>(
     cluster: &'a Cluster,
     asked: Option<NodeId>,
@@ -152,10 +174,13 @@ fn default_member<'a>(
 ) -> Option<&'a Member> {
     let asked = cluster.all_members().find(|member| Some(member.node) == asked && cluster.is_running(member.node));
 
-    // A serializable read shows what one member has, however far it lags.
-    let last_action = command.and_then(|command| command.deeds.last()).map(|deed| &deed.action);
-    if asked.is_some() && matches!(last_action, Some(Action::Keys(Operation::Read(read))) if read.is_serializable) {
-        return asked;
+    let has_answered = |member: &&Member| {
+        let is_answer = |deed: &Deed| matches!(deed.progress, Progress::Done(_) | Progress::Refused(..));
+        command.is_some_and(|it| it.deeds.iter().any(|deed| deed.member == member.name && is_answer(deed)))
+    };
+    let has_store = |member: &&Member| cluster.past.as_ref().is_none_or(|past| past.stores.contains_key(&member.node));
+    if let Some(member) = asked.filter(has_answered).filter(has_store) {
+        return Some(member);
     }
 
     let first_running = || cluster.members().iter().find(|member| cluster.is_running(member.node));

@@ -61,13 +61,27 @@ pub(crate) fn span_of(range: &KeyRange) -> Span {
     }
 }
 
-/// The beginning of a value, or the gist of an object of Kubernetes.
+/// The beginning of a value, the gist of an object of Kubernetes, or the size of binary data.
 pub(super) fn excerpt(key: &[u8], value: &[u8]) -> String {
     let gist = key.starts_with(REGISTRY).then(|| gist(value)).flatten();
-    let value = gist.as_ref().map_or(value, String::as_bytes);
+    beginning(gist.as_ref().map_or(value, String::as_bytes), EXCERPT_MAX)
+}
 
-    let text = String::from_utf8_lossy(&value[..value.len().min(EXCERPT_MAX)]);
-    if value.len() > EXCERPT_MAX { format!("{text}…") } else { text.into_owned() }
+/// The text in the first bytes of a value. Binary data can have some too, such as the name of its encryption.
+pub(crate) fn beginning(value: &[u8], bytes: usize) -> String {
+    let first = &value[..value.len().min(bytes)];
+    let (valid, is_broken) = match str::from_utf8(first) {
+        Ok(_) => (first, false),
+        // The cut can go through a character.
+        Err(error) => (&first[..error.valid_up_to()], error.error_len().is_some() || first.len() == value.len()),
+    };
+    let text = String::from_utf8_lossy(valid);
+
+    if is_broken || text.contains('\0') {
+        let readable = text.split(char::is_control).next().unwrap_or_default();
+        return format!("{readable}[{}, binary]", go_compat::humanize_bytes(value.len() as u64));
+    }
+    if value.len() > bytes { format!("{text}…") } else { text.into_owned() }
 }
 
 fn gist(value: &[u8]) -> Option<String> {
@@ -155,6 +169,14 @@ mod tests {
         assert_eq!(after(b"a\xff\xff"), b"b");
         assert_eq!(after(b""), [0]);
         assert_eq!(after(b"\xff"), [0]);
+    }
+
+    #[test]
+    fn binary_data_shows_its_size_and_text_does_not() {
+        assert_eq!(beginning(&vec![0; 200_000], 120), "[200 kB, binary]");
+        assert_eq!(beginning(b"k8s:enc:\xff\x01", 120), "k8s:enc:[10 B, binary]");
+        assert_eq!(beginning("aä".as_bytes(), 2), "a…");
+        assert_eq!(beginning(b"line\n", 120), "line\n");
     }
 
     #[test]
