@@ -201,8 +201,8 @@ fn general(call: &Call<'_>) -> Option<Finding> {
     if is_refused(call, errors::no_space()) && call.search.is_open() {
         return Some(
             say!(
-                "The database has reached its quota, so etcd refuses writes. Compact, defragment, and then disarm the \
-             alarm."
+                "A full database has raised an alarm, and etcd refuses writes while that is on. Compact, defragment, \
+                 and then disarm the alarm."
             )
             .see("etcd-maintenance"),
         );

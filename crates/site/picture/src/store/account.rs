@@ -293,7 +293,7 @@ fn tell_refusal(view: &KeysView, command: &LastCommand, refusal: &Refusal, messa
         }
         Refusal::FutureRevision => account.add(format!("The store is only at revision {}.", view.revision)),
         Refusal::NoSpace => {
-            account.add("The database has reached its quota, so etcd only accepts reads and deletions.")
+            account.add("A full database has raised the alarm `NOSPACE`. Until you disarm it, etcd only accepts reads and deletions.");
         }
         Refusal::Unavailable | Refusal::Other => account.add(format!("Its reason: {}.", reason(message))),
     }
