@@ -2,7 +2,7 @@
 
 use super::account::{Account, is_done};
 use super::words::{code, count, list, size};
-use super::{Cell, Mark, Meter, Panel, PanelRow, Station, Tone};
+use super::{Cell, Mark, Meter, Panel, PanelRow, Station, Tone, databases};
 use page::shown::{Selection, StoreEntry};
 use protocol::Part;
 use protocol::store::{
@@ -197,7 +197,10 @@ pub(super) fn tell_each(view: &KeysView, command: &LastCommand, kind: &Action, a
     if matches!(command.exit_code, Some(1..)) {
         account.add("The rest of your command failed.");
     }
-    account.subjects.push(Panel::Table { name, columns, rows });
+    // Near their quota, the files of all members take the place of these sizes.
+    if matches!(kind, Action::Hash(_)) || !databases::are_shown(view) {
+        account.subjects.push(Panel::Table { name, columns, rows });
+    }
 }
 
 /// `largest` is the size in bytes that fills a bar.
@@ -247,15 +250,17 @@ pub(super) fn as_health_check(command: &LastCommand) -> Option<LastCommand> {
     has_all.then(|| LastCommand { reports, ..command.clone() })
 }
 
+/// Whether the endpoint of a health check stands for this member.
+pub(crate) fn is_at(member: &ListedMember, endpoint: &str) -> bool {
+    member.name == endpoint
+        || member.client_urls.iter().any(|url| url == endpoint || url.ends_with(&format!("//{endpoint}")))
+}
+
 pub(super) fn tell_health(view: &KeysView, command: &LastCommand, account: &mut Account) {
     let mut checks: Vec<(String, &String, &String)> = Vec::new();
     for report in &command.reports {
         let ToolReport::Health { endpoint, error } = report else { continue };
-        let has_url = |member: &&ListedMember| {
-            member.name == *endpoint
-                || member.client_urls.iter().any(|url| url == endpoint || url.ends_with(&format!("//{endpoint}")))
-        };
-        let listed = view.members.iter().find(has_url).map(|member| &member.name);
+        let listed = view.members.iter().find(|member| is_at(member, endpoint)).map(|member| &member.name);
         let reached = command.deeds.last().filter(|_| command.reports.len() == 1).map(|deed| &deed.member);
         checks.push((listed.or(reached).cloned().unwrap_or_default(), endpoint, error));
     }

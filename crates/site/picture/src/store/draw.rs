@@ -79,6 +79,7 @@ fn head(columns: &[&str]) -> Node {
 fn cell(cell: &Cell) -> Node {
     let Meter { value, max, text, name, is_urgent } = match cell {
         Cell::Text(text) => return sentence("td", "", text),
+        Cell::File(file) => return super::databases::draw(file),
         Cell::Meter(meter) => meter,
     };
     let bar =

@@ -1,7 +1,7 @@
 //! The history of a key: its versions, newest first, each with its changes.
 
 use super::diff::{Line, between};
-use super::{Press, draw::Node, json};
+use super::{Press, draw::Node, json, words};
 use crate::element::{button, el};
 use protocol::store::{History, KeysView, VersionView};
 
@@ -62,6 +62,14 @@ fn item(version: &VersionView, lines: Option<&[String]>, before: Option<&[String
             if version.version > 0 { format!(" · version {}", version.version) } else { String::new() }
         )),
     );
+    if version.value.as_ref().is_some_and(|value| value.contains(is_binary)) {
+        let text = version.value.as_deref().and_then(|value| value.split(is_binary).next()).unwrap_or_default();
+        let beginning = (!text.is_empty()).then(|| format!(", which begins with {}", words::code(text)));
+        let size = format!("{} of binary data{}", words::size(version.bytes), beginning.unwrap_or_default());
+        let size = super::draw::sentence("p", "quiet", &size);
+        return el("li", "").key(version.revision.unsigned_abs()).kid(head).kid(size);
+    }
+
     let now = lines.unwrap_or_default();
     // There is nothing to compare with the oldest visible version, so it is shown as it is.
     let rows: Vec<Node> = match before {
@@ -81,6 +89,11 @@ fn item(version: &VersionView, lines: Option<&[String]>, before: Option<&[String
         item = item.kid(el("p", "quiet").text(&format!("The first {shown} of {} bytes are shown.", version.bytes)));
     }
     item
+}
+
+/// The world replaces what is not UTF-8.
+fn is_binary(letter: char) -> bool {
+    matches!(letter, '\0' | char::REPLACEMENT_CHARACTER)
 }
 
 fn row(line: &Line<'_>) -> Node {

@@ -4,7 +4,8 @@
 
 mod account;
 pub mod briefs;
-mod cluster;
+pub(crate) mod cluster;
+mod databases;
 mod diff;
 pub mod draw;
 pub mod figure;
@@ -25,7 +26,7 @@ pub use table::{KeyLine, Line, LineKind, VersionChip, VersionState};
 
 use account::Account;
 use page::shown::Selection;
-use protocol::store::{Client, KeysQuery, KeysView, REGISTRY, RowContent, Span, ToolReport};
+use protocol::store::{Client, Database, KeysQuery, KeysView, REGISTRY, RowContent, Span, ToolReport};
 
 /// With this [`KeysQuery::more_keys`], the world does not shorten a folder around a key. With more, nothing is folded.
 const UNSHORTENED: u32 = 1;
@@ -142,6 +143,7 @@ pub struct Meter {
 pub enum Cell {
     Text(String),
     Meter(Meter),
+    File(Database),
 }
 
 /// A row of a [`Panel`].
@@ -269,7 +271,12 @@ impl Scene {
         if view.earlier.is_none() {
             let leases = leases::panel(view, now, &account);
             if account.leads_with_leases { &mut account.subjects } else { &mut account.others }.extend(leases);
-            if !account.has_alarms_panel && !view.alarms.is_empty() {
+
+            // A command with a table of its own is about something else.
+            let has_files = databases::are_shown(view) && (account.subjects.is_empty() || account.has_alarms_panel);
+            account.subjects.extend(has_files.then(|| databases::panel(view)));
+            let are_alarms_told = account.has_alarms_panel || has_files && databases::have_all_alarms(view);
+            if !are_alarms_told && !view.alarms.is_empty() {
                 account.subjects.push(cluster::alarms_panel(&view.alarms, &[], Tone::Plain));
             }
         }

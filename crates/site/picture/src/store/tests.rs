@@ -386,3 +386,50 @@ fn each_row_of_a_still_store_that_names_something_has_a_panel() {
         assert!(panels.iter().any(|it| it.title == title && it.facts.contains(facts)), "{title}: {panels:?}");
     }
 }
+
+fn with_files(view: KeysView, sizes: [u64; 2], quota: u64) -> KeysView {
+    let file = |(member, size): (&str, u64)| protocol::store::Database {
+        member: member.into(),
+        size,
+        size_in_use: 20_000,
+        quota: Some(quota),
+    };
+    KeysView { databases: ["etcd-0", "etcd-1"].into_iter().zip(sizes).map(file).collect(), ..view }
+}
+
+#[test]
+fn a_file_is_only_drawn_near_its_quota() {
+    let tables = |quota| {
+        let scene = Scene::new(&with_files(store(), [1_000_000, 4_000_000], quota), &[], 0);
+        draw::tables(&scene, true).iter().map(Node::markup).collect::<String>()
+    };
+
+    let near = tables(4_000_000);
+    assert!(near.contains("1.0 MB of 4.0 MB") && near.contains(r#"class="is-file" width="25%""#), "{near}");
+    assert!(!tables(2 << 30).contains("store-file"));
+}
+
+#[test]
+fn an_alarm_outlasts_the_size_that_has_raised_it() {
+    let refused = Progress::Refused(protocol::store::Refusal::NoSpace, String::new());
+    let mut view = with_files(after(Action::Keys(put("color", "red")), refused), [20_000; 2], 2 << 30);
+    view.alarms.push(protocol::store::Alarm { member: "etcd-1".into(), is_corruption: false });
+
+    let scene = Scene::new(&view, &[], 0);
+    assert!(scene.details[0].contains("Until you disarm it"), "{scene:?}");
+    let [Panel::Table { name: "Database files", rows, .. }] = &scene.subjects[..] else { panic!("{scene:?}") };
+    assert_eq!(Vec::from_iter(rows.iter().map(|row| row.mark.is_some())), [false, true]);
+
+    view.alarms[0].is_corruption = true;
+    assert!(matches!(Scene::new(&view, &[], 0).subjects[..], [Panel::Table { name: "Alarms", .. }]));
+}
+
+#[test]
+fn a_defragmentation_shows_the_files_that_it_has_not_reached() {
+    let done = after(Action::Defragment { before: 4_000_000, after: 20_000 }, Progress::Done(9));
+    let scene = Scene::new(&with_files(done, [20_000, 4_000_000], 4_000_000), &[], 0);
+
+    let words = draw::tables(&scene, true)[0].words();
+    assert!(words.ends_with("20 kB in use was 4.0 MB etcd-1 4.0 MB of 4.0 MB 20 kB in use"), "{words}");
+    assert_eq!(scene.subjects.len(), 1);
+}
