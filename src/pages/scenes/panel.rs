@@ -10,6 +10,7 @@ use crate::views::panel_frame::{BriefPanel, InPanel, PanelFrame};
 use leptos::{either::EitherOf3, html, prelude::*};
 use lesson::scene::Act;
 use page::scene::{Event, Phase};
+use picture::raft::{self, members::Clusters};
 use picture::store::{Press, briefs, history};
 use picture::{panel::faults, scene::Status};
 use protocol::Part;
@@ -98,9 +99,14 @@ fn PartPanel(link: SceneLink, side: usize, part: Part) -> impl IntoView {
 #[component]
 fn OtherPanel(link: SceneLink, side: usize, selection: Selection) -> impl IntoView {
     let family = if matches!(selection, Selection::Entry(_)) { Family::Etcd } else { Family::Node };
-    let brief = link.select(move |stage| match &selection {
-        Selection::Brief(brief) => Some((**brief).clone()),
-        _ => briefs::of(&selection, stage.runs[side].keys.as_ref()?, stage.runs[side].now),
+    let brief = link.select(move |stage| {
+        let run = &stage.runs[side];
+        let known = match &selection {
+            Selection::Brief(brief) => Some((**brief).clone()),
+            Selection::Entry(entry) => raft::briefs::of(entry, &Clusters::of(&run.cluster.members, &run.raft)),
+            _ => None,
+        };
+        known.or_else(|| briefs::of(&selection, run.keys.as_ref()?, run.now))
     });
     let buttons = move || {
         let command = brief.get_untracked()?.command?;

@@ -16,6 +16,7 @@ use leptos::{
     prelude::*,
 };
 use page::shown::{Selection, StoreEntry};
+use picture::raft::{self, members::Clusters};
 use picture::store::{Press, briefs, draw, history, with_all_keys};
 use protocol::KeysQuery;
 use web_sys::MouseEvent;
@@ -104,11 +105,15 @@ fn KeyPanel(key: Vec<u8>) -> impl IntoView {
 #[wasm_split(etcd_panels, fallible)]
 pub(crate) fn lazy_entry_panel(entry: StoreEntry) -> LazyView {
     Ok(ViewFn::from(move || {
-        let inside = EtcdFacet::from_context().inside;
+        let world = EtcdFacet::from_context();
+        let inside = world.inside;
         let keys = Memo::new(move |_| inside.keys.read().open().unwrap_or_default());
         let now = use_lease_time(keys, Signal::derive(move || !inside.is_page_hidden.get()));
-        let selection = Selection::Entry(entry.clone());
-        let brief = Signal::derive(move || briefs::of(&selection, &keys.read(), now.get()));
+        let entry = entry.clone();
+        let brief = Signal::derive(move || {
+            let of_members = raft::briefs::of(&entry, &Clusters::of(&world.members.read(), &inside.raft.read()));
+            of_members.or_else(|| briefs::of(&Selection::Entry(entry.clone()), &keys.read(), now.get()))
+        });
         view! { <BriefPanel brief family=Family::Etcd /> }
     }))
 }

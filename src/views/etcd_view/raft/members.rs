@@ -3,6 +3,7 @@
 use super::Shared;
 use crate::base::dom;
 use crate::base::paint::{el, use_painter};
+use crate::base::shown::Selection;
 use crate::link::world_link::Narrator;
 use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*};
@@ -10,6 +11,7 @@ use leptos_use_timeout_fn::use_timeout_fn;
 use lesson::spotlight::Cast;
 use picture::raft::flights;
 use picture::raft::{self, Action, Overlay, Packet, members::Clusters, replay::Replay};
+use picture::selecting::marked;
 use protocol::{Frame, MemberView, Part, RaftView, Story, StoryStep};
 use web_sys::{KeyboardEvent, MouseEvent};
 
@@ -95,7 +97,12 @@ pub(super) fn Members(
             None => raft::draw(&clusters, &overlay),
         };
         nodes.extend(chosen.get().filter(|_| is_live).and_then(|message| flights::chosen(&raft, message, now)));
-        Some(nodes)
+
+        let is_selected = |action: &Action| match action {
+            Action::Entry(entry) => Some(world.shown.is_selected(&Selection::Entry(entry.clone()))),
+            _ => None,
+        };
+        Some(marked(nodes, &is_selected))
     });
 
     Effect::new(move || {

@@ -9,7 +9,7 @@ pub(crate) use diagram::lazy_members_diagram;
 use crate::base::layout::{ClusterView, Layout};
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::{el, use_painter};
-use crate::base::shown::Closeup;
+use crate::base::shown::{Closeup, Selection, ShownEvent};
 use crate::link::world_link::EtcdFacet;
 use crate::views::{
     closeup::{CloseupButton, CloseupFrame},
@@ -79,6 +79,7 @@ impl Shared {
         let world = self.world;
         match action {
             Action::Member(name) => world.shown.click(Part::Member(name)),
+            Action::Entry(entry) => world.shown.send(ShownEvent::Clicked(Selection::Entry(entry))),
             Action::Link { one, other, is_cut } => world.send(&ToWorld::Input(Input::Link { one, other, is_cut })),
             Action::Choose(message) => {
                 // To select a message, it has to stay where it is.

@@ -21,6 +21,17 @@ pub enum StoreEntry {
     Role(String),
     /// By its ID, because a member has neither a name nor a process until it starts.
     NewMember(u64),
+    /// A row of a member list for which no server exists.
+    AbsentMember {
+        id: u64,
+        name: String,
+    },
+    /// An entry in the Raft logs of the cluster with this member.
+    Log {
+        member: String,
+        index: u64,
+        term: u64,
+    },
 }
 
 /// The whole panel of something that is neither a process nor an object.

@@ -62,6 +62,12 @@ impl Seat<'_> {
             None => &self.row.name,
         }
     }
+
+    /// Whether its server has ended with an error. Before its first start, that error was the one of a former member.
+    pub fn has_failed(&self) -> bool {
+        let has_failed = |process: Process<'_>| process.view.power == Power::Stopped && process.raft.has_failed;
+        !self.row.name.is_empty() && self.process.is_some_and(has_failed)
+    }
 }
 
 /// Whether a cluster can accept writes.

@@ -1,5 +1,7 @@
 //! The members of etcd as etcd sees them: each cluster with its member list, its quorum, its links and its logs.
 
+mod addresses;
+pub mod briefs;
 pub mod figure;
 pub mod flights;
 pub mod logs;
@@ -15,9 +17,11 @@ pub mod table;
 mod tests;
 
 use crate::element::{button, el};
+use crate::store::words::count;
 use fnv1a::Fnv64;
-use members::{Cluster, Clusters, Health, Process};
+use members::{Cluster, Clusters, Health, Process, Seat};
 use page::follow::Stretch;
+use page::shown::StoreEntry;
 use protocol::store::LastCommand;
 use protocol::{Part, Power, WireMessage};
 use request::Call;
@@ -30,6 +34,8 @@ pub const NOBODY: &str = "etcd is not running here yet. Start it in the console.
 pub enum Action {
     /// Opens or closes the panel of a member.
     Member(String),
+    /// The same for a log entry, or a member without a server.
+    Entry(StoreEntry),
     /// Cuts the network between two members, or repairs it.
     Link {
         one: String,
@@ -45,6 +51,16 @@ pub enum Action {
     },
     /// Stops the clock at the next message.
     Catch,
+}
+
+impl Action {
+    /// Opens the panel of a member, whether it has a server or not.
+    fn of(seat: &Seat<'_>) -> Self {
+        match seat.process {
+            Some(process) => Self::Member(process.name().to_owned()),
+            None => Self::Entry(StoreEntry::AbsentMember { id: seat.row.id, name: seat.row.name.clone() }),
+        }
+    }
 }
 
 pub type Node = crate::element::Node<Action>;
@@ -98,6 +114,8 @@ pub struct Overlay<'a> {
     pub hides_rule: bool,
     /// Whether each member says which release it runs.
     pub shows_versions: bool,
+    /// Whether the members' addresses take the place of their logs. A wrong one may be what you are to find.
+    pub shows_addresses: bool,
     /// Keeps the ids of its elements apart from those of another picture on the page.
     pub id_prefix: &'a str,
 }
@@ -108,9 +126,21 @@ pub fn draw(all: &Clusters<'_>, overlay: &Overlay<'_>) -> Vec<Node> {
     let clusters = all.clusters.iter().map(|cluster| {
         let name = has_several.then(|| el("p", "raft-name").text(&format!("Cluster {:x}", cluster.id)));
         let heading = if overlay.hides_rule { figure::heading(cluster) } else { rule(cluster) };
-        draw_cluster(cluster, head(cluster, el("h3", "").text(&heading)).kids_after(name), &[], overlay)
+        let head = head(cluster, el("h3", "").text(&heading)).kids_after(keys(cluster).filter(|_| has_several));
+        draw_cluster(cluster, head.kids_after(name), &[], overlay)
     });
-    clusters.chain(outsiders("In no cluster:", &all.strays)).collect()
+
+    let mut nodes: Vec<Node> = clusters.collect();
+    if has_several {
+        nodes = vec![el("div", "raft-apart").kids(nodes)];
+    }
+    nodes.extend(outsiders("In no cluster:", &all.strays));
+    nodes
+}
+
+/// The number of keys that its leader has, by which you can tell clusters apart.
+fn keys(cluster: &Cluster<'_>) -> Option<Node> {
+    Some(el("p", "raft-keys").text(&count(cluster.leader()?.raft.key_count, "key")))
 }
 
 fn head(cluster: &Cluster<'_>, heading: Node) -> Node {
@@ -120,8 +150,12 @@ fn head(cluster: &Cluster<'_>, heading: Node) -> Node {
 fn draw_cluster(cluster: &Cluster<'_>, head: Node, calls: &[Call<'_>], overlay: &Overlay<'_>) -> Node {
     let first = cluster.processes().next().map_or("", |process| process.name());
     let title = el("p", "raft-title").text(if cluster.seats.len() == 1 { "Its log" } else { "Each member's log" });
-    let logs = el("div", "raft-logs").kid(title).kid(strips::draw(cluster)).kid(strips::latest(cluster));
-    let body = el("div", "raft-body").kid(ring::draw(cluster, calls, overlay)).kid(logs);
+    let beside = if overlay.shows_addresses {
+        addresses::draw(cluster)
+    } else {
+        el("div", "raft-logs").kid(title).kid(strips::draw(cluster)).kid(strips::latest(cluster))
+    };
+    let body = el("div", "raft-body").kid(ring::draw(cluster, calls, overlay)).kid(beside);
 
     el("div", if cluster.seats.len() == 1 { "raft-cluster is-alone" } else { "raft-cluster" })
         .key(Fnv64::of(first.as_bytes()))

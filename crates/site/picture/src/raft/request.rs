@@ -1,8 +1,9 @@
 //! Your last command among the members: whom it has asked, and what they have made of it.
 
 use super::members::Cluster;
+use crate::store::cluster::is_at;
 use crate::store::words::{code, count};
-use protocol::store::{Action, Deed, LastCommand, Operation, Progress, Read, ReadForm, Refusal};
+use protocol::store::{Action, Deed, LastCommand, Operation, Progress, Read, ReadForm, Refusal, ToolReport};
 
 /// The most characters of a value in the heading, which has one line.
 const VALUE_MAX: usize = 12;
@@ -25,7 +26,10 @@ pub(super) struct Request<'a> {
 impl<'a> Request<'a> {
     /// `None` if the members say more by themselves. The leader must not have changed since the command.
     pub fn of(command: &'a LastCommand, cluster: &Cluster<'a>) -> Option<Self> {
-        let last = command.deeds.last().filter(|_| command.reports.is_empty())?;
+        let last = command.deeds.last()?;
+        if !command.reports.is_empty() {
+            return Self::of_health_check(command, cluster);
+        }
         let leader = cluster.leader().map(|leader| leader.name());
         let outcome = Outcome::of(last)?;
 
@@ -42,6 +46,28 @@ impl<'a> Request<'a> {
         }
 
         let heading = outcome.heading(&calls)?;
+        Some(Self { calls, heading })
+    }
+
+    fn of_health_check(command: &LastCommand, cluster: &Cluster<'a>) -> Option<Self> {
+        let mut calls: Vec<Call<'a>> = Vec::new();
+        for report in &command.reports {
+            let ToolReport::Health { endpoint, error } = report else { return None };
+            let seat = cluster.seats.iter().find(|seat| is_at(&seat.row, endpoint) && !seat.has_failed())?;
+            let member = seat.process?.name();
+
+            // A loop checks a member until it passes.
+            calls.retain(|call| call.member != member);
+            calls.push(Call { member, passed_to: None, has_failed: !error.is_empty() });
+        }
+
+        let failed: Vec<&Call<'_>> = calls.iter().filter(|call| call.has_failed).collect();
+        let heading = match (&failed[..], &calls[..]) {
+            ([], [only]) => format!("{} passed the health check", only.member),
+            ([], all) => format!("{} members passed the health check", all.len()),
+            ([only], _) => format!("{} failed the health check", only.member),
+            (several, _) => format!("{} members failed the health check", several.len()),
+        };
         Some(Self { calls, heading })
     }
 }

@@ -155,10 +155,7 @@ pub(super) fn lineup(cluster: &Cluster<'_>, overlay: &Overlay<'_>) -> Node {
 
     for seat in &cluster.seats {
         let (class, word) = state(seat);
-        let tile = match seat.process {
-            Some(process) => el("button", class).with("type", "button").on_press(Action::Member(process.name().into())),
-            None => el("div", class),
-        };
+        let tile = el("button", class).with("type", "button").on_press(Action::of(seat));
         let note = ring.note(seat).map(|note| el("em", "").text(&note));
         row.kids.push(tile.kid(el("b", "").text(seat.name())).kid(el("span", "").text(word)).kids_after(note));
     }
@@ -245,18 +242,20 @@ impl Ring<'_> {
         let part = Part::Member(name.to_owned());
         let learner = if seat.row.is_learner { " is-learner" } else { "" };
         let lit = if seat.process.is_some() && self.overlay.highlighted.contains(&part) { " is-lit" } else { "" };
-        let mut group = group_at(&format!("raft-member {class}{learner}{lit}"), self.places[index])
+        let wrong = if self.has_wrong_address(seat) { " has-wrong-address" } else { "" };
+        group_at(&format!("raft-member {class}{learner}{lit}{wrong}"), self.places[index])
             .key(seat.row.id ^ Fnv64::of(name.as_bytes()))
             .kid(el("circle", "halo").with("r", &tenths(REACH + 3.0)))
             .kid(self.body(seat, note.as_deref()))
             .kid(text("raft-member-name", -2.0, if fits { name } else { "etcd" }))
             .kid(text("raft-role", 14.0, word))
             .kid(el("g", "").kids(lines.collect()))
-            .kids_after(seat.process.and_then(|process| self.timer(process)));
-        if seat.process.is_some() {
-            group = group.on_press(Action::Member(name.to_owned()));
-        }
-        group
+            .kids_after(seat.process.and_then(|process| self.timer(process)))
+            .on_press(Action::of(seat))
+    }
+
+    fn has_wrong_address(&self, seat: &Seat<'_>) -> bool {
+        self.overlay.shows_addresses && seat.process.is_some_and(|process| !process.raft.wrong_addresses.is_empty())
     }
 
     /// The circle of a member. It alone is the button, so that its name does not have to repeat the changing texts.
@@ -265,7 +264,7 @@ impl Ring<'_> {
         let (_, word) = state(seat);
         let Some(Process { view, .. }) = seat.process else {
             let label = [seat.name(), word].into_iter().chain(note).collect::<Vec<_>>().join(", ");
-            return circle.with("role", "img").with("aria-label", &label);
+            return circle.with("role", "button").with("tabindex", "0").with("aria-label", &label);
         };
 
         let mut about = vec![if word == "pre-vote" { "pre-candidate" } else { word }.to_owned()];
@@ -301,6 +300,7 @@ impl Ring<'_> {
             (Power::Stopped, _) if raft.has_lost_data || raft.membership.id.is_none() => "has no data".to_owned(),
             (Power::Stopped | Power::Paused, _) if seat.row.is_learner => "learner".to_owned(),
             (Power::Stopped, _) => return None,
+            _ if self.has_wrong_address(seat) => "wrong address".to_owned(),
             _ if is_isolated && !view.cut_off && others().all(|other| other.view.cut_off) => "alone".to_owned(),
             _ if is_isolated && is_behind => format!("cut off, term {}", view.term),
             _ if is_isolated || view.cut_off => "cut off".to_owned(),
@@ -455,6 +455,7 @@ fn state(seat: &Seat<'_>) -> (&'static str, &'static str) {
     };
     match (view.power, view.role) {
         (Power::Stopped, _) if seat.row.name.is_empty() && raft.membership.id.is_none() => ("is-absent", "unstarted"),
+        (Power::Stopped, _) if seat.has_failed() => ("is-stopped has-failed", "failed"),
         (Power::Stopped, _) => ("is-stopped", "stopped"),
         (Power::Paused, _) => ("is-paused", "paused"),
         _ if raft.membership.id.is_none() => ("is-absent", "joining"),

@@ -1,9 +1,10 @@
 //! The end of each member's log as a strip of cells, and the latest entries in words.
 
-use super::Node;
 use super::logs::{self, Entry, Fate, Holding};
 use super::members::{Cluster, Process, Seat};
+use super::{Action, Node};
 use crate::element::el;
+use page::shown::StoreEntry;
 use protocol::raft::EntryOutcome;
 use std::ops::RangeInclusive;
 
@@ -28,6 +29,7 @@ fn window(cluster: &Cluster<'_>) -> RangeInclusive<u64> {
 pub(super) fn draw(cluster: &Cluster<'_>) -> Node {
     let window = window(cluster);
     let strips = Strips {
+        cluster,
         entries: logs::entries(cluster, *window.start()),
         commit: logs::commit_index(cluster),
         last: logs::last_index(cluster),
@@ -44,14 +46,21 @@ pub(super) fn draw(cluster: &Cluster<'_>) -> Node {
     el("div", "raft-strips").with("aria-hidden", "true").kids(rows)
 }
 
-struct Strips {
+/// Opens the panel of an entry. Any member stands for the cluster, so that all copies open the same panel.
+fn select(cluster: &Cluster<'_>, index: u64, term: u64) -> Action {
+    let member = cluster.processes().next().map_or("", Process::name).to_owned();
+    Action::Entry(StoreEntry::Log { member, index, term })
+}
+
+struct Strips<'a> {
+    cluster: &'a Cluster<'a>,
     window: RangeInclusive<u64>,
     entries: Vec<Entry>,
     commit: u64,
     last: u64,
 }
 
-impl Strips {
+impl Strips<'_> {
     /// A row with a place for each index. The line of the commit index runs through all rows, but steps aside so that
     /// it never includes an entry that is `lost_from` an index on.
     fn row(&self, class: &str, label: &str, lost_from: Option<u64>, content: impl Fn(u64) -> Option<Node>) -> Node {
@@ -115,6 +124,7 @@ impl Strips {
             _ => "is-committed",
         };
         let cell = el("span", &format!("raft-cell {state}")).key(term + 1).text(&index.to_string());
+        let cell = cell.on_press(select(self.cluster, index, term));
         match merged {
             Some(entry) => cell.with("title", &format!("{}, term {term}", entry.words)),
             None => cell,
@@ -139,9 +149,12 @@ impl Strips {
 
     /// A row below a strip, with the entries that have fallen out of it.
     fn discarded(&self, process: Process<'_>) -> Option<Node> {
-        let is_discarded = |index| process.discarded().iter().any(|entry| entry.index == index);
-        let cell = |index| is_discarded(index).then(|| el("span", "raft-cell is-discarded").text(&index.to_string()));
-        let first = self.window.clone().find(|index| is_discarded(*index))?;
+        let discarded = |index| process.discarded().iter().find(|entry| entry.index == index);
+        let cell = |index| {
+            let press = select(self.cluster, index, discarded(index)?.term);
+            Some(el("span", "raft-cell is-discarded").text(&index.to_string()).on_press(press))
+        };
+        let first = self.window.clone().find(|index| discarded(*index).is_some())?;
         Some(self.row("is-discarded", "discarded", Some(first), cell))
     }
 }
@@ -162,10 +175,12 @@ pub(super) fn latest(cluster: &Cluster<'_>) -> Node {
             Fate::Overruled => "is-overruled",
             Fate::Discarded => "is-discarded",
         };
+        let words = el("button", "raft-words").with("type", "button").with("translate", "no");
         el("li", class)
+            .on_press(select(cluster, entry.index, entry.term))
             .key(entry.index ^ entry.term.rotate_right(16))
             .kid(el("span", "raft-index").text(&format!("#{}", entry.index)))
-            .kid(el("span", "raft-words").with("translate", "no").with("title", &entry.words).text(&entry.words))
+            .kid(words.with("title", &entry.words).text(&entry.words))
             .kid(el("span", "raft-verdict").text(&entry.verdict(cluster)))
     };
     let lines = entries.iter().take(DESCRIBED).map(line).collect();

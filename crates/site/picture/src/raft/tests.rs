@@ -317,3 +317,83 @@ fn a_figure_draws_the_way_of_your_write() {
         assert_eq!(count(&picture, "is-call"), arrows, "{heading}");
     }
 }
+
+impl World {
+    fn figure(&self, details: &[lesson::spotlight::Detail], command: Option<&LastCommand>) -> Node {
+        let cast = lesson::spotlight::Cast { details: details.into(), ..Default::default() };
+        el("div", "").kids(figure::draw(&self.clusters(), &cast, &Overlay { command, ..Overlay::default() }))
+    }
+}
+
+fn health_check(answers: &[(&str, &str)]) -> LastCommand {
+    use protocol::store::{Action, Progress, ToolReport};
+
+    let report =
+        |(endpoint, error): &(&str, &str)| ToolReport::Health { endpoint: (*endpoint).into(), error: (*error).into() };
+    let view = crate::store::tests::after(Action::ListAlarms(Vec::new()), Progress::Done(1));
+    LastCommand { reports: answers.iter().map(report).collect(), ..view.command.expect("a command") }
+}
+
+#[test]
+fn a_figure_has_running_clusters_side_by_side() {
+    let mut world = World::of(&["a"]);
+    world.add("b", 1, &[row(1, "b")]);
+    world.add("c", 1, &[row(1, "c")]);
+    world.raft.members[0].key_count = 3;
+
+    let picture = world.figure(&[], None);
+    assert!(picture.words().starts_with("3 separate clusters 1 member 3 keys"), "{}", picture.words());
+    assert_eq!((count(&picture, "raft-cluster"), count(&picture, "raft-link")), (3, 0));
+
+    world.views[0].power = Power::Stopped;
+    let words = world.figure(&[], None).words();
+    assert!(words.starts_with("2 separate clusters") && words.ends_with("Other servers: a stopped"), "{words}");
+}
+
+#[test]
+fn a_wrong_address_only_shows_where_the_author_asks_for_addresses() {
+    let mut world = World::of(&["a", "b"]);
+    let url = "http://host2:2397".into();
+    let wrong = protocol::raft::WrongAddress { is_for_peers: false, url, port: 2397, open_port: 2379 };
+    world.raft.members[1].wrong_addresses.push(wrong);
+
+    let picture = world.figure(&[lesson::spotlight::Detail::Addresses], None);
+    assert!(picture.words().ends_with("a host1 :2379 :2379 b host2 :2397 :2379"), "{}", picture.words());
+    assert_eq!((count(&picture, "is-wrong"), count(&picture, "has-wrong-address")), (1, 1));
+    assert!(!world.figure(&[], None).words().contains("wrong"));
+}
+
+#[test]
+fn a_figure_tells_a_health_check_until_a_member_says_more() {
+    let mut world = World::of(&["a", "b"]);
+    let check = health_check(&[("host1:2379", ""), ("http://host2:2379", "timeout")]);
+    let picture = world.figure(&[], Some(&check));
+    assert!(picture.words().starts_with("b failed the health check"), "{}", picture.words());
+    assert_eq!((count(&picture, "is-call"), count(&picture, "is-call has-failed")), (2, 1));
+
+    world.views[1].power = Power::Stopped;
+    world.raft.members[1].has_failed = true;
+    assert!(world.figure(&[], Some(&check)).words().starts_with("b has exited with an error"));
+}
+
+#[test]
+fn log_entries_and_absent_members_have_panels() {
+    let mut world = World::of(&["a", "b"]);
+    world.set_log(0, &[2, 2], 1);
+    world.raft.members[0].membership.list.push(row(0xc, "c"));
+    world.raft.members[0].membership.listed_at = 5;
+
+    let picture = world.picture();
+    let panel = |action: &Action| match action {
+        Action::Entry(entry) => briefs::of(entry, &world.clusters()),
+        _ => None,
+    };
+    let panels: Vec<_> = picture.actions().into_iter().filter_map(panel).collect();
+    for (title, facts) in [
+        ("Log entry 1", "a and b have it on disk. It is committed"),
+        ("Log entry 2", "`put key 2.2`. a has it on disk. It is not committed"),
+        ("c", "`http://host12:2380`, but no server has its data. It counts toward the quorum"),
+    ] {
+        assert!(panels.iter().any(|it| it.title == title && it.facts.contains(facts)), "{title}: {panels:?}");
+    }
+}

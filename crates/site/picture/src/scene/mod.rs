@@ -114,6 +114,7 @@ fn members(scene: &Scene, side: usize, run: &Run, packets: &[Packet<'_>]) -> Nod
 
     adopt(drawn, &|action| match action {
         raft::Action::Member(name) => Some(Press::Select(side, Selection::Part(Part::Member(name)))),
+        raft::Action::Entry(entry) => Some(Press::Select(side, Selection::Entry(entry))),
         raft::Action::Link { one, other, is_cut } if is_hands_on(scene) => {
             Some(Press::Act(Act::Link { one, other, is_cut }))
         }
