@@ -238,7 +238,7 @@ impl Sheet {
         let Some(flow) = self.root.closest(".flow").ok().flatten() else { return };
         // The container is laid out from the bottom, so its scroll position is 0 there.
         flow.set_scroll_top(0);
-        if let Some(line) = line.filter(|line| line.client_height() > 0) {
+        if let Some(line) = line.filter(|line| dom::area(line).h > 0.0) {
             let above = line.get_bounding_client_rect().top() - flow.get_bounding_client_rect().top();
             flow.set_scroll_top(above.min(0.0) as i32);
         }

@@ -8,7 +8,7 @@ mod place;
 
 pub use card::BORROWERS;
 pub use lead::TaskLead;
-pub use place::{IsEvidence, Rank, TaskPlace, TaskSlot};
+pub use place::{Evidence, Rank, TaskPlace, TaskSlot};
 
 use crate::base::{
     dom,

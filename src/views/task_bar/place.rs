@@ -11,8 +11,16 @@ use leptos::{html, prelude::*};
 use std::sync::Arc;
 use web_sys::Element;
 
-/// Whether a line of output is one that a task has asked for.
-pub type IsEvidence = Arc<dyn Fn(&str) -> bool + Send + Sync>;
+/// What a finished task is about in the output.
+#[derive(Clone)]
+pub struct Evidence {
+    /// Whether a line is one that the task has asked for.
+    pub is_expected: Arc<dyn Fn(&str) -> bool + Send + Sync>,
+    /// The code in its result.
+    pub quoted: Vec<String>,
+    /// The code in its instruction, which only counts in the expected lines.
+    pub named: Vec<String>,
+}
 
 /// Of several tasks, you are at the one with the highest rank.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,7 +49,7 @@ pub struct TaskPlace {
     /// Whether the task has accepted your latest command.
     pub has_accepted: RwSignal<bool>,
     /// Set while you are at a finished step that has asked for output.
-    pub evidence: RwSignal<Option<IsEvidence>>,
+    pub evidence: RwSignal<Option<Evidence>>,
     /// The code in the task that you have tapped, which the prompt inserts. Each `set` is a tap.
     pub picked: RwSignal<String>,
 }

@@ -16,7 +16,7 @@ use web_sys::MouseEvent;
 /// The elements of a step that its card shows.
 #[derive(Clone, Copy)]
 pub struct Parts {
-    text: Option<Place>,
+    pub text: Option<Place>,
     commands: Option<Place>,
     hint: Option<Place>,
     gaps: Option<Place>,

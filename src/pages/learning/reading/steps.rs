@@ -363,10 +363,17 @@ fn share_evidence(step: StepHandle, task: Task, has_card: Memo<bool>, reading: F
     Effect::new(move || {
         if shows_result.get() && !task.expected.is_empty() {
             let task = task.drawn(reading.status().read_untracked().draw);
-            evidence.set(Some(std::sync::Arc::new(move |line: &str| task.expects(line))));
+            let is_expected = std::sync::Arc::new(move |line: &str| task.expects(line));
+            let [quoted, named] = [step.parts.result, step.parts.text].map(code_in);
+            evidence.set(Some(crate::views::task_bar::Evidence { is_expected, quoted, named }));
             on_cleanup(move || _ = evidence.try_set(None));
         }
     });
+}
+
+fn code_in(part: Option<Place>) -> Vec<String> {
+    let code = part.map(|part| dom::all(&part.element(), "code")).unwrap_or_default();
+    code.iter().filter_map(|code| code.text_content()).collect()
 }
 
 fn title_of(step: Place) -> String {

@@ -8,6 +8,7 @@ pub mod keymap;
 pub mod line;
 pub mod operations;
 pub mod prose;
+pub mod quotes;
 pub mod readline;
 pub mod screen;
 pub mod split;
