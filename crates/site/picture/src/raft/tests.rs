@@ -104,7 +104,7 @@ fn a_server_of_another_cluster_is_drawn_apart() {
 
     assert_eq!(world.seats(), ["default", "a b c"]);
     assert_eq!(count(&world.picture(), "raft-link is-feeding"), 2);
-    world.assert_says("A cluster of one member term 2 Cluster 8");
+    world.assert_says("A cluster of one member term 2 0 keys Cluster 8");
 
     world.views[3].power = Power::Stopped;
     assert_eq!(world.seats(), ["a b c", "default"]);

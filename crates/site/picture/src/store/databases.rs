@@ -39,9 +39,11 @@ fn row(view: &KeysView, file: &Database) -> PanelRow {
         (Action::Defragment { before, .. }, Progress::Done(_)) if deed.member == file.member => Some(*before),
         _ => None,
     };
-    let mark = match view.command.iter().flat_map(|command| &command.deeds).find_map(defragmented) {
-        Some(before) => Some(Mark::new(Tone::Write, format!("was {}", size(before)))),
-        None => has_alarm(view, file).then(|| Mark::new(Tone::Failure, "alarm NOSPACE")),
+    let before = view.command.iter().flat_map(|command| &command.deeds).find_map(defragmented);
+    let mark = if has_alarm(view, file) {
+        Some(Mark::new(Tone::Failure, "alarm NOSPACE"))
+    } else {
+        before.map(|before| Mark::new(Tone::Write, format!("was {}", size(before))))
     };
 
     let in_use = format!("{} in use", size(file.size_in_use));

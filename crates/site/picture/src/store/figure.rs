@@ -1,7 +1,7 @@
 //! The store as the figure of a lesson: one server, and only what your last command was about.
 
 use super::words::{code, count, shown};
-use super::{Folding, Panel, Scene, Tone, account};
+use super::{Folding, Panel, Scene, Tone, account, databases};
 use crate::element::{Node, button, el};
 use lesson::spotlight::{Cast, Target};
 use protocol::Part;
@@ -59,6 +59,8 @@ pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, opened: &KeysQuery, no
     account.shows_versions |= cast.has(Detail::Versions);
     account.omits_other_leases = true;
     let is_about_leases = account.leads_with_leases;
+    // Near the quota, a compaction is about the space that it frees.
+    let is_about_files = account.tells_compaction && databases::are_shown(view);
 
     if let (Topic::Directory(revision), [Panel::Chain(stations)]) = (topic, &mut account.subjects[..])
         && let Some(directory) = stations.last_mut()
@@ -85,7 +87,7 @@ pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, opened: &KeysQuery, no
     }
 
     let has_succeeded = !matches!(scene.tone, Tone::Plain | Tone::Failure);
-    if has_succeeded && !is_about_leases && !scene.subjects.is_empty() && !scene.has_anchors() {
+    if has_succeeded && !is_about_leases && !scene.subjects.is_empty() && (is_about_files || !scene.has_anchors()) {
         scene.lines.clear();
     }
     scene
