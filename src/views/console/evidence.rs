@@ -130,8 +130,8 @@ fn wrap(line: &Element, bytes: &Range<usize>, class: &str) -> Vec<Element> {
             && let Some(parent) = node.parent_node()
             && let Some(span) = el("span", class).text(&text[start..end]).build()
         {
-            _ = parent.insert_before(&document().create_text_node(&text[..start]), Some(&node));
             _ = parent.insert_before(&span, Some(&node));
+            _ = span.before_with_str_1(&text[..start]);
             node.set_text_content(Some(&text[end..]));
             spans.push(span);
         }
