@@ -115,7 +115,9 @@ fn draw_panel(panel: &Panel, tone: Tone) -> Option<Node> {
     match panel {
         Panel::Table { rows, .. } if rows.is_empty() => None,
         Panel::Table { name, columns, rows } => {
-            let table = el("table", "store-table").with("aria-label", name).key(Fnv64::of(name.as_bytes()));
+            let has_files = rows.iter().flat_map(|row| &row.cells).any(|cell| matches!(cell, Cell::File(_)));
+            let class = if has_files { "store-table store-files" } else { "store-table" };
+            let table = el("table", class).with("aria-label", name).key(Fnv64::of(name.as_bytes()));
             let table = table.kids_after((!columns.is_empty()).then(|| head(columns)));
             Some(table.kid(el("tbody", "").kids(rows.iter().map(row).collect())))
         }
