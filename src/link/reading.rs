@@ -16,6 +16,10 @@ pub struct NoteDiscretion(pub StoredValue<Discretion>);
 #[derive(Clone, Copy, Default)]
 pub struct SuggestedLine(pub StoredValue<String>);
 
+/// Whether the solution of the open lab presses buttons of the diagram; a context.
+#[derive(Clone, Copy, Default)]
+pub struct LabNeedsButtons(pub RwSignal<bool>);
+
 /// What the line about a fault needs of the open note's steps; a context.
 #[derive(Clone, Copy, Default)]
 pub struct OpenSteps {

@@ -18,7 +18,7 @@ use crate::base::{
     router::{MAIN, Router},
 };
 use crate::link::{
-    reading::{NoteDiscretion, OpenSteps, SuggestedLine},
+    reading::{LabNeedsButtons, NoteDiscretion, OpenSteps, SuggestedLine},
     world_link::WorkbenchFacet,
 };
 use crate::pages::{
@@ -57,6 +57,7 @@ pub fn Workbench() -> impl IntoView {
     provide_context(NoteDiscretion::default());
     provide_context(SuggestedLine::default());
     provide_context(OpenSteps::default());
+    provide_context(LabNeedsButtons::default());
     provide_context(Explanations::default());
     provide_context(LentPanes::default());
 

@@ -2,9 +2,10 @@
 
 use crate::base::component::target_of;
 use crate::base::shown::Closeup;
-use crate::link::world_link::PanelFacet;
+use crate::link::{reading::LabNeedsButtons, world_link::PanelFacet};
 use crate::views::{closeup::CloseupButton, rows::Rows};
 use leptos::prelude::*;
+use page::fault_line::is_pressed;
 use picture::panel::faults::{self, Switch, label, words};
 use protocol::{Fault, Part};
 
@@ -41,7 +42,20 @@ impl Faults {
             Some(node) if part.subject().is_none() && world.kubernetes.read().is_off(&part) => Part::Node(node.into()),
             _ => part.clone(),
         });
-        Self { part, switches: Memo::new(move |_| switches(world, &part.get())) }
+
+        let LabNeedsButtons(needs_buttons) = expect_context();
+        let switches = Memo::new(move |_| {
+            let mut all = switches(world, &part.get());
+            // A button must not solve an exercise, so it only repairs what a button has broken.
+            if world.lab.read().is_some() && !needs_buttons.get() {
+                let (session, name) = (world.session(), part.read().to_string());
+                for switch in &mut all {
+                    switch.repair.take_if(|repair| !is_pressed(&session, &name, *repair));
+                }
+            }
+            all
+        });
+        Self { part, switches }
     }
 
     fn those(self, is_wanted: fn(&Switch) -> bool) -> Vec<Switch> {

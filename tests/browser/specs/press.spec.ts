@@ -214,3 +214,18 @@ test.describe('on a phone', () => {
     expect(fromMemory.size).toBe(answers.length);
   });
 });
+
+test('in a lab, a button only repairs what a button has broken', async ({ site, page }) => {
+  await site.ready('labs/silent-node');
+  await page.getByRole('tab', { name: 'Diagram' }).click();
+  const [silent] = await site.outputOf("kubectl get nodes | awk '/NotReady/ { print $1 }'");
+  await button(page, 'Whole cluster').click();
+
+  await site.component(`kubelet ${silent}`).click();
+  await expect(site.panel.getByRole('button', { name: 'Stop the kubelet' })).toBeDisabled();
+  await expect(site.panel.getByRole('button', { name: /^Restart/ })).toHaveCount(0);
+
+  await site.component(`kubelet ${silent === 'worker1' ? 'worker2' : 'worker1'}`).click();
+  await site.panel.getByRole('button', { name: 'Stop the kubelet' }).click();
+  await expect(site.panel.getByRole('button', { name: 'Restart the kubelet' })).toBeEnabled();
+});

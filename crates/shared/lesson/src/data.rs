@@ -54,6 +54,8 @@ pub struct LabData {
     /// The situation, the goal and the code of the solution as plain text. The debrief doubts changes to objects that it
     /// does not name.
     pub subject: String,
+    /// Whether the solution presses buttons of the diagram. Only then do they repair what the setup has broken.
+    pub needs_buttons: bool,
     /// See [`crate::Lab::spotlight`].
     pub spotlight: Spotlight,
 }

@@ -48,6 +48,7 @@ impl Lab {
             hints: self.hint_ladders(|hint| context.piece(|context| blocks(context, hint))),
             explanation: context.piece(explanation),
             subject: self.subject(),
+            needs_buttons: self.solution.iter().any(|step| matches!(step, Move::Press { .. })),
             spotlight: self.spotlight(),
         };
 

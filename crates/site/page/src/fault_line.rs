@@ -83,6 +83,26 @@ impl FaultLine {
     }
 }
 
+/// Whether you have pressed a button whose fault this repair ends, and not the repair since.
+pub fn is_pressed(session: &Session, broken: &str, repair: Fault) -> bool {
+    for logged in own_inputs(session).iter().rev() {
+        let Input::Fault { component, fault } = &logged.input else { continue };
+        let remedy = match fault {
+            // On a node, systemd or the kubelet starts it again.
+            Fault::Kill if session.nodes().is_some() => continue,
+            Fault::Kill | Fault::Stop | Fault::Restart => Fault::Restart,
+            Fault::Pause | Fault::Resume => Fault::Resume,
+            Fault::CutOff | Fault::CutIncoming | Fault::CutOutgoing | Fault::Reconnect => Fault::Reconnect,
+            Fault::SlowDisk | Fault::NormalDisk => Fault::NormalDisk,
+            Fault::StopClock | Fault::StartClock => Fault::StartClock,
+        };
+        if component == broken && remedy == repair {
+            return *fault != remedy;
+        }
+    }
+    false
+}
+
 impl Facts<'_> {
     /// The outage as a fault of yours, unless it is an exercise's, or follows from another one.
     fn standing(&self, outage: &Outage) -> Option<Standing> {
@@ -98,7 +118,7 @@ impl Facts<'_> {
 
         let command = self.session.nodes().and_then(|nodes| command_for(outage.remedy, &part, nodes, self.kubernetes));
         let stays = outage.remedy != Fault::Restart || command.is_some() || self.stays_down(&part);
-        let is_pressed = self.is_pressed(outage);
+        let is_pressed = is_pressed(self.session, &outage.component, outage.remedy);
         let is_yours = is_pressed || stays && self.may_come_from_your_line(&part);
         if !is_yours {
             return None;
@@ -118,26 +138,6 @@ impl Facts<'_> {
             None => (self.name(&part), Cure::Input(press)),
         };
         Some(Standing { deed: is_pressed.then_some(deed), name, condition: outage.condition, offer, cure })
-    }
-
-    /// Whether you have pressed a button that causes an outage, and not its remedy since.
-    fn is_pressed(&self, outage: &Outage) -> bool {
-        for logged in own_inputs(self.session).iter().rev() {
-            let Input::Fault { component, fault } = &logged.input else { continue };
-            let remedy = match fault {
-                // On a node, systemd or the kubelet starts it again.
-                Fault::Kill if self.session.nodes().is_some() => continue,
-                Fault::Kill | Fault::Stop | Fault::Restart => Fault::Restart,
-                Fault::Pause | Fault::Resume => Fault::Resume,
-                Fault::CutOff | Fault::CutIncoming | Fault::CutOutgoing | Fault::Reconnect => Fault::Reconnect,
-                Fault::SlowDisk | Fault::NormalDisk => Fault::NormalDisk,
-                Fault::StopClock | Fault::StartClock => Fault::StartClock,
-            };
-            if *component == outage.component && remedy == outage.remedy {
-                return *fault != remedy;
-            }
-        }
-        false
     }
 
     /// Whether a stopped part waits for you. The process of a pod also ends when it loses etcd, and comes back by itself.

@@ -16,7 +16,7 @@ use crate::base::{
     route::{FOREIGN, Route},
     router::Router,
 };
-use crate::link::{catalog::Catalog, progress::Progress};
+use crate::link::{catalog::Catalog, progress::Progress, reading::LabNeedsButtons};
 use crate::pages::{learning::NextUp, notes::Body};
 use crate::views::task_bar::TaskBar;
 use debrief::CommandsDebrief;
@@ -34,6 +34,10 @@ pub(crate) fn lazy_controls(data: LabData, text: Place) -> LazyView {
         let status = link.select(Lab::status);
         keep_layout(Route::Labs.path(), Purpose::Read, status);
         focus_console(status);
+
+        let LabNeedsButtons(needs_buttons) = expect_context();
+        needs_buttons.set(data.needs_buttons);
+        on_cleanup(move || _ = needs_buttons.try_set(false));
 
         let goal = text.find(".goal");
         let bar = match link.sitting {
