@@ -100,17 +100,28 @@ pub async fn run(process: Process, node: Services) -> i32 {
         }
         _ => {}
     }
-    let mut code = 0;
-    for name in names {
-        let name = full_name(name);
+    let names: Vec<String> = names.iter().map(|name| full_name(name)).collect();
+    for name in &names {
         let is_unused = |unit: Unit| {
-            node.service(&name).is_none()
-                && State::read(&process, &name).active == "inactive"
+            node.service(name).is_none()
+                && State::read(&process, name).active == "inactive"
                 && !process.fs().exists(&wanted(&unit))
         };
-        if load(&process, &name).is_some_and(is_unused) {
-            unload(&process, &name);
+        if load(&process, name).is_some_and(is_unused) {
+            unload(&process, name);
         }
+    }
+
+    // systemd runs the jobs of one command at the same time, so their units do not take turns.
+    if command == "restart" && names.len() > 1 {
+        let units = names.iter().filter(|name| node.service(name).is_none()).filter_map(|name| load(&process, name));
+        for unit in units.filter(|unit| unit.bad_setting().is_none()) {
+            stop(&process, &unit).await;
+        }
+    }
+
+    let mut code = 0;
+    for name in names {
         let Some(unit) = load(&process, &name) else {
             let done = matches!(command, "start" | "restart").then(|| crate::system::kernel::run_unit(&process, &name));
             code = match done.flatten() {
