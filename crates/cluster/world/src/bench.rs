@@ -123,7 +123,11 @@ impl Bench {
             Running::Type { next, limit } => {
                 let world = world?;
                 let report = until_prompt(world, next, *limit, in_time)?;
-                report.map(|outcome| Outcome { lines: self.sent_records.news(world), ..outcome })
+                report.map(|outcome| Outcome {
+                    lines: self.sent_records.news(world),
+                    sales: world.cluster.sales(),
+                    ..outcome
+                })
             }
             Running::Check(check) => Ok(Outcome { verdicts: vec![check.advance()?], ..Outcome::default() }),
             Running::Trial => Ok(self.trials.advance()?),

@@ -54,6 +54,7 @@ impl Check {
     pub fn start(world: &World, script: &str) -> Self {
         // A script cannot find out what has happened before it began.
         let failed = world.supervision.and_then(|supervision| (supervision.visiting.failed)(world));
+        let failed = failed.or_else(|| Some(world.cluster.cash_register()?.sales().lost));
         let mut lines: String = failed.map(|failed| format!("FAILED_REQUESTS={failed}\n")).unwrap_or_default();
         let reckless = world.postmortem().and_then(|it| it.side_effects.into_iter().find(|effect| effect.is_reckless));
         lines.extend(reckless.map(|effect| format!("RECKLESS='{}'\n", effect.finding.text.replace('\'', "’"))));

@@ -34,7 +34,8 @@ impl Cluster {
         let all: Vec<(NodeId, Condition)> = self.conditions().collect();
         let condition = |id: NodeId| all.iter().find(|(of, _)| *of == id).map(|(_, is)| *is).unwrap_or_default();
         let mut now = condition(node);
-        let everybody = all.iter().map(|(other, _)| *other).chain([LEARNER]);
+        let register = self.cash_register().map(|_| crate::cash_register::ADDRESS);
+        let everybody = all.iter().map(|(other, _)| *other).chain([LEARNER]).chain(register);
         let others: Vec<NodeId> = everybody.filter(|other| *other != node).collect();
         let outgoing = others.iter().map(|other| (node, *other));
         let incoming = others.iter().map(|other| (*other, node));

@@ -559,6 +559,7 @@ impl Driver {
             prompts: prompts.iter().filter(|p| !self.last_sent.prompts.contains(p)).cloned().collect(),
             commands: news_of(&commands),
             lines: self.sent_records.news(&self.world),
+            sales: self.world.cluster.sales(),
             details: details.clone(),
         };
         self.time.reported.take_if(|_| !frame.commands.is_empty());

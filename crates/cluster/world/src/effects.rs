@@ -103,9 +103,8 @@ fn changes_in_etcd(member: &Server, call: u64) -> Vec<Effect> {
                 let records = inside.store.records_since(*revision).take(KEYS_MAX);
                 for record in records.take_while(|record| record.kv.mod_revision == *revision) {
                     let key = String::from_utf8_lossy(&record.kv.key).into_owned();
-                    // To etcd, an object is a key like any other. This tells a replaced value from a new key.
                     if !record.tombstone && record.kv.version > 1 {
-                        effects.push(Effect::Object { key: key.clone(), verb: WriteVerb::Change });
+                        effects.push(Effect::OverwrittenKey(key.clone()));
                     }
                     effects.push(Effect::Key { key, is_deleted: record.tombstone });
                 }

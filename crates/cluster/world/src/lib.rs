@@ -7,6 +7,7 @@
 
 mod bench;
 mod by_hand;
+mod cash_register;
 mod check;
 mod checkpoint;
 mod clock_step;

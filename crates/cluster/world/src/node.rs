@@ -1,6 +1,6 @@
 //! The process at an address of the simulation.
 
-use crate::pipe::Pipe;
+use crate::{cash_register::CashRegister, pipe::Pipe};
 use etcd::server::Server;
 use kube_runtime::{Component, Msg, Note};
 use sim::{Actor, Input, NodeId, Out, Time};
@@ -12,6 +12,7 @@ pub(crate) enum Node {
     Member(Server, Option<Pipe>),
     /// A Kubernetes component.
     Component(Box<dyn Component>),
+    CashRegister(CashRegister),
 }
 
 impl Node {
@@ -19,7 +20,7 @@ impl Node {
     pub fn member(&self) -> Option<&Server> {
         match self {
             Self::Member(server, _) => Some(server),
-            Self::Component(_) => None,
+            Self::Component(_) | Self::CashRegister(_) => None,
         }
     }
 
@@ -34,7 +35,7 @@ impl Node {
     /// The Kubernetes component, if it is one.
     pub fn component(&self) -> Option<&dyn Component> {
         match self {
-            Self::Member(..) => None,
+            Self::Member(..) | Self::CashRegister(_) => None,
             Self::Component(component) => Some(&**component),
         }
     }
@@ -42,7 +43,7 @@ impl Node {
     /// The Kubernetes component, if it is one.
     pub fn component_mut(&mut self) -> Option<&mut dyn Component> {
         match self {
-            Self::Member(..) => None,
+            Self::Member(..) | Self::CashRegister(_) => None,
             Self::Component(component) => Some(&mut **component),
         }
     }
@@ -51,7 +52,7 @@ impl Node {
     pub fn member_mut(&mut self) -> Option<&mut Server> {
         match self {
             Self::Member(server, _) => Some(server),
-            Self::Component(_) => None,
+            Self::Component(_) | Self::CashRegister(_) => None,
         }
     }
 }
@@ -61,6 +62,7 @@ impl Clone for Node {
         match self {
             Self::Member(server, pipe) => Self::Member(server.clone(), pipe.clone()),
             Self::Component(component) => Self::Component(component.fork()),
+            Self::CashRegister(register) => Self::CashRegister(register.clone()),
         }
     }
 }
@@ -81,6 +83,7 @@ impl Actor for Node {
                 }
             }
             Self::Component(component) => component.handle(now, input, out),
+            Self::CashRegister(register) => register.handle(now, input, out),
         }
     }
 
@@ -88,6 +91,7 @@ impl Actor for Node {
         match self {
             Self::Member(server, _) => server.next_wakeup(),
             Self::Component(component) => component.next_wakeup(),
+            Self::CashRegister(register) => Some(register.next_wakeup()),
         }
     }
 
@@ -95,6 +99,7 @@ impl Actor for Node {
         match self {
             Self::Member(server, _) => server.crash(lose_unsynced),
             Self::Component(component) => component.crash(lose_unsynced),
+            Self::CashRegister(_) => {}
         }
     }
 
@@ -102,6 +107,7 @@ impl Actor for Node {
         match self {
             Self::Member(server, _) => server.wipe(),
             Self::Component(component) => component.wipe(),
+            Self::CashRegister(_) => {}
         }
     }
 }

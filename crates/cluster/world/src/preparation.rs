@@ -57,6 +57,8 @@ enum Task {
     Rest(Kubernetes),
     /// Begins the requests to a Service, by namespace and name.
     Traffic(String, String),
+    /// Switches the cash register on, with the microseconds between its writes.
+    CashRegister(Option<u64>),
 }
 
 /// What the current step waits for.
@@ -137,7 +139,7 @@ impl Preparation {
         Ok(Self::with_tasks([Task::Settle, cluster, rest(), workload, rest()].into(), false))
     }
 
-    /// Starts the world of a session from an encoded archive. Of a lab's steps, only its traffic is not on the disks.
+    /// Starts the world of a session from an encoded archive. Of a lab's steps, only its clients are not on the disks.
     ///
     /// # Errors
     /// If the disks are damaged, or Kubernetes is not supported here.
@@ -146,11 +148,13 @@ impl Preparation {
         let kubernetes = session.nodes().map(|_| kubernetes.ok_or(NO_KUBERNETES)).transpose()?;
         let boot = Boot::new(archive, kubernetes).map_err(|error| error.to_string())?;
 
-        let traffic = session.lab.iter().flat_map(|lab| &lab.steps).filter_map(|step| match step {
-            Step::Servers(line) => task(line).ok().filter(|task| matches!(task, Task::Traffic(..))),
+        let clients = session.lab.iter().flat_map(|lab| &lab.steps).filter_map(|step| match step {
+            Step::Servers(line) => {
+                task(line).ok().filter(|task| matches!(task, Task::Traffic(..) | Task::CashRegister(_)))
+            }
             _ => None,
         });
-        Ok(Self { boot: Some(Box::new(boot)), ..Self::with_tasks(traffic.collect(), true) })
+        Ok(Self { boot: Some(Box::new(boot)), ..Self::with_tasks(clients.collect(), true) })
     }
 
     /// Creates the world that it prepares, with the first terminal. After a start from disks, that opens later.
@@ -256,6 +260,13 @@ impl Preparation {
                 }
                 (Wait::Nothing, 0)
             }
+            Task::CashRegister(write_interval) => {
+                if !world.cluster.open_cash_register(write_interval) {
+                    self.failure
+                        .get_or_insert_with(|| "only etcd alone, without TLS, can have one cash register".into());
+                }
+                (Wait::Nothing, 0)
+            }
             Task::Place(components) => {
                 let nodes = world.cluster.setup().nodes;
                 components(world, nodes);
@@ -343,6 +354,10 @@ fn task(line: &str) -> Result<Task, String> {
         ("traffic", [service]) => {
             let (namespace, name) = service.split_once('/').unwrap_or(("default", service));
             Some(Task::Traffic(namespace.into(), name.into()))
+        }
+        ("cash-register", []) => Some(Task::CashRegister(None)),
+        ("cash-register", [seconds]) => {
+            seconds.parse::<u32>().ok().map(|seconds| Task::CashRegister(Some(u64::from(seconds) * SECOND)))
         }
         ("cut-off", [name]) => Some(Task::Press(name.clone(), Fault::CutOff)),
         ("slow-disk", [name]) => Some(Task::Press(name.clone(), Fault::SlowDisk)),

@@ -1,5 +1,6 @@
 //! Network traffic as the diagram draws it.
 
+use crate::cash_register::is_of_sale;
 use crate::cluster::Cluster;
 use crate::contained::is_contained;
 use etcd::server::Msg as EtcdMsg;
@@ -39,6 +40,7 @@ pub(crate) fn since(cluster: &Cluster, cursor: &mut u64, limit: usize) -> (Vec<W
     let mut fates = SortedMap::new();
     for record in trace.since(EventId(*cursor)) {
         match &record.kind {
+            _ if is_of_sale(record) => {}
             // The diagram has no place for a member in a container.
             Kind::Sent { to, .. } if is_contained(record.node) || is_contained(*to) => {}
             Kind::Sent { msg, .. } if kind(msg).is_some() => sent.push(record),

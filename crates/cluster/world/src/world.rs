@@ -179,6 +179,7 @@ impl World {
         let network = self.network();
         self.known_members = (network.stopped.clone(), network.held.len());
         self.machine.connect(network);
+        self.cluster.connect_cash_register();
     }
 
     /// Frees the ports and the directory of a member that has ended by itself, and that no program or kubelet attends.
@@ -188,6 +189,7 @@ impl World {
         if running < self.known_members.1 {
             self.known_members.1 = running;
             self.machine.connect(Network { stopped: self.known_members.0.clone(), ..self.network() });
+            self.cluster.connect_cash_register();
         }
     }
 

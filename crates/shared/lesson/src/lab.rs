@@ -32,7 +32,7 @@ const SWITCHED_OFF: &str = "switched-off";
 pub(crate) const AS_ADMINISTRATOR: &str = "export KUBECONFIG=/etc/kubernetes/admin.conf\n";
 
 /// The buttons that a solution can press, by their labels on the diagram.
-const BUTTONS: [(&str, Fault); 7] = [
+const BUTTONS: [(&str, Fault); 9] = [
     ("Kill", Fault::Kill),
     ("Stop", Fault::Stop),
     ("Restart", Fault::Restart),
@@ -40,6 +40,8 @@ const BUTTONS: [(&str, Fault); 7] = [
     ("Resume", Fault::Resume),
     ("Cut off", Fault::CutOff),
     ("Reconnect", Fault::Reconnect),
+    ("Slow disk", Fault::SlowDisk),
+    ("Normal disk", Fault::NormalDisk),
 ];
 
 /// A goal with its check and its solution.

@@ -82,6 +82,8 @@ pub struct Task {
     pub is_ordered: bool,
     /// Pieces of lines that it must not contain.
     pub forbidden: Vec<String>,
+    /// Whether the cash register must not lose a sale.
+    pub forbids_outage: bool,
     /// How long the goal may take after the solution, in microseconds of world time.
     pub timeout: u64,
 }
@@ -262,6 +264,7 @@ mod tests {
             ("```step a\nT\n--- press\nKill leader\n```", 7, "needs a check"),
             ("```step a\nT\n--- do\nls\n--- wrong\npwd\n```", 7, "need a section `solution`"),
             ("```step a\nT\n--- do\nls\n--- other output\na\n```", 10, "after a section `output`"),
+            ("```step a\nT\n--- do\nls\n--- no outage\n```", 7, "needs `cash-register`"),
             ("> ```step a\n> T\n> ```", 7, "on its own"),
             ("```step a\nT\n--- values a=1|2\n--- do\nls {{b}}\n```", 8, "does not declare"),
             ("```step a\nT\n--- values a=2..1\n--- do\nls\n```", 8, "write a value"),

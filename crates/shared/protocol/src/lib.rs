@@ -27,6 +27,7 @@ pub mod record;
 pub mod release;
 pub mod restore;
 pub mod revision;
+pub mod sales;
 pub mod selection;
 mod session;
 pub mod store;

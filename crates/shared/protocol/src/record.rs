@@ -40,6 +40,8 @@ pub enum Effect {
     LostObject { key: String, kind: String },
     /// A key of etcd, with invalid UTF-8 replaced.
     Key { key: String, is_deleted: bool },
+    /// A key that had a value, and has got another one. It comes before the [`Self::Key`] of that write.
+    OverwrittenKey(String),
     /// Anything else in etcd: its members, leader, leases, users, roles, alarms or history.
     Etcd,
     /// A file or a folder, by its real path on its machine or in its volume, with the program that changed it first.

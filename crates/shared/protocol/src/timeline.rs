@@ -61,7 +61,7 @@ pub enum Skipped {
     InVain,
 }
 
-/// The requests to Services that were sent in one second, and whose outcome is known.
+/// The requests to Services, or the sales of the cash register, that began in one second, and whose outcome is known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Requests {
     pub second: u64,

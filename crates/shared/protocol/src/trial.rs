@@ -2,6 +2,7 @@
 
 use crate::objects::Packed;
 use crate::record::LineRecord;
+use crate::sales::Sales;
 use crate::store::StillStore;
 use crate::{ConsoleChunk, Stream, Verdict};
 use serde::{Deserialize, Serialize};
@@ -56,6 +57,8 @@ pub struct Outcome {
     pub verdicts: Vec<Verdict>,
     /// etcd's store right after the line, or on the new stage.
     pub store: Packed<StillStore>,
+    /// Those of the cash register, after a block that a proof has typed.
+    pub sales: Packed<Sales>,
 }
 
 impl Outcome {

@@ -25,6 +25,8 @@ pub struct Frame {
     pub commands: Vec<CommandView>,
     /// What the lines have run that began or came further since then; the default if there are none.
     pub lines: crate::objects::Packed<Vec<crate::record::LineRecord>>,
+    /// The default without a cash register.
+    pub sales: crate::objects::Packed<crate::sales::Sales>,
     /// The component whose panel is open.
     pub details: Option<Details>,
 }

@@ -1,6 +1,7 @@
 //! What a driver does for the timeline: it reports the history, shows earlier moments, and skips ahead.
 
 use super::{Driver, SPEED_ONE};
+use crate::cash_register::CashRegister;
 use crate::clock_step::ClockStep;
 use crate::history::{Moment, SAMPLE};
 use calendar::micros::SECOND;
@@ -212,7 +213,8 @@ impl Driver {
         }
         let surveyor = self.kubernetes.filter(|_| self.time.with_survey && self.reporter.is_some());
         let survey = surveyor.map(|kubernetes| (kubernetes.survey)(&self.world));
-        let (requests, skips, skip) = (history.requests.iter().copied().collect(), self.time.skips, self.time.skipped);
+        let seconds = self.world.cluster.cash_register().map_or(&history.requests, CashRegister::seconds);
+        let (requests, skips, skip) = (seconds.iter().copied().collect(), self.time.skips, self.time.skipped);
         let timeline = Timeline { since, now, marks, requests, skips, skip, survey, spread: self.time.spread.clone() };
         out.push(FromWorld::Timeline(Packed::of(&timeline)));
     }

@@ -1,6 +1,6 @@
 //! Recent events in plain words: those records of the trace that matter to someone who learns Raft.
 
-use crate::{cluster::Cluster, wire};
+use crate::{cash_register::is_of_sale, cluster::Cluster, wire};
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::{Msg, Note};
 use protocol::{Happening, WireKind};
@@ -64,6 +64,7 @@ fn describe(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<(String, St
     let name = cluster.name_of(record.node).to_string();
     let is_member = |node| super::raft::is_member(cluster, node);
     let text = match &record.kind {
+        _ if is_of_sale(record) => return None,
         // The trace also has the notes of Kubernetes components.
         Kind::Note(_) if !is_member(record.node) => return None,
         Kind::Dropped { from, to, .. } if !is_member(*from) && !is_member(*to) => return None,

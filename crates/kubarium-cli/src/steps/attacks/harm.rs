@@ -27,7 +27,7 @@ pub(super) fn variants(lines: &[&str]) -> Vec<(String, Expected)> {
         }
     }
 
-    // Nothing records an outage that has passed, so only the author can tell whether it matters.
+    // Servers can still take turns by chance, so only the author can tell whether the step should refuse this.
     variants.extend(all_at_once(lines).map(|commands| (commands, Expected::Either)));
     variants
 }

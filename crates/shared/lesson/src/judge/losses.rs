@@ -26,12 +26,20 @@ const BOOKKEEPING: [&str; 4] = ["/.cache/", "/cache/", "/var/lib/apt/", ".wants/
 /// Something that a step needs, and that is gone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Loss {
-    /// The [line](protocol::record::LineVersion::line) that has caused it.
-    pub line: u64,
+    pub culprit: Culprit,
     /// With code between backticks.
     pub sentence: String,
     /// Whether a command can put it right, as with a file in another place. That can be on the way to a right answer.
     pub is_passing: bool,
+}
+
+/// What has caused a loss.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Culprit {
+    /// By its [number](protocol::record::LineVersion::line).
+    Line(u64),
+    /// The latest line with an effect, or the latest button, up to this world time.
+    LatestChange(u64),
 }
 
 /// How a line belongs to the current step.
@@ -196,13 +204,12 @@ fn events(line: &LineRecord) -> Vec<(Thing<'_>, Event<'_>)> {
         match effect {
             Effect::Object { key, verb: WriteVerb::Create } => all.push((Thing::Object(key), Event::Made)),
             Effect::Object { key, verb: WriteVerb::Change } => {
-                if line.effects.contains(&Effect::Key { key: key.clone(), is_deleted: false }) {
-                    all.push((Thing::Key(key), Event::Changed));
-                } else if deeds.iter().any(|deed| is_replacing(&deed.call) || deed.call.has("overwrite")) {
+                if deeds.iter().any(|deed| is_replacing(&deed.call) || deed.call.has("overwrite")) {
                     all.push((Thing::Object(key), Event::Changed));
                 }
             }
             Effect::LostObject { key, kind } => all.push((Thing::Object(key), deleted(kind))),
+            Effect::OverwrittenKey(key) => all.push((Thing::Key(key), Event::Changed)),
             Effect::Key { key, is_deleted: true } => all.push((Thing::Key(key), deleted("key"))),
             Effect::Key { key, is_deleted: false } => all.push((Thing::Key(key), Event::Made)),
             Effect::NewContainer { name, .. } => all.push((Thing::Container(name), Event::Made)),
@@ -281,7 +288,7 @@ fn describe<'a>(thing: Thing<'a>, event: &Event<'_>, line: &LineRecord) -> Optio
         }
         _ => return None,
     };
-    Some(Missing { thing, size, loss: Loss { line: line.version.line, sentence, is_passing } })
+    Some(Missing { thing, size, loss: Loss { culprit: Culprit::Line(line.version.line), sentence, is_passing } })
 }
 
 fn is_kept(path: &str) -> bool {

@@ -13,6 +13,7 @@ mod flags;
 mod kubectl;
 mod losses;
 mod obstacles;
+mod outages;
 mod outcome;
 mod parts;
 mod programs;
@@ -25,7 +26,7 @@ mod tests;
 mod work;
 
 pub(crate) use effects::check_of;
-pub use losses::{Loss, Origin};
+pub use losses::{Culprit, Loss, Origin};
 pub use obstacles::is_in_the_way;
 pub(crate) use outcome::gives_away;
 pub use ruling::{AnswerKind, Ruling};

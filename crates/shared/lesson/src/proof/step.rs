@@ -4,7 +4,12 @@ use super::{Action, Check, Claim, Expected, Failure, Prover, Report};
 use crate::Move;
 use crate::judge::{Entry, Judgment, Loss, Origin, Reply, is_wanted_source};
 use crate::step::{Task, check_interval};
+use calendar::micros::SECOND;
 use protocol::record::LineRecord;
+use protocol::sales::Sales;
+
+/// After this time, the customers who have come during an answer are served or gone.
+const SALES_DECIDED: u64 = 6 * SECOND;
 
 /// What has become of an answer to a step.
 #[derive(Clone, Debug, Default)]
@@ -21,6 +26,9 @@ pub struct Answered {
     is_solution: bool,
     /// Whether the step only takes the output because the answer has asked for another format.
     has_other_format: bool,
+    /// Those of the cash register, and the world time from which on an outage is the answer's.
+    sales: Sales,
+    since: u64,
 }
 
 impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
@@ -66,10 +74,18 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
 
     async fn play(&mut self, task: &Task, moves: &[Move]) -> Result<Answered, Failure> {
         // What earlier steps have printed late does not count.
-        self.add_outcome(Action::Type(String::new()), &mut Answered::default()).await?;
-        let mut answered = Answered { is_solution: moves == task.solution, ..Answered::default() };
+        let mut before = Answered::default();
+        self.add_outcome(Action::Type(String::new()), &mut before).await?;
+        let since = before.sales.outages.last().map_or(0, |outage| outage.began_at + 1);
+
+        let mut answered = Answered { is_solution: moves == task.solution, since, ..Answered::default() };
         for action in moves {
             self.add_outcome(action.into(), &mut answered).await?;
+        }
+
+        if task.forbids_outage {
+            self.0(Action::Pass(SALES_DECIDED)).await?;
+            self.add_outcome(Action::Type(String::new()), &mut answered).await?;
         }
 
         if task.check.is_none() && task.expected.is_empty() {
@@ -101,7 +117,9 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
         let entry = Entry { lines: &answered.lines, output: Some(&answered.output) };
         let origin = if answered.is_solution { Origin::Solution } else { Origin::Answer };
         let lines: Vec<_> = answered.lines.iter().map(|line| (line, origin)).collect();
-        let judgment = Judgment::of(task, &[entry], mismatch.is_none(), Loss::find(task, &[], &lines));
+        let loss =
+            Loss::gravest([Loss::find(task, &[], &lines), Loss::of_sales(task, &answered.sales, answered.since)]);
+        let judgment = Judgment::of(task, &[entry], mismatch.is_none(), loss);
         answered.has_other_format = judgment.has_other_format;
 
         let mut missing = String::new();
@@ -129,6 +147,9 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
         let outcome = self.0(action).await?;
         answered.output.extend(outcome.console.into_iter().filter(|it| it.stream.is_output()).map(|chunk| chunk.text));
 
+        if let Some(sales) = outcome.sales.open() {
+            answered.sales = sales;
+        }
         for line in outcome.lines.open().unwrap_or_default() {
             crate::judge::add_line(&mut answered.lines, line);
         }

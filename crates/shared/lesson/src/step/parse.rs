@@ -198,6 +198,8 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
 
     match section.name {
         "" => step.text = markdown(text, first_line)?,
+        "no outage" if text.is_empty() => step.task.forbids_outage = true,
+        "no outage" => return Err(error("write only `--- no outage`".to_owned())),
         name if text.is_empty() => return Err(error(format!("the section `{name}` is empty"))),
         "hint" => step.hint.extend(markdown(text, first_line)?),
         "result" => step.result.extend(markdown(text, first_line)?),
@@ -228,8 +230,8 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
             step.task.other_outputs.push(pieces.map(str::to_owned).collect());
         }
         name => {
-            let names = "do, solution, press, check, output, other output, wrong, also right, predict, again, hint, \
-                         result, values, focus, view or within";
+            let names = "do, solution, press, check, output, other output, no outage, wrong, also right, predict, \
+                         again, hint, result, values, focus, view or within";
             return Err(error(format!("a step has no section `{name}`; use {names}")));
         }
     }
@@ -270,6 +272,9 @@ pub(crate) fn setup(slug: &str, front: &Front, body: &mut Vec<Block>) -> Result<
     setup.check().map_err(|what| ParseError::new(1, what))?;
 
     let has_kubeadm = setup.kubernetes.is_some_and(|nodes| !nodes.is_plain());
+    let has_cash_register = setup.steps.iter().any(
+        |step| matches!(step, protocol::Preparation::Servers(line) if line.split(' ').next() == Some("cash-register")),
+    );
     let mut ids = Vec::new();
     let mut line_with_values = None;
     for block in body {
@@ -283,6 +288,10 @@ pub(crate) fn setup(slug: &str, front: &Front, body: &mut Vec<Block>) -> Result<
             return Err(ParseError::new(step.line, "another step has the same ID"));
         }
         ids.push(step.task.id.clone());
+
+        if step.task.forbids_outage && !has_cash_register {
+            return Err(ParseError::new(step.line, "`no outage` needs `cash-register` in a block `setup servers`"));
+        }
 
         if let Some(check) = step.task.check.as_mut().filter(|_| has_kubeadm) {
             check.insert_str(0, lab::AS_ADMINISTRATOR);

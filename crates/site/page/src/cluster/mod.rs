@@ -135,6 +135,7 @@ struct Run {
     story: story::Story,
     /// The latest lines that have effects.
     changes: Vec<undo::Change>,
+    sales: protocol::objects::Packed<protocol::sales::Sales>,
     /// Your files as they were before the page's latest command.
     guarded: OwnFiles,
     /// Your files from another chapter, until your first input in this one.

@@ -7,6 +7,7 @@ use crate::store::{Browser, Remark};
 use lesson::judge::is_in_the_way;
 use lesson::step::Task;
 use protocol::record::{Author, LineRecord};
+use protocol::sales::Sales;
 use protocol::{Frame, Input, Logged};
 
 /// The most lines with effects that the page remembers.
@@ -54,7 +55,18 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// The same, without the commands that have changed nothing.
     pub fn latest_change(&self) -> Option<Deed> {
-        self.latest_deeds().find(|deed| deed.line.is_none() || self.changes_of(deed.input).next().is_some())
+        self.latest_change_until(u64::MAX)
+    }
+
+    /// The same up to a world time.
+    pub(crate) fn latest_change_until(&self, time: u64) -> Option<Deed> {
+        let mut earlier = self.latest_deeds().filter(|deed| self.session().log[deed.input].at <= time);
+        earlier.find(|deed| deed.line.is_none() || self.changes_of(deed.input).next().is_some())
+    }
+
+    /// Those of the cash register; the default without one.
+    pub(crate) fn sales(&self) -> Sales {
+        self.run.sales.open().unwrap_or_default()
     }
 
     /// The lines that have had effects so far, oldest first, each with the index in the log of its input.
@@ -97,6 +109,7 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     pub(super) fn note_changes(&mut self, frame: &Frame) {
+        self.run.sales.clone_from(&frame.sales);
         for line in frame.lines.open().unwrap_or_default() {
             self.run.changes.retain(|known| known.line.version.line != line.version.line);
             if !line.effects.is_empty()

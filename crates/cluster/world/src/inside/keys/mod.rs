@@ -211,9 +211,14 @@ fn leader<'a>(cluster: &Cluster, peers: &[&'a Member]) -> Option<&'a Member> {
 fn latest_changes(store: &Store) -> Option<Changes> {
     let latest_since = |back: i64| {
         let records = store.records_since(store.revision() - back);
-        records.filter(|record| !kube_runtime::decisions::is_routine_key(&record.kv.key)).last()
+        records.filter(|record| !is_routine_key(&record.kv.key)).last()
     };
     values::changes(store, LOOK_BACK.into_iter().find_map(latest_since)?.kv.mod_revision)
+}
+
+/// Whether a key is written all the time, so that its changes are no news.
+fn is_routine_key(key: &[u8]) -> bool {
+    kube_runtime::decisions::is_routine_key(key) || key == crate::cash_register::KEY.as_bytes()
 }
 
 fn key_span(version: &Version) -> Span {

@@ -78,7 +78,12 @@ fn a_new_key_or_object_does_not_make_up_for_the_old_one() {
 #[test]
 fn what_the_step_is_not_about_has_to_be_as_before_in_the_end() {
     let changed = |key: &str| Effect::Object { key: key.to_owned(), verb: WriteVerb::Change };
-    let put = || ("etcdctl put b 2", vec![changed("b"), Effect::Key { key: "b".to_owned(), is_deleted: false }]);
+    let put = || {
+        (
+            "etcdctl put b 2",
+            vec![Effect::OverwrittenKey("b".into()), Effect::Key { key: "b".to_owned(), is_deleted: false }],
+        )
+    };
     let scale = || ("kubectl scale deploy b --replicas=0", vec![changed("/registry/deployments/default/b")]);
     let service = |line| (line, vec![Effect::Process]);
 

@@ -123,6 +123,9 @@ pub(super) struct Attempt {
     sequel: Option<Sequel>,
     /// Whether the latest check began after the latest activity.
     is_verdict_fresh: bool,
+    /// In a step that forbids an outage, the sales that it has cost, and whether a customer may still leave.
+    lost_sales: Option<Loss>,
+    has_open_sale: bool,
 }
 
 impl Attempt {
@@ -213,7 +216,7 @@ impl Attempt {
     }
 
     pub fn is_solved(&self, task: &Task, text: &Text) -> bool {
-        let is_open = self.is_running() || self.is_refused() || self.lacks_output(task, text);
+        let is_open = self.is_running() || self.is_refused() || self.lacks_output(task, text) || self.has_open_sale;
         !is_open && (task.check.is_none() || self.is_reached)
     }
 
@@ -279,8 +282,9 @@ impl Attempt {
                         }
                     }
                 }
+                let has_lost_sales = self.follow_sales(step, cluster);
                 let is_readers = self.is_untried() || self.is_typed && !step.is_planned;
-                if is_readers && text.is_proved() && (has_news || news.has_lines) {
+                if is_readers && text.is_proved() && (has_news || news.has_lines || has_lost_sales) {
                     self.judge(step, transcript, cluster);
                 }
                 if !self.lacks_output(task, text) && !self.is_refused() {
@@ -293,6 +297,17 @@ impl Attempt {
             self.update_reply(step, transcript, cluster);
         }
         effects
+    }
+
+    /// Returns whether there is news of lost sales, which can come long after the command that has caused them.
+    fn follow_sales(&mut self, step: Step<'_>, cluster: &Cluster<impl Browser>) -> bool {
+        if !step.task.forbids_outage {
+            return false;
+        }
+
+        self.has_open_sale = cluster.sales().waiting > 0;
+        let lost_sales = harm::lost_sales(step, cluster);
+        std::mem::replace(&mut self.lost_sales, lost_sales) != self.lost_sales
     }
 
     /// Whether the reader has entered the whole solution, since it has last failed.

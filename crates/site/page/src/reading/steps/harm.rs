@@ -5,12 +5,20 @@ use super::attempt::Step;
 use super::typed::is_line_of;
 use crate::cluster::{Cluster, Deed};
 use crate::store::Browser;
-use lesson::judge::{Loss, Origin};
+use lesson::judge::{Culprit, Loss, Origin};
 use lesson::step::Task;
 use protocol::Input;
 
-/// Reads the cluster's changes, because those last much longer than the entries of a transcript.
 pub(super) fn loss(step: Step<'_>, cluster: &Cluster<impl Browser>) -> Option<Loss> {
+    Loss::gravest([destroyed(step, cluster), lost_sales(step, cluster)])
+}
+
+pub(super) fn lost_sales(step: Step<'_>, cluster: &Cluster<impl Browser>) -> Option<Loss> {
+    Loss::of_sales(step.task, &cluster.sales(), step.began_at)
+}
+
+/// Reads the cluster's changes, because those last much longer than the entries of a transcript.
+fn destroyed(step: Step<'_>, cluster: &Cluster<impl Browser>) -> Option<Loss> {
     let changes = cluster.changes();
     if changes.iter().all(|(_, line)| line.started_at < step.began_at) {
         return None;
@@ -36,7 +44,10 @@ pub(super) fn loss(step: Step<'_>, cluster: &Cluster<impl Browser>) -> Option<Lo
 impl Steps {
     /// The command that has destroyed something that the current step needs.
     pub(super) fn harmful_deed(&self, cluster: &Cluster<impl Browser>) -> Option<Deed> {
-        cluster.deed_of_line(self.turn.attempt.loss()?.line)
+        match self.turn.attempt.loss()?.culprit {
+            Culprit::Line(number) => cluster.deed_of_line(number),
+            Culprit::LatestChange(until) => cluster.latest_change_until(until),
+        }
     }
 
     /// That command, or else the latest change in a step of a note that has not worked out.

@@ -161,7 +161,9 @@ impl Steps {
                 StepState::Current(Progress::Running)
             }
             _ if is_done => StepState::Done,
-            (_, Some(outage)) if attempt.is_untried() => StepState::Current(Progress::Open(outage.sentence())),
+            (_, Some(outage)) if attempt.is_untried() && attempt.loss().is_none() => {
+                StepState::Current(Progress::Open(outage.sentence()))
+            }
             (progress, _) => StepState::Current(progress),
         }
     }
