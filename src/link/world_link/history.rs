@@ -3,6 +3,7 @@
 use super::{Phase, WorldLink};
 use leptos::prelude::*;
 use protocol::objects::Packed;
+use protocol::sales::Sales;
 use protocol::timeline::{NAMESPACE, SERVICE, Timeline, TimelineRequest};
 use protocol::{Frame, Input, Setup, ToWorld, WireKind, WireMessage};
 
@@ -15,6 +16,8 @@ const CARRIED: usize = 120;
 #[derive(Clone, Copy, Default)]
 pub struct History {
     pub report: RwSignal<Packed<Timeline>>,
+    /// Those of a lesson's cash register.
+    pub sales: RwSignal<Packed<Sales>>,
     /// The time that the views show instead of the present.
     pub looked_at: RwSignal<Option<u64>>,
     /// The latest messages other than heartbeats, oldest first.
@@ -32,6 +35,7 @@ pub struct History {
 impl History {
     pub(super) fn forget(self) {
         self.report.set(Packed::default());
+        self.sales.set(Packed::default());
         self.looked_at.set(None);
         self.messages.update(Vec::clear);
         self.carried.update(Vec::clear);
@@ -39,6 +43,9 @@ impl History {
     }
 
     pub(super) fn observe(self, frame: &Frame) {
+        if self.sales.with_untracked(|sales| *sales != frame.sales) {
+            self.sales.set(frame.sales.clone());
+        }
         self.carried.update(|carried| {
             // Of the other requests and replies, most only open or close a connection.
             let says_enough =

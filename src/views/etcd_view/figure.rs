@@ -31,6 +31,7 @@ pub(super) fn EtcdFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView
             <Show when=has_store fallback=move || view! { <MembersFigure shown cast /> }>
                 <StoreFigure shown cast />
             </Show>
+            <super::cash_register::CashRegister />
         </div>
     }
 }

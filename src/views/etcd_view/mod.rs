@@ -1,6 +1,7 @@
 //! The view of etcd: its members, their keys, and their Raft logs. Its first section, the latest writes, is the inside of
 //! etcd.
 
+mod cash_register;
 mod figure;
 mod fit;
 mod keys;
@@ -125,7 +126,7 @@ fn Sections(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
             {[MEMBERS, KEYS, LOG].map(jump).collect_view()}
         </div>
         <Show when=move || !has_restore_in_keys()><RestoreFigure /></Show>
-        <RaftView shown>{keys()}</RaftView>
+        <RaftView shown><cash_register::CashRegister />{keys()}</RaftView>
     })
 }
 

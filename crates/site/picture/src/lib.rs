@@ -8,6 +8,7 @@
 pub mod arrows;
 mod beats;
 pub mod camera;
+pub mod cash_register;
 pub mod component;
 pub mod diagram;
 pub mod element;

@@ -74,7 +74,7 @@ fn precedes_cause(timeline: &Timeline, time: u64) -> bool {
 pub fn line(timeline: &Timeline, axis: &Axis, cursor: Option<u64>, width: f64) -> Vec<Node> {
     let end = axis.x(u64::MAX) as usize;
     let (mut good, mut bad) = (String::new(), String::new());
-    // The axis stretches a second over many bars. Each failure makes at most one of them red.
+    // The axis stretches a second over many bars. Beside answered requests, each failure makes at most one of them red.
     let mut stretched = (u64::MAX, 0);
     for x in (0..end).step_by(PITCH) {
         let until = axis.time((x + PITCH) as f64);
@@ -84,7 +84,7 @@ pub fn line(timeline: &Timeline, axis: &Axis, cursor: Option<u64>, width: f64) -
             timeline.requests_between(axis.time(x as f64), until.saturating_sub(SECOND)).1
         } else {
             stretched = (until / SECOND, earlier_bars + 1);
-            if earlier_bars < failed { failed } else { 0 }
+            if earlier_bars < failed || answered == 0 { failed } else { 0 }
         };
         if let Some(share) = (BAR * failed).checked_div(answered + failed) {
             // A single failure among many requests stays visible.
