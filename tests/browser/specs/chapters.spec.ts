@@ -12,7 +12,7 @@ const turnTo = (page: Page, name: RegExp) => page.getByRole('navigation', { name
 test('a link and the list lead to the chapter of their cluster', async ({ site, page }) => {
   await site.ready(NOTE);
   await turnTo(page, /Metrics warn you in time/);
-  await expect(taskBar(page)).toContainText('Step 1 of 4', { timeout: 60_000 });
+  await expect(taskBar(page)).toContainText('Step 1 of 6', { timeout: 60_000 });
   await site.outputOf('touch /tmp/mine');
   await choose(page, 'Clusters', 'Share');
   const link = await page.getByRole('textbox', { name: 'Link to this cluster' }).inputValue();
@@ -34,7 +34,7 @@ test('a link and the list lead to the chapter of their cluster', async ({ site, 
 
 test('an embedded note has a cluster for each chapter', async ({ site, page }) => {
   await page.goto(`embed.htm?page=${NOTE}#chapter-metrics-warn-you-in-time`);
-  await expect(taskBar(page)).toContainText('Step 1 of 4', { timeout: 120_000 });
+  await expect(taskBar(page)).toContainText('Step 1 of 6', { timeout: 120_000 });
   expect(await site.outputOf('etcdctl del orders/1')).toEqual(['1']);
   await site.outputOf('echo mine > one.txt');
 

@@ -54,7 +54,7 @@ fn the_page_of_every_note_has_its_data_and_a_place_for_each_island() {
 fn the_course_covers_its_subjects() {
     let content = content();
     let slugs: BTreeSet<&str> = content.notes.iter().map(|(_, n)| n.slug.as_str()).collect();
-    let subjects = "cluster-architecture key-value-store how-etcd-works etcdctl what-kubernetes-keeps etcd-deployment \
+    let subjects = "cluster-architecture key-value-store how-etcd-works etcdctl what-kubernetes-keeps replace-a-member \
         quorum-and-raft reading-consistently watch-and-revisions leases-and-locks transactions backup-and-restore \
         tls-in-etcd high-availability kube-apiserver kube-controller-manager node-controller \
         job-controller endpoints-controllers service-account-controllers kube-scheduler kubelet \

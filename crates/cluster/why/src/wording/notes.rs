@@ -24,7 +24,6 @@ notes! {
     DEPLOYMENTS = "deployments",
     DNS = "cluster-dns",
     ETCD_AUTHENTICATION = "etcd-authentication",
-    ETCD_DEPLOYMENT = "etcd-deployment",
     ETCD_MAINTENANCE = "etcd-maintenance",
     GATEWAYS = "gateway-api",
     HIGH_AVAILABILITY = "high-availability",
@@ -44,6 +43,7 @@ notes! {
     POD_SECURITY = "pod-security",
     PROBES = "probes",
     QUORUM = "quorum-and-raft",
+    REPLACE_A_MEMBER = "replace-a-member",
     REGISTRY = "what-kubernetes-keeps",
     REPLICA_SETS = "replica-sets",
     RESTORE = "restore-a-control-plane",
@@ -79,7 +79,7 @@ pub fn of_verdict(verdict: &Verdict) -> Option<&'static str> {
         Verdict::NoWrites | Verdict::Degraded | Verdict::DataDiffers => Some(QUORUM),
         Verdict::RestoreUnused | Verdict::ClusterEmpty => Some(BACKUP),
         Verdict::EtcdEnded | Verdict::PeersRefused | Verdict::SeparateClusters | Verdict::AdvertisesLoopback => {
-            Some(ETCD_DEPLOYMENT)
+            Some(REPLACE_A_MEMBER)
         }
         _ => None,
     }

@@ -38,7 +38,7 @@ pub fn ignored_flags(case: &Case<'_>) -> Option<Finding> {
         "With `--config-file`, etcd ignores all other flags and its variables, so `{other}` has no effect. Put that \
          setting into the file."
     );
-    Some(finding.at(other).see("etcd-deployment"))
+    Some(finding.at(other).see("replace-a-member"))
 }
 
 /// For a server that has ended before it served.

@@ -68,6 +68,7 @@ fn an_embed_of_a_moved_note_gets_the_kind_of_cluster_that_it_had() {
         ("e58ecbd3", "etcd-quick-start", ClusterKind::ThreeMembers),
         ("e58ecbd3", "etcd-tour", ClusterKind::ThreeMembers),
         ("2d9fe41e", "deployment-controllers", ClusterKind::Kubernetes),
+        ("3d0603ae", "etcd-deployment", ClusterKind::Kubernetes),
         ("3d0603ae", "first-application", ClusterKind::Kubernetes),
         ("3d0603ae", "first-repair", ClusterKind::Kubernetes),
         ("3d0603ae", "own-image", ClusterKind::Kubernetes),
@@ -167,7 +168,6 @@ fn the_etcd_chapters_of_e58ecbd3_stay_finished_unless_they_have_new_tasks() {
             ("etcd-in-kubernetes#chapter-kubernetes-runs-etcd-in-a-pod", "done"),
             ("etcdctl#chapter-tell-etcd-s-two-api-versions-apart", "done"),
             ("what-kubernetes-keeps#chapter-how-a-value-looks", "done"),
-            ("etcd-deployment#chapter-the-options-that-matter", "done"),
             ("backup-and-restore#chapter-all-three-disks-are-lost", "done"),
             // Half of this one is new, and all of the next.
             ("how-etcd-works#chapter-programs-share-their-keys", "begun"),
@@ -229,9 +229,26 @@ fn a_note_of_3d0603ae_finishes_the_chapter_of_the_diner_that_replaces_it() {
 }
 
 #[test]
+fn deploying_etcd_finishes_only_the_chapter_that_has_its_experiment() {
+    let levels =
+        finished_alone("etcd-deployment", "unit start advertised health misadvertise unhealthy repair on-your-own");
+    with_history(&course(), &[(Kind::Levels, &levels)], |history| {
+        assert!(history.of_page("notes/replace-a-member#chapter-the-member-gives-a-wrong-address").is_done());
+        for other in ["notes/replace-a-member", "notes/etcd-in-kubernetes"] {
+            assert!(!history.of_page(other).is_done(), "{other}");
+        }
+    });
+}
+
+#[test]
 fn the_notes_of_3d0603ae_stay_finished_although_their_steps_have_changed() {
     for (slug, steps) in [
         ("init-containers-and-sidecars", "trio sidecar-log"),
+        (
+            "etcd-maintenance",
+            "fill size compact defragment defragment-all disarm quota leader-metrics disk hashes move-leader \
+             restart-first restart-others full-again",
+        ),
         ("api-server-does-not-answer", "readyz typo last-words repair ask-etcd disk on-your-own"),
     ] {
         with_history(&course(), &[(Kind::Levels, &finished_alone(slug, steps))], |history| {

@@ -8,6 +8,7 @@ mod faults;
 mod harm;
 mod lab_steps;
 mod levels;
+mod outages;
 mod overview;
 mod own_versions;
 mod replies;
