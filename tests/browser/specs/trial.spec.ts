@@ -7,7 +7,7 @@ test('a trial survives a reload on a phone, and its result leads to the first no
   test.slow();
   await page.goto('trials/etcd');
   await button(page, 'Start the trial').tap();
-  await page.getByRole('link', { name: 'Task 2' }).tap();
+  await page.getByRole('link', { name: 'Task 1' }).tap();
   const task = page.locator('.exam-task');
   await expect(task).toContainText('A script has written');
   const key = await task.getByRole('button', { name: '/limit' }).innerText();
@@ -22,14 +22,14 @@ test('a trial survives a reload on a phone, and its result leads to the first no
 
   await page.reload();
   await expect(task).toContainText(key);
-  await expect(page.getByRole('link', { name: 'worked on' })).toHaveText(['2']);
+  await expect(page.getByRole('link', { name: 'worked on' })).toHaveText(['1']);
   await button(page, 'Finish').tap();
-  await expect(page.getByText('You have left out tasks 1, 3, 4, 5 and 6.')).toBeVisible();
+  await expect(page.getByText('You have left out tasks 2, 3, 4, 5 and 6.')).toBeVisible();
   await button(page, 'Yes, finish the trial').tap();
 
   await expect(page.getByText('You passed 1 of 6 tasks without help.')).toBeVisible({ timeout: 90_000 });
   await expect(page.getByText('You can get a value back from the history.')).toBeVisible();
-  await expect(page.getByRole('link', { name: 'Read this first, because task 4 needs it' })).toHaveAttribute('href', /notes\/quorum-and-raft$/);
+  await expect(page.getByRole('link', { name: 'Read this first, because task 3 needs it' })).toHaveAttribute('href', /notes\/quorum-and-raft$/);
   expect(await excess(page)).toBeLessThanOrEqual(0);
   expect(await violations(page, '.trial-page')).toEqual([]);
 
@@ -75,9 +75,9 @@ test('a command that you enter while a cluster starts stays with its task', asyn
   const release = await hold(page, '**/worker-*/kubarium-cluster-etcd_bg.wasm');
   await page.goto('trials/etcd');
   await button(page, 'Start the trial').tap();
-  await page.getByRole('link', { name: 'Task 2' }).tap();
+  await page.getByRole('link', { name: 'Task 1' }).tap();
   await page.getByRole('tab', { name: 'Console' }).tap();
-  await expect(page.locator('.task-slot')).toContainText('Task 2 of');
+  await expect(page.locator('.task-slot')).toContainText('Task 1 of');
 
   // A phone's keyboard inserts text without a key for each letter.
   await site.input.tap();
@@ -85,10 +85,10 @@ test('a command that you enter while a cluster starts stays with its task', asyn
   await page.keyboard.press('Enter');
   await expect(site.input).toHaveAttribute('placeholder', /runs when the cluster is ready/);
 
-  await turnTo('Task 3');
+  await turnTo('Task 2');
   release();
   await site.answers();
   await expect(site.log).not.toContainText('42nd');
-  await turnTo('Task 2');
+  await turnTo('Task 1');
   await expect(site.log).toContainText('42nd');
 });

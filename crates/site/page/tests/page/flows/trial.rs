@@ -238,6 +238,24 @@ fn a_trial_waits_for_you_with_the_tasks_that_it_began_with() {
 }
 
 #[test]
+fn a_running_trial_can_be_finished_after_one_of_its_tasks_has_left() {
+    let profile = Profile::default();
+    let mut tab = started(&profile, "etcd");
+    tab.send(Event::TurnTo(1));
+    tab.switch_to(ready("trials/etcd/9000/2"));
+
+    let mut next_release = (*trial("etcd")).clone();
+    next_release.variants.retain(|variant| variant.task != "task-1");
+    next_release.pool.tasks.retain(|task| task.slug != "task-1");
+    let mut tab = Tab::of_series(&profile, Series::Trial("etcd".into()));
+    tab.send(Event::Shown);
+    tab.send(Event::TrialLoaded(Ok(Arc::new(next_release))));
+
+    finish(&mut tab, [Some("Checked."), None]);
+    assert_eq!(sentences(&tab)[1], "You can run it.");
+}
+
+#[test]
 fn a_trial_leaves_a_mock_exam_alone() {
     let profile = Profile::default();
     let mut exam = Tab::sitting(&profile);
