@@ -266,8 +266,8 @@ fn a_split_discards_the_write_to_the_old_leader() {
     let expected = [
         "",
         "put color red: on 1 of 3 disks",
-        "put color red: will be discarded",
-        "put color yellow: committed, put color red: will be discarded",
+        "put color red: conflicts with the leader",
+        "put color yellow: committed, put color red: conflicts with the leader",
         "put color yellow: committed, put color red: discarded",
     ];
     assert_eq!(writes_at_captions(EtcdStory::Split), expected);

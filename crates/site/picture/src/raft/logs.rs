@@ -64,7 +64,7 @@ impl Entry {
             Fate::Committed(Some(EntryOutcome::SecondBranch)) => "the comparison failed".to_owned(),
             Fate::Committed(Some(EntryOutcome::Refused(reason))) => format!("refused: {reason}"),
             Fate::Committed(_) => "committed".to_owned(),
-            Fate::Overruled => "will be discarded".to_owned(),
+            Fate::Overruled => "conflicts with the leader".to_owned(),
             Fate::Discarded => "discarded".to_owned(),
         }
     }

@@ -210,7 +210,8 @@ fn the_entries_of_an_old_leader_are_overruled_and_then_discarded() {
     let mut world = World::of(&["a", "b", "c"]);
     world.set_log(0, &[2, 2, 2], 1);
     world.set_log(1, &[2, 3], 2);
-    let overruled = ["put key 3.2: will be discarded", "put key 2.3: committed", "put key 2.2: will be discarded"];
+    let overruled =
+        ["put key 3.2: conflicts with the leader", "put key 2.3: committed", "put key 2.2: conflicts with the leader"];
     assert_eq!(world.fates(), overruled);
 
     let strips = strips::draw(&world.clusters().clusters[0]);
