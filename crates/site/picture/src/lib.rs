@@ -10,6 +10,7 @@ mod answers;
 pub mod arrows;
 mod beats;
 pub mod camera;
+pub mod cash_register;
 pub mod component;
 pub mod diagram;
 pub mod element;
