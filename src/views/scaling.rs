@@ -9,6 +9,10 @@ use protocol::{PromptState, Subject};
 /// How many milliseconds the page gets to hear of a change after its command has ended.
 const REPORTED_MS: u64 = 1_500;
 
+/// The command of the latest press, until a command has reached the cluster; a context.
+#[derive(Clone, Copy, Default)]
+pub struct UnansweredPress(pub RwSignal<Option<String>>);
+
 /// The number beside − and +; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Scaling {
@@ -16,6 +20,7 @@ pub struct Scaling {
     /// What the workload wants, or what you have just asked for, so that quick presses add up. `None` without a workload.
     pub replicas: Memo<Option<u32>>,
     asked: RwSignal<Option<u32>>,
+    unanswered: UnansweredPress,
 }
 
 impl Scaling {
@@ -36,13 +41,15 @@ impl Scaling {
             }
         });
 
-        Self { world, asked, replicas: Memo::new(move |_| stored.get().map(|stored| asked.get().unwrap_or(stored))) }
+        let replicas = Memo::new(move |_| stored.get().map(|stored| asked.get().unwrap_or(stored)));
+        Self { world, replicas, asked, unanswered: expect_context() }
     }
 
     /// Runs the command, and returns it.
     pub fn ask(self, subject: &Subject, replicas: u32) -> String {
         let command = scale(subject, replicas);
         self.asked.set(Some(replicas));
+        self.unanswered.0.set(Some(command.clone()));
         self.world.run_in_present(command.clone());
         command
     }

@@ -4,15 +4,15 @@
 use crate::base::shown::ShownEvent;
 use crate::base::{
     dom, fetch,
-    layout::{Arrangement, Breakage, ClusterView, Layout, Stage, prerendered::Prerendered},
+    layout::{Arrangement, Breakage, ClusterView, Layout, Pane, Stage, prerendered::Prerendered},
     lazy::Lazy,
     route::Route,
     router::{MAIN, Router},
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
-use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest};
-use leptos::{prelude::*, task::spawn_local};
+use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest, scaling::UnansweredPress};
+use leptos::{html, prelude::*, task::spawn_local};
 use page::room::Emphasis;
 use protocol::Frame;
 use web_sys::{Element, MouseEvent};
@@ -77,25 +77,52 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     world.on_reset(move || has_output.set(false));
     let is_console_used = move || has_output.get() || layout.room().emphasis() != Emphasis::Neither;
 
-    // A phone has the console below its first screen, so your latest command takes the place of the suggestion.
-    let has_latest = move || world.playback.latest.read().is_some();
-    let latest = move || {
-        let (id, command) = world.playback.latest.get()?;
-        Some(view! {
-            <button type="button" class="front-try front-latest" on:click=move |_| world.replay(id)>
-                <code translate="no">{command}</code>" "<span>"Follow"</span>
-            </button>
-        })
-    };
+    let UnansweredPress(unanswered) = expect_context();
+    Effect::watch(move || world.playback.latest.track(), move |_, _, _| unanswered.set(None), false);
+    let has_latest = move || unanswered.read().is_some() || world.playback.latest.read().is_some();
 
     view! {
         <div class="front-part" class:console-used=is_console_used class:has-latest=has_latest on:click=press>
             {move || part(text, 0)}
-            {latest}
+            <Show when=has_latest><LatestCommand /></Show>
             <Show when=move || layout.is_etcd()>
                 <Lazy view=lazy_choices fallback=|| () />
             </Show>
         </div>
+    }
+}
+
+/// A phone has the console below its first screen, so your latest command takes the place of the suggestion. If it has not
+/// reached the cluster, only the console can say why.
+#[component]
+fn LatestCommand() -> impl IntoView {
+    let world = WorkbenchFacet::from_context();
+    let UnansweredPress(unanswered) = expect_context();
+
+    let button = NodeRef::<html::Button>::new();
+    Effect::new(move || {
+        if let Some(button) = button.get().filter(|_| unanswered.read().is_some())
+            && world.shown.panel.read_untracked().is_none()
+        {
+            dom::keep_in_sight(&button);
+        }
+    });
+
+    let command = move || unanswered.get().or_else(|| world.playback.latest.get().map(|(_, command)| command));
+    let press = move |_| {
+        if unanswered.read_untracked().is_some() {
+            document().get_element_by_id(Pane::Console.id()).iter().for_each(dom::keep_in_sight);
+        } else if let Some((id, _)) = world.playback.latest.get_untracked() {
+            world.replay(id);
+        }
+    };
+
+    view! {
+        <button type="button" class="front-try front-latest" node_ref=button on:click=press>
+            <code translate="no">{command}</code>
+            " "
+            <span>{move || if unanswered.read().is_some() { "Console" } else { "Follow" }}</span>
+        </button>
     }
 }
 

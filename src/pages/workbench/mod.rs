@@ -34,6 +34,7 @@ use crate::views::{
     hooks::in_next_frame,
     lending::{LentPanes, LentSlot},
     panel_frame::PanelSlot,
+    scaling::UnansweredPress,
     task_bar::{TaskPlace, TaskSlot},
     timeline::Timeline,
 };
@@ -58,6 +59,7 @@ pub fn Workbench() -> impl IntoView {
     provide_context(SuggestedLine::default());
     provide_context(OpenSteps::default());
     provide_context(LabNeedsButtons::default());
+    provide_context(UnansweredPress::default());
     provide_context(Explanations::default());
     provide_context(LentPanes::default());
 
