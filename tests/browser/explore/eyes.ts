@@ -287,9 +287,9 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
         if (!hasAnswer()) return [`no answer: ${description}`];
         if (isNamed && !all(PANEL).some(isInView)) return [`no panel: ${description}`];
 
-        // More of the same, such as a line in a log, can arrive anywhere.
+        // More of the same, such as a line in a log or a key that follows the prompt, can arrive anywhere.
         const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
-        const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log]'));
+        const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log], .key-row'));
         const beginsInView = (thing: Element) => !target.isConnected || added.some(isInView) || continuesAnswer(thing, target, before);
         const unseen = opened.find((thing) => !(layers.includes(thing) ? isInView(thing) : beginsInView(thing)));
         return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
