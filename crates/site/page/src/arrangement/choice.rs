@@ -101,7 +101,7 @@ impl Situation {
     }
 
     fn reveal_result(&mut self) {
-        let is_reading = self.is_narrow() && self.choice.tab == Pane::Notes;
+        let is_reading = self.is_narrow() && self.choice.tab == Pane::Notes && self.at_rest() != Arrangement::Page;
         // The task's card goes along to the console, so the text need not stay.
         let is_led = self.showing.has_task && !self.choice.has_console;
 

@@ -168,6 +168,9 @@ fn the_styles_only_name_arrangements_that_exist() {
     let (_, used) = table();
     for file in std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../style")).unwrap() {
         let path = file.unwrap().path();
+        if path.is_dir() {
+            continue;
+        }
         for rest in std::fs::read_to_string(&path).unwrap().split("[data-arrangement=\"").skip(1) {
             let (name, _) = rest.split_once('"').unwrap();
             assert!(used.contains_key(name), "{} names {name}", path.display());

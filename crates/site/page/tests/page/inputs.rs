@@ -58,7 +58,7 @@ fn a_button_leaves_a_running_program_in_sight_until_one_of_the_two_is_closed() {
 
     tab.act(Core::open_terminal);
     assert_eq!(shown(), (second, None), "an idle terminal needs no room");
-    tab.enter("etcdctl watch color");
+    tab.act(|core| core.submit("etcdctl watch color".into()));
     tab.act(|core| core.run("echo pressed".into()));
     tab.settle();
     assert_eq!(shown(), (first, Some(second)));
