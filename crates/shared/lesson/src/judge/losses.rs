@@ -203,10 +203,10 @@ fn events(line: &LineRecord) -> Vec<(Thing<'_>, Event<'_>)> {
     for effect in &line.effects {
         match effect {
             Effect::Object { key, verb: WriteVerb::Create } => all.push((Thing::Object(key), Event::Made)),
-            Effect::Object { key, verb: WriteVerb::Change } => {
-                if deeds.iter().any(|deed| is_replacing(&deed.call) || deed.call.has("overwrite")) {
-                    all.push((Thing::Object(key), Event::Changed));
-                }
+            Effect::Object { key, verb: WriteVerb::Change }
+                if deeds.iter().any(|deed| is_replacing(&deed.call) || deed.call.has("overwrite")) =>
+            {
+                all.push((Thing::Object(key), Event::Changed));
             }
             Effect::LostObject { key, kind } => all.push((Thing::Object(key), deleted(kind))),
             Effect::OverwrittenKey(key) => all.push((Thing::Key(key), Event::Changed)),
