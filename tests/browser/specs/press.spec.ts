@@ -1,6 +1,6 @@
 // Whatever the page offers takes one press, and the console shows the command.
 import type { Locator, Page } from '@playwright/test';
-import { arrowTo, button, excess, expect, hold, tabTo, test, violations } from '../support/site';
+import { MEMBERS, arrowTo, button, excess, expect, hold, tabTo, test, violations } from '../support/site';
 
 const SLOW = { timeout: 120_000 };
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
@@ -216,16 +216,15 @@ test.describe('on a phone', () => {
 });
 
 test('in a lab, a button only repairs what a button has broken', async ({ site, page }) => {
-  await site.ready('labs/silent-node');
-  await page.getByRole('tab', { name: 'Diagram' }).click();
-  const [silent] = await site.outputOf("kubectl get nodes | awk '/NotReady/ { print $1 }'");
+  await site.ready('labs/slow-disk');
   await button(page, 'Whole cluster').click();
 
-  await site.component(`kubelet ${silent}`).click();
-  await expect(site.panel.getByRole('button', { name: 'Stop the kubelet' })).toBeDisabled();
-  await expect(site.panel.getByRole('button', { name: /^Restart/ })).toHaveCount(0);
+  for (const member of MEMBERS) {
+    const panel = await site.inspect(member);
+    await expect(panel.getByRole('button', { name: `Kill ${member}` })).toBeVisible();
+    await expect(panel.getByRole('button', { name: 'Normal disk' })).toHaveCount(0);
+  }
 
-  await site.component(`kubelet ${silent === 'worker1' ? 'worker2' : 'worker1'}`).click();
-  await site.panel.getByRole('button', { name: 'Stop the kubelet' }).click();
-  await expect(site.panel.getByRole('button', { name: 'Restart the kubelet' })).toBeEnabled();
+  await site.act('etcd-2', 'Kill');
+  await expect(site.panel.getByRole('button', { name: 'Restart etcd-2' })).toBeEnabled();
 });
