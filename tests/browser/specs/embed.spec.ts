@@ -93,7 +93,7 @@ test('one file shows every page, in the world and the look its address asks for'
   expect(address).toMatch(/embed\.htm\?theme=dark&world=etcd-1&page=notes\/[a-z-]+$/);
   await frame.getByRole('tab', { name: 'Cluster' }).click();
   // A single member has etcd's default name.
-  await expect(frame.getByRole('button', { name: /^default/ })).toBeVisible({ timeout: 30_000 });
+  await expect(frame.getByRole('button', { name: 'default', exact: true })).toBeVisible({ timeout: 30_000 });
   await expect(frame.getByRole('button', { name: /^etcd-0/ })).toHaveCount(0);
   await expect(frame.locator('html')).toHaveAttribute('data-theme', 'dark');
 });
