@@ -34,7 +34,7 @@ impl Stage {
         }
     }
 
-    /// The diagram is drawn by now, so you see the request cross it.
+    /// Runs the presses on the poster once the diagram is drawn, so that you see the request cross it.
     pub fn take_early_presses(&self) {
         let Some(root) = document().document_element() else { return };
         let Some(change) = root.get_attribute(EARLY) else { return };

@@ -39,8 +39,8 @@ pub fn reader() -> impl Fn() -> Viewpoint + Copy + Send + Sync + use<> {
             _ if layout.shown.view.get() == layout.usual_view() => None,
             _ => Some(layout.shown.view.get().name()),
         };
-        let purpose =
-            Some(layout.purpose.get()).filter(|purpose| purpose.name() != Purpose::Read.name() && layout.has_panes());
+        let purpose = Some(layout.purpose.get())
+            .filter(|purpose| matches!(purpose, Purpose::Practice | Purpose::Teach) && layout.has_panes());
 
         let viewpoint = Viewpoint {
             layout: purpose.map(|purpose| purpose.name().to_owned()),

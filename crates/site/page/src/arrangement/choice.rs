@@ -51,7 +51,7 @@ pub enum Event {
     Visited,
     Purpose(Purpose),
     Tab(Pane),
-    /// The page asks for a cluster, or no longer needs it.
+    /// Whether a page that usually has no cluster needs one.
     Working(bool),
     /// The text of a narrow window gets the whole height again.
     StackClosed,
