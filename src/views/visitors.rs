@@ -1,4 +1,4 @@
-//! The button of a panel that sends visitors to a Service.
+//! The switch on the visitors' own panel.
 
 use crate::link::world_link::DiagramFacet;
 use leptos::prelude::*;
@@ -11,7 +11,7 @@ pub fn VisitorsButton(namespace: String, service: String) -> impl IntoView {
     let target = StoredValue::new((namespace, service));
     let has_visitors = Memo::new(move |_| {
         let (namespace, service) = &*target.read_value();
-        world.flows.read().iter().any(|flow| flow.namespace == *namespace && flow.service == *service)
+        world.flows.read().iter().any(|flow| flow.has_load && flow.namespace == *namespace && flow.service == *service)
     });
 
     let switch = move |_| {

@@ -45,8 +45,9 @@ fn StoryButtons() -> impl IntoView {
     let has_website = Memo::new(move |_| {
         world.kubernetes.read().services.iter().any(|service| is_website(&service.namespace, &service.name))
     });
-    let has_visitors =
-        Memo::new(move |_| world.flows.read().iter().any(|flow| is_website(&flow.namespace, &flow.service)));
+    let has_visitors = Memo::new(move |_| {
+        world.flows.read().iter().any(|flow| flow.has_load && is_website(&flow.namespace, &flow.service))
+    });
 
     view! {
         <div class="teach-buttons" role="group" aria-label="Stories" data-one-stop="">

@@ -5,7 +5,7 @@ use crate::base::{
     layout::{Layout, Pane},
 };
 use crate::link::world_link::PanelFacet;
-use crate::views::{scaling::Scaling, task_bar::TaskPlace, visitors::VisitorsButton};
+use crate::views::{scaling::Scaling, task_bar::TaskPlace};
 use leptos::prelude::*;
 use picture::panel::actions::{Action, Outcome, actions, replicas, scale};
 use protocol::Subject;
@@ -86,16 +86,11 @@ pub fn Deeds(
             </button>
         }
     };
-    let visitors = move || {
-        let Subject { kind, namespace, name } = subject.get_value();
-        (kind == "Service").then(|| view! { <VisitorsButton namespace service=name /> })
-    };
 
     view! {
         <Show when=is_offered>
             <div class="panel-deeds" role="group" aria-label="What you can do" data-one-stop="">
                 <Show when=move || scaling.replicas.read().is_some()>{step(1, "Scale up")}{step(-1, "Scale down")}</Show>
-                {visitors()}
                 <For each=move || offered.get() key=|action| action.command.clone() children=button />
             </div>
         </Show>

@@ -99,11 +99,9 @@ test('a panel begins with its trouble, and ends with commands', async ({ site, p
   await expect(site.log).toContainText('deployment.apps/web restarted');
 
   await site.component('service default/website').first().click();
-  await deed('Stop the visitors').click();
   await deed('Send visitors').click();
-  await expect(deed('Stop the visitors')).toBeVisible();
-  await deed('Send a request').click();
-  await expect(site.log).toContainText('HTTP/1.1 200 OK');
+  await expect(site.log).toContainText(/(HTTP\/1\.1 200 OK\s*){3}/);
+  await site.input.press('Control+c');
 
   await site.run(`kubectl run crash --image=busybox -- sh -c 'echo last "words"; exit 1'`);
   await site.component('pod default/crash').first().click();

@@ -221,11 +221,13 @@ pub enum PodState {
 /// How many seconds of traffic a [`Flow`] covers.
 pub const FLOW_SECONDS: u64 = 5;
 
-/// The steady traffic to a Service ([`crate::Input::Traffic`]).
+/// The steady traffic to a Service, from [`crate::Input::Traffic`] or from a loop in the console.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Flow {
     pub namespace: String,
     pub service: String,
+    /// Whether that input has started it, and can end it.
+    pub has_load: bool,
     pub answered: u32,
     pub failed: u32,
     /// The names of the pods whose latest request has failed.

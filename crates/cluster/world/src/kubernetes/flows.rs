@@ -1,14 +1,19 @@
 //! The steady traffic to Services, as the diagram draws it.
 
-use super::{registry::Registry, traffic};
+use super::registry::Registry;
+use super::traffic::{self, Request};
 use crate::World;
-use kube_runtime::journal::{Load, Sender};
+use kube_runtime::journal::Sender;
 use protocol::{FLOW_SECONDS, Flow, Visit};
+use std::collections::BTreeMap;
+use std::net::SocketAddrV4;
 
 /// The wall time between two reports, in microseconds.
 const INTERVAL: u64 = 250_000;
 /// The most new requests in a report. A fast clock has more than anyone can follow.
 const VISITS_MAX: usize = 2;
+/// From this many requests in [`FLOW_SECONDS`], those of your commands are steady traffic.
+const STEADY: usize = 3;
 
 /// Remembers what was reported.
 #[derive(Default)]
@@ -31,20 +36,52 @@ impl Flows {
         if self.waited < INTERVAL || self.until == world.now() {
             return None;
         }
-        let flow = |load| flow(world, registry, load, self.until);
-        let flows: Vec<Flow> = traffic::shown_loads(world).into_iter().map(flow).collect();
+        let now = world.now();
+        let mut requests = traffic::requests(&world.cluster, now.saturating_sub(FLOW_SECONDS * 1_000_000));
+        requests.retain(|request| matches!(request.first.passage.sender, Sender::Node));
+
+        let mut flows = Vec::new();
+        for (mut flow, address) in destinations(world, registry, &requests) {
+            let visits = requests.iter().filter(|request| Some(request.first.passage.asked) == address);
+            count(&mut flow, visits, registry, self.until, now);
+            flows.push(flow);
+        }
         (self.waited, self.until) = (self.waited % INTERVAL, world.now());
         (std::mem::replace(&mut self.had_any, !flows.is_empty()) || self.had_any).then_some(flows)
     }
 }
 
-fn flow(world: &World, registry: &Registry, load: &Load, reported: u64) -> Flow {
-    let now = world.now();
-    let mut flow = Flow { namespace: load.namespace.clone(), service: load.service.clone(), ..Flow::default() };
-    for request in traffic::requests(&world.cluster, now.saturating_sub(FLOW_SECONDS * 1_000_000)) {
-        let first = request.first.passage;
-        let is_visit = matches!(first.sender, Sender::Node) && Some(first.asked) == load.to;
-        let Some((known_at, result)) = request.outcome(now).filter(|_| is_visit) else { continue };
+/// An empty flow with its address for each Service that has a load, and then for each that your commands keep calling.
+fn destinations(world: &World, registry: &Registry, requests: &[Request]) -> Vec<(Flow, Option<SocketAddrV4>)> {
+    let mut all = Vec::new();
+    for load in traffic::shown_loads(world) {
+        let (namespace, service) = (load.namespace.clone(), load.service.clone());
+        all.push((Flow { namespace, service, has_load: true, ..Flow::default() }, load.to));
+    }
+
+    let mut calls: BTreeMap<SocketAddrV4, usize> = BTreeMap::new();
+    for passage in requests.iter().map(|request| request.first.passage).filter(|passage| passage.command != 0) {
+        *calls.entry(passage.asked).or_default() += 1;
+    }
+    for (address, number) in calls {
+        let has_load = all.iter().any(|(_, other)| *other == Some(address));
+        if let Some(service) = registry.service_at(address).filter(|_| number >= STEADY && !has_load) {
+            all.push((Flow { namespace: service.namespace, service: service.name, ..Flow::default() }, Some(address)));
+        }
+    }
+    all
+}
+
+/// Adds the requests whose outcome is known. Those that became known after `reported` are new.
+fn count<'a>(
+    flow: &mut Flow,
+    requests: impl Iterator<Item = &'a Request<'a>>,
+    registry: &Registry,
+    reported: u64,
+    now: u64,
+) {
+    for request in requests {
+        let Some((known_at, result)) = request.outcome(now) else { continue };
         let server = request.server().map(|server| server.pod.as_str());
         let pod = server.or_else(|| registry.pod_at(*request.last.passage.to.ip())).map(str::to_owned);
         flow.failing.retain(|other| Some(other) != pod.as_ref());
@@ -62,5 +99,4 @@ fn flow(world: &World, registry: &Registry, load: &Load, reported: u64) -> Flow 
     }
     flow.visits.truncate(VISITS_MAX);
     flow.failing.sort_unstable();
-    flow
 }

@@ -18,7 +18,7 @@ use protocol::{
     Election, KubernetesNews, NodeView, Part, PodPhase, PodState, PodView, Program, ServiceView, WORKERS_MAX,
 };
 use sorted::SortedMap;
-use std::net::Ipv4Addr;
+use std::net::{Ipv4Addr, SocketAddrV4};
 
 /// The most pods that are reported, besides those of the cluster itself.
 const PODS_MAX: usize = 1_500;
@@ -242,6 +242,11 @@ impl Registry {
     /// The Services as the API has them, without their routing.
     pub fn services(&self) -> &[ServiceView] {
         &self.services
+    }
+
+    /// The Service whose visitors go to this address.
+    pub fn service_at(&self, address: SocketAddrV4) -> Option<ObjectName> {
+        self.service_specs.values().find_map(|(_, spec)| spec.name_at(address))
     }
 
     /// The endpoints of a Service; `None` if it has no cluster IP, and so no rules.

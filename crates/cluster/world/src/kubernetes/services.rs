@@ -1,12 +1,13 @@
 //! Services with their endpoints, and why there are none: a selector or port that does not match, or pods that are not
 //! ready.
 
-use super::objects::object;
+use super::{objects::object, traffic};
 use json::Value;
 use kube_api::Object;
 use protocol::ServiceView;
 use protocol::decisions::ObjectName;
 use protocol::facts::Endpoint;
+use std::net::SocketAddrV4;
 
 /// The specification of a Service.
 #[derive(Clone, Debug, PartialEq)]
@@ -21,11 +22,18 @@ pub(super) struct ServiceSpec {
     /// Whether it is an alias for a name outside the cluster.
     is_external: bool,
     has_cluster_ip: bool,
+    /// Where its visitors go.
+    address: Option<SocketAddrV4>,
 }
 
 impl ServiceSpec {
     fn owns(&self, slice: &ServiceEndpoints) -> bool {
         slice.namespace == self.namespace && slice.service == self.name
+    }
+
+    /// Its name, if this is its [`traffic::address`].
+    pub fn name_at(&self, address: SocketAddrV4) -> Option<ObjectName> {
+        (self.address == Some(address)).then(|| ObjectName::new(&self.namespace, &self.name))
     }
 
     /// Its endpoints among all slices; `None` without a cluster IP.
@@ -63,6 +71,7 @@ pub(super) fn parse_service(stored: &[u8]) -> Option<ServiceSpec> {
         selects: service.map("/spec/selector").is_some_and(|selector| !selector.is_empty()),
         is_external: service.text("/spec/type") == "ExternalName",
         has_cluster_ip: cluster_ip(&service).is_some(),
+        address: traffic::address(&service),
     })
 }
 

@@ -22,6 +22,18 @@ fn visits(page: &mut Page) -> Vec<(u32, u32)> {
 }
 
 #[test]
+fn a_loop_of_requests_is_steady_traffic_until_it_ends() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    page.run("address=$(kubectl get service website -o jsonpath='{.spec.clusterIP}')");
+    page.submit(0, "for i in {1..20}; do curl -sSI $address | grep HTTP; sleep 0.5; done");
+    page.wait(6 * SECOND);
+    assert!(matches!(visits(&mut page)[..], [(8..=10, 0)]));
+
+    page.wait(6 * SECOND);
+    assert_eq!(visits(&mut page), []);
+}
+
+#[test]
 fn the_first_node_takes_the_console_with_it_and_the_website_stays_up() {
     let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
     page.run("echo kept > file; variable=lost");

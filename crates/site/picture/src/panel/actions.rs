@@ -17,7 +17,7 @@ pub struct Action {
 /// Where you see what a command has done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It changes the cluster.
+    /// It changes the cluster, or its traffic.
     InPicture,
     InConsole,
     /// It keeps a terminal for itself.
@@ -62,7 +62,10 @@ pub fn actions(subject: &Subject, card: Option<&Card>) -> Vec<Action> {
         }
         (_, Some(Facts::Service(service))) => match (&service.address, service.ports.first()) {
             (ServiceAddress::ClusterIp(address), Some(port)) => {
-                vec![action("Send a request", format!("curl -sSI -m 3 {address}:{}", port.port), Outcome::InConsole)]
+                // It ends after about a minute, because a stored session has to simulate every request again.
+                let request = format!("curl -sSI -m 1 {address}:{} | grep HTTP", port.port);
+                let command = format!("for i in {{1..120}}; do {request}; sleep 0.5; done");
+                vec![action("Send visitors", command, Outcome::InPicture)]
             }
             _ => Vec::new(),
         },
@@ -95,7 +98,10 @@ mod tests {
             ]
         );
         assert_eq!(commands(&subject("Deployment", "default", "web")), ["kubectl rollout restart deployment web"]);
-        assert_eq!(commands(&subject("Service", "default", "website")), ["curl -sSI -m 3 10.96.123.123:80"]);
+        assert_eq!(
+            commands(&subject("Service", "default", "website")),
+            ["for i in {1..120}; do curl -sSI -m 1 10.96.123.123:80 | grep HTTP; sleep 0.5; done"]
+        );
         assert_eq!(
             scale(&subject("StatefulSet", "shop", "db"), 2),
             "kubectl scale statefulset db -n shop --replicas=2"
