@@ -99,7 +99,7 @@ export class Site {
   /** The button of a component on the diagram. */
   component(name: string): Locator {
     const buttons = this.page.getByRole('button', { name: new RegExp(`^${escaped(name)}(?![\\w-])`) });
-    return buttons.and(this.page.locator(':not(.question-part, .raft-words, .in-slide *, .panel *)'));
+    return buttons.and(this.page.locator(':not(.question-part, .in-slide *, .panel *)'));
   }
 
   /** Opens the panel of a component. */

@@ -176,6 +176,8 @@ pub(super) fn latest(cluster: &Cluster<'_>) -> Node {
             Fate::Discarded => "is-discarded",
         };
         let words = el("button", "raft-words").with("type", "button").with("translate", "no");
+        // Its words alone can begin with the name of a member, which is a button too.
+        let words = words.with("aria-label", &format!("#{} {}", entry.index, entry.words));
         el("li", class)
             .on_press(select(cluster, entry.index, entry.term))
             .key(entry.index ^ entry.term.rotate_right(16))
