@@ -85,8 +85,13 @@ pub(super) fn heading(cluster: &Cluster<'_>) -> String {
         return format!("{} has exited with an error", seat.name());
     }
 
+    let voters = cluster.voters().count();
     match (cluster.seats.len(), cluster.health(), cluster.leader()) {
         (1, ..) => "A cluster of one member".to_owned(),
+        (size, Health::Led { .. }, Some(leader)) if size > voters => {
+            let (voters, learners) = (count(voters as u64, "voter"), count((size - voters) as u64, "learner"));
+            format!("{} leads a cluster of {voters} and {learners}", leader.name())
+        }
         (size, Health::Led { .. }, Some(leader)) => format!("{} leads a cluster of {size}", leader.name()),
         (size, ..) => format!("A cluster of {size}"),
     }
