@@ -166,6 +166,11 @@ pub(super) fn mark_all(view: &KeysView, command: &LastCommand, account: &mut Acc
         }
     }
 
+    // A script can write a key until it is refused, and the row says how that has ended.
+    let failures = account.marks.iter().filter(|it| it.mark.tone == Tone::Failure);
+    let refused: Vec<_> = failures.map(|it| it.key.clone()).collect();
+    account.marks.retain(|it| it.mark.tone != Tone::Write || !refused.contains(&it.key));
+
     let told = view.watchers.iter().filter(|watcher| written_at.contains(&watcher.latest_revision));
     let mut names: Vec<String> = told.map(|watcher| words::client(&watcher.client)).collect();
     names.sort_unstable();
