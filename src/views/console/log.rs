@@ -7,6 +7,7 @@ use crate::base::{
 };
 use leptos::prelude::*;
 use lesson::wrapping::pieces;
+use page::arrangement::Window;
 use page::console::operations::{LINE_LIMIT, Op, clipped, ops};
 use page::console::prose::{is_explanation, is_prose};
 use page::console::text::{cells, is_echo_of, is_interrupt, is_progress, is_row};
@@ -256,7 +257,7 @@ impl Sheet {
         let last = command.text.trim_end().rsplit([';', '&', '\n']).next();
         let is_why = last.and_then(|last| last.split_whitespace().next()) == Some("why");
 
-        if matches!(command.state, CommandState::Ended { .. }) && (is_why || dom::matches_media("(max-width: 859px)")) {
+        if matches!(command.state, CommandState::Ended { .. }) && (is_why || !dom::matches_media(Window::WIDE)) {
             let lines = std::iter::successors(self.root.last_element_child(), Element::previous_element_sibling);
             let output = lines.take_while(|line| line.matches(".echo, [data-typed]") != Ok(true));
             self.beginning = output.filter(|line| line.matches("[data-stderr], details") != Ok(true)).last();

@@ -77,9 +77,11 @@ pub enum Window {
 }
 
 impl Window {
+    /// The media query of a window with room for several panes.
+    pub const WIDE: &str = "not (max-width: 859px)";
     /// The media queries of all but the last. A window has the first size that it matches.
     pub const QUERIES: [(Self, &str); 4] = [
-        (Self::Wide, "not (max-width: 859px)"),
+        (Self::Wide, Self::WIDE),
         (Self::Tall, "(min-height: 640px)"),
         (Self::Medium, "not (max-height: 500px)"),
         (Self::Sideways, "(min-width: 560px)"),
