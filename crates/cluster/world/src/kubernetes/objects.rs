@@ -266,7 +266,7 @@ fn pod_facts(pod: &Object) -> Vec<Fact> {
         let name = container.at("/name").text();
         let status = statuses.iter().find(|status| status["name"] == name);
         let state = status.map_or_else(String::new, |status| format!(", {}", container_state(status)));
-        facts.push(fact(&format!("Container {name}"), format!("{}{state}", container.at("/image").text())));
+        facts.push(fact(&format!("Container {name}"), format!("image {}{state}", container.at("/image").text())));
     }
     facts.extend([
         fact("Node", if node.is_empty() { "none yet" } else { node }),
