@@ -180,12 +180,19 @@ pub fn kill<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
                     io.stdout().put(text);
                     return Ok(0);
                 }
-                "-s" | "-n" => signal = named(rest.next().map_or("", String::as_str)),
                 "--" => {}
                 arg if arg.starts_with('-') && targets.is_empty() => {
-                    signal = named(&arg[1..]);
-                    if signal.is_none() && arg != "-0" {
-                        shell.complain(io, &format!("kill: {}: invalid signal specification", &arg[1..]));
+                    let name =
+                        if matches!(arg, "-s" | "-n") { rest.next().map_or("", String::as_str) } else { &arg[1..] };
+                    signal = Signal::parse(name);
+                    if signal.is_none() && name != "0" {
+                        if signal_name_or_number(name).is_some() {
+                            shell
+                                .process
+                                .notice(format!("Kubarium does not simulate the signal {name}, so nothing was sent."));
+                        } else {
+                            shell.complain(io, &format!("kill: {name}: invalid signal specification"));
+                        }
                         return Ok(1);
                     }
                 }
@@ -240,10 +247,6 @@ fn signal_name_or_number(text: &str) -> Option<String> {
     let name = text.to_uppercase();
     let at = SIGNALS.split(' ').position(|known| known == name.trim_start_matches("SIG"))?;
     Some(format!("{}\n", at + 1))
-}
-
-fn named(text: &str) -> Option<Signal> {
-    Signal::parse(text)
 }
 
 fn send(shell: &Shell, target: &str, signal: Option<Signal>) -> Result<(), String> {
