@@ -57,10 +57,13 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Turns to the cluster of a note, unless an exam is running.
     pub(crate) fn open_note(&mut self, note: &NoteCluster) {
-        if !self.keeper.is_in_exam {
-            self.switch(self.keeper_of_note(note));
-            self.wake();
+        if self.keeper.is_in_exam {
+            self.state.notice = Some(wording::in_exam());
+            return;
         }
+
+        self.switch(self.keeper_of_note(note));
+        self.wake();
     }
 
     /// Returns the open cluster of a note or a lab to its starting state, and keeps a copy of the work in it.

@@ -83,6 +83,10 @@ pub(super) fn started_fresh() -> Notice {
     with_aside("A new cluster was started.", Some("The one before is in Your clusters.")).about(Topic::NewCluster)
 }
 
+pub(super) fn in_exam() -> Notice {
+    Notice::plain("Finish your exam or trial first. Until then, the cluster of its task stays open.")
+}
+
 pub(super) fn began_with_solutions() -> Notice {
     Notice::plain("Each chapter starts from our solutions.").about(Topic::NewCluster)
 }
