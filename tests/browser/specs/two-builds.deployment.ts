@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SAVED, clearHttpCache, finishChapter, leaveSite, saveCopy, storedKeys, visitAfterDeployment } from '../support/offline';
 import { PagesHost } from '../support/pages-host';
-import { Site, button, seededTest } from '../support/site';
+import { Site, button, choose, seededTest } from '../support/site';
 import { storedText } from '../support/stored';
 import { expectTask, taskButton } from '../support/task';
 
@@ -263,6 +263,69 @@ test.describe('with a service worker', () => {
     expect(await saveCopy(page)).toBe(SAVED);
     host.disconnect();
     await expectAll('NEW');
+  });
+
+  // The old build needs the second week in chapters, which came with release 0.9.
+  test('two half-done tracks and a running trial outlast a deployment, also offline', async ({ site, page, host }) => {
+    test.slow();
+    const lessons = [
+      'notes/etcd-maintenance#chapter-the-database-fills-up',
+      'notes/etcd-maintenance#chapter-metrics-warn-you-in-time',
+      'notes/replace-a-member',
+      'notes/probes',
+    ];
+    const removed = 'notes/first-application';
+    const open = async (path: string) => {
+      await page.goto('/elsewhere');
+      await site.ready(path);
+    };
+
+    const doneSteps = new Map<string, string>();
+    for (const [index, path] of [...lessons, removed].entries()) {
+      await open(path);
+      await taskButton(page, 'Do it for me').click();
+      await expectTask(page, 'done');
+      doneSteps.set(path, await page.locator('.note-step[data-state=done]').last().evaluate(({ id }) => id));
+      await site.outputOf(`echo work-$((100 + ${index})) > ~/mine`);
+      await expect.poll(() => storedText(page, 'files')).toContain(`work-${100 + index}`);
+    }
+
+    await site.open('trials/etcd');
+    await button(page, 'Start the trial').click();
+    await page.getByRole('link', { name: 'Task 1' }).click();
+    await site.answers();
+    const task = await page.locator('.exam-task').innerText();
+    await site.outputOf('etcdctl put mine kept');
+    expect(await saveCopy(page)).toBe(SAVED);
+
+    host.folder = folder('NEW');
+    await clearHttpCache(page);
+    await open('trials/etcd');
+    await expectBuild(page, 'NEW');
+    expect(await saveCopy(page)).toBe(SAVED);
+    await leaveSite(page);
+    host.disconnect();
+    await clearHttpCache(page);
+
+    await open('trials/etcd');
+    expect(await page.locator('.exam-task').innerText()).toBe(task);
+    expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['kept']);
+    await button(page, 'Finish').click();
+    await button(page, 'Yes, finish the trial').click();
+    await expect(page.getByText(/You passed \d of 6 tasks without help/)).toBeVisible({ timeout: 120_000 });
+
+    for (const [index, path] of lessons.entries()) {
+      await open(path);
+      expect(await site.outputOf('cat ~/mine'), path).toEqual([`work-${100 + index}`]);
+      await expect(page.locator(`#${doneSteps.get(path)}`), path).toHaveAttribute('data-state', 'done');
+    }
+
+    await open(START);
+    await choose(page, 'Clusters', 'Your clusters');
+    const rows = page.getByRole('dialog', { name: 'Your clusters' }).getByRole('listitem');
+    await rows.filter({ hasText: /first-application|Replicas behind one address/ }).getByRole('button', { name: /^Open/ }).click();
+    await site.answers();
+    expect(await site.outputOf('cat ~/mine')).toEqual([`work-${100 + lessons.length}`]);
   });
 
   // The old build needs the essay, which came with release 0.5.
