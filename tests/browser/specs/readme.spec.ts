@@ -5,15 +5,16 @@ import { button, door, expect, test } from '../support/site';
 test("the README's three things work, and a command confirms each", { tag: '@gate' }, async ({ site, page }) => {
   test.slow();
   await site.open('./');
-  await page.getByRole('button', { name: /^Pull a node's plug/ }).click();
-  await expect(page.locator('.poster')).toHaveCount(0, { timeout: 120_000 });
-  expect(await playToEnd(player(page, "Pull a node's plug"))).toContain('requests failed');
-  expect(await site.outputOf('kubectl get nodes | grep -c NotReady; kubectl get pods | grep -c Running')).toEqual(['1', '3']);
+  await button(page, 'Scale web up').click();
+  await expect(site.log).toContainText('deployment.apps/web scaled', { timeout: 120_000 });
+  expect((await site.outputOf('kubectl rollout status deployment web', 60_000)).at(-1)).toContain('successfully rolled out');
+  await button(page, 'Follow: kubectl scale deployment web --replicas=4').click();
+  expect(await playToEnd(player(page, /^Follow kubectl scale/))).toMatch(/etcd.*scheduler.*kubelet/s);
+  await page.keyboard.press('Escape');
 
-  await site.run('kubectl run db --image=redis');
-  expect(await site.outputOf('kubectl wait --for=condition=Ready pod/db', 60_000)).toEqual(['pod/db condition met']);
-  await page.getByRole('button', { name: /^Follow: kubectl run db/ }).click();
-  expect(await playToEnd(player(page, /^Follow kubectl run db/))).toMatch(/etcd.*scheduler.*kubelet/s);
+  await page.getByRole('button', { name: /^Pull a node's plug/ }).click();
+  expect(await playToEnd(player(page, "Pull a node's plug"))).toContain('requests failed');
+  expect(await site.outputOf('kubectl get nodes | grep -c NotReady; kubectl get pods | grep -c Running')).toEqual(['1', '4']);
 
   await door(page, 'etcdctl').click();
   await expect(site.component('etcd-2')).toBeVisible();
