@@ -167,11 +167,6 @@ pub struct Picture {
 
 impl Picture {
     /// An empty picture for a space of this size in CSS pixels. Large screens and projectors get larger text.
-    pub fn for_room(size: Point) -> Self {
-        Self::for_wants(&Wants { size, ..Wants::default() })
-    }
-
-    /// Like [`Self::for_room`], but it can be zoomed out.
     pub fn for_wants(&Wants { size: (width, height), is_zoomed_out, .. }: &Wants) -> Self {
         let step = if is_zoomed_out { ZOOM_STEP } else { 1.0 };
         let zoom_for = |(w, h): Point| ((width / w).min(height / h) * step).clamp(ZOOM_MIN, 2.6);
