@@ -153,7 +153,7 @@ test('a note ends with drills, which fit a phone', async ({ site, page }) => {
   await button(page, 'kubectl').click();
   await page.keyboard.insertText('get po -l ');
   await page.locator('.drills .task-title code').click();
-  await page.locator('.drills').getByRole('button', { name: 'Run' }).click();
+  await page.locator('.drills').getByRole('button', { name: 'Run', exact: true }).click();
   await expect(verdict(page)).toContainText('Right.');
   await expect(page).toHaveURL(/labels-and-selectors$/);
   expect(await excess(page)).toBeLessThanOrEqual(0);

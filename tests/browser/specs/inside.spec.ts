@@ -58,7 +58,7 @@ test('a key tells its history with differences, and a lease runs down', async ({
   const keys = await view(page);
   const row = (name: string) => keys.getByRole('table', { name: 'Keys' }).getByRole('row', { name: new RegExp(`^${name} `) });
   await expect(row('flat')).toContainText(/one.*written/);
-  await keys.getByRole('button', { name: key }).press('Enter');
+  await keys.getByRole('table', { name: 'Keys' }).getByRole('button', { name: key }).press('Enter');
   const change = site.panel.getByRole('group', { name: 'What revision 3 changed' });
   await expect(change.getByRole('deletion')).toHaveText(/"replicas": 1/);
   await expect(change.getByRole('insertion')).toHaveText(/"replicas": 3/);
