@@ -129,6 +129,8 @@ test('pointing shows the partners, the diagram is saved, and a remote steps thro
   await page.keyboard.press('PageDown');
   await expect(story).toContainText('etcd stores');
   await page.keyboard.press(' ');
+  await expect(story.locator('[aria-current=step]')).toHaveAccessibleName(/^Step 3:/);
+  await page.keyboard.press('.');
   await expect(button(page, 'Play')).toBeVisible();
 });
 
