@@ -8,6 +8,7 @@ use crate::views::{
     closeup::{CloseupButton, CloseupFrame},
     hooks::after,
     objects::Command,
+    prose::Prose,
 };
 use leptos::{
     either::{Either, EitherOf3},
@@ -169,7 +170,7 @@ pub fn Causes(subject: Subject) -> impl IntoView {
             let press = move |_| go_back(at);
             view! { <button type="button" class="button small" on:click=press>"Go back to before it"</button> }
         });
-        view! { <li><p>{step.text}</p>{step.command.map(|line| view! { <Command line /> })}{back}</li> }
+        view! { <li><p><Prose text=step.text /></p>{step.command.map(|line| view! { <Command line /> })}{back}</li> }
     };
 
     view! {
