@@ -228,6 +228,8 @@ where
 pub fn Keys<Asked>(
     field: Field,
     chips: Memo<Vec<Chip>>,
+    /// Whether the cluster has started, so that its shell can complete a line that you have begun before.
+    has_shell: Memo<bool>,
     on_insert: Callback<String>,
     on_event: Callback<Asked>,
     /// Further keys.
@@ -239,12 +241,12 @@ where
 {
     let ask = move |request: Request| on_event.run(request.into());
     let line = Memo::new(move |_| field.shown.get());
-    let follow = move |line: &Line, _: Option<&Line>, _: Option<()>| {
+    let follow = move |(line, _): &(Line, bool), _: Option<&(Line, bool)>, _: Option<()>| {
         if dom::matches_media(WITH_KEYS) {
             ask(Request::Edited(line.clone()));
         }
     };
-    Effect::watch(move || line.get(), follow, false);
+    Effect::watch(move || (line.get(), has_shell.get()), follow, false);
 
     let symbol = |symbol: &'static str| {
         view! { <button type="button" on:click=move |_| on_insert.run(symbol.to_owned())>{symbol}</button> }

@@ -33,6 +33,7 @@ pub fn ShellPrompt(
     field: Field,
     label: &'static str,
     chips: Memo<Vec<Chip>>,
+    has_shell: Memo<bool>,
     /// What the shell shows before your line.
     sign: Memo<String>,
     is_busy: Memo<bool>,
@@ -67,7 +68,7 @@ pub fn ShellPrompt(
         <p class="small-choices" role="status">{choices}</p>
         // The prompt keeps the focus, and with it a phone's keyboard.
         <div on:mousedown=|event: MouseEvent| event.prevent_default()>
-            <Keys field chips on_insert on_event>
+            <Keys field chips has_shell on_insert on_event>
                 <button type="button" on:click=move |_| on_interrupt.run(())>"Ctrl-C"</button>
             </Keys>
         </div>

@@ -48,6 +48,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
     let on_pick = Callback::new(move |name: String| field.put(&Chip::name(&name)));
 
     let chips = link.select(Round::chips);
+    let has_shell = link.select(|round| round.task().is_some());
 
     let on_press = Callback::new(move |action: Action| {
         on_event.run(match action {
@@ -88,7 +89,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
                         </div>
                     </Prompt>
                     <p class="drill-candidates" translate="no">{choices}</p>
-                    <Keys field chips on_insert on_event />
+                    <Keys field chips has_shell on_insert on_event />
                 </div>
                 <Explanations link />
                 <p class="drill-hint" id="drill-hint"><Prose text=HINT /></p>

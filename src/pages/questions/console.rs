@@ -7,7 +7,7 @@ use crate::views::small_console::{Log, ShellPrompt, Typing};
 use crate::views::task_bar::TaskPlace;
 use leptos::prelude::*;
 use lesson::question::Kind;
-use page::question::{Asking, Event, Printed};
+use page::question::{Asking, Event, Phase, Printed};
 use protocol::Stream;
 
 /// You only type in it to find a fault. Otherwise, it shows the command of the question.
@@ -38,6 +38,7 @@ pub fn Console(
                 field=link.field
                 label=input_name
                 chips=link.select(Asking::chips)
+                has_shell=link.select(|asking| asking.phase == Phase::Open)
                 sign=link.select(|asking| asking.terminal.prompt.as_ref().map(|it| it.text.clone()).unwrap_or_default())
                 is_busy=link.select(Asking::is_busy)
                 is_continuing=link.select(|asking| asking.terminal.is_continuing())

@@ -6,7 +6,7 @@ use crate::views::console::{INPUT_NAME, OUTPUT_NAME};
 use crate::views::small_console::{Log, ShellPrompt, Typing};
 use crate::views::task_bar::TaskPlace;
 use leptos::prelude::*;
-use page::scene::{Event, Line, LineKind, Stage, wording};
+use page::scene::{Event, Line, LineKind, Phase, Stage, wording};
 
 #[component]
 pub fn Console(
@@ -39,6 +39,7 @@ pub fn Console(
                 field=link.field
                 label=INPUT_NAME
                 chips=link.select(Stage::chips)
+                has_shell=link.select(|stage| stage.main_run().phase == Phase::Ready)
                 sign=link.select(|stage| stage.main_run().prompt.clone())
                 is_busy=link.select(|stage| stage.main_run().is_busy())
                 is_continuing=link.select(|stage| stage.main_run().is_continuing)

@@ -137,6 +137,21 @@ test('a line of a cheat sheet goes to the prompt of a cluster that can run it', 
   await expect(site.input).toBeFocused();
 });
 
+test('the command of a cause, and a block of a note, go to the prompt', async ({ site, page }) => {
+  await site.ready('');
+  await site.run('kubectl run bad --image=ngnix');
+  await site.component('pod default/bad').first().click();
+  await expect(site.panel.locator('.panel-trouble')).toBeVisible(SLOW);
+  await site.panel.getByRole('button', { name: 'Why?' }).click();
+  await expect(site.panel).toContainText('with kubectl run bad', SLOW);
+  await site.panel.getByRole('button', { name: 'kubectl describe pod bad' }).click();
+  await expect(site.input).toHaveValue('kubectl describe pod bad');
+
+  await site.ready('notes/node-not-ready');
+  await page.locator('.commands > pre', { hasText: 'kubectl delete node worker2' }).click();
+  await expect(site.input).toHaveValue(/^kubectl drain worker2 .*\nkubectl delete node worker2$/);
+});
+
 test.describe('on a phone', () => {
   test.use(PHONE);
 
@@ -168,6 +183,17 @@ test.describe('on a phone', () => {
     await button(page, 'Keys').tap();
     await button(page, 'Up').tap();
     await expect(site.input).toHaveValue(/^etcdctl get color/);
+  });
+
+  test('a question has chips too, also if you begin before its cluster', async ({ page }) => {
+    const release = await hold(page, '**/worker-*/kubarium-cluster-etcd_bg.wasm');
+    await page.goto('questions#find-member');
+    const prompt = page.getByRole('textbox', { name: 'Your command for this question' });
+    await prompt.tap(SLOW);
+    await chip(page, 'etcdctl').tap();
+    release();
+    for (const word of ['endpoint', 'health']) await chip(page, word).tap();
+    await expect(prompt).toHaveValue('etcdctl endpoint health ');
   });
 
   test('the first five drills take no typed character, as examples and from memory', async ({ page }) => {

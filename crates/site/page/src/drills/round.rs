@@ -233,7 +233,7 @@ impl Round {
     }
 
     /// The text of the current turn, once its stage is prepared.
-    fn task(&self) -> Option<String> {
+    pub fn task(&self) -> Option<String> {
         Some(self.current()?.question.as_ref()?.task())
     }
 
