@@ -74,22 +74,24 @@ test.describe("from the top of the front page, each of the README's three things
     typist.report('break the cluster');
   });
 
-  test('follow a command', async ({ site, page }) => {
+  test('add a pod', async ({ site, page }) => {
     const typist = new Typist(page);
-    const follow = button(page, 'Follow: kubectl run db --image=redis');
-    await typist.enter('kubectl run db --image=redis');
-    await expect(site.log).toContainText('pod/db created');
-    await expect(page.locator('.diagram [data-component="pod default/db"]')).toHaveAccessibleDescription(/Running/);
+    const follow = button(page, 'Follow: kubectl scale deployment web --replicas=4');
+    await typist.reach(button(page, 'Scale web up'), 'Tab');
+    await typist.press('Enter');
+    await expect(site.log).toContainText('deployment.apps/web scaled');
+    await typist.enter('kubectl rollout status deployment web');
+    await expect(site.log).toContainText('successfully rolled out');
 
     await typist.reach(follow, 'Shift+Tab');
     await typist.press('Enter');
-    const bar = player(page, /^Follow kubectl run db/);
+    const bar = player(page, /^Follow kubectl scale/);
     await expect(button(page, 'Next')).toHaveAccessibleDescription(/kubectl asks the API server/);
     expect(await typist.play(bar)).toMatch(/etcd.*scheduler.*kubelet/s);
 
     await typist.press('Escape');
     await expect(follow).toBeFocused();
-    typist.report('follow a command');
+    typist.report('add a pod');
   });
 
   test("lose etcd's leader", async ({ site, page }) => {
