@@ -38,7 +38,6 @@ test('a phone gets the poster from another page, and a command on its first scre
   const suggestion = page.getByRole('link', { name: /^etcdctl put greeting/ });
   await expect(suggestion).toBeInViewport({ ratio: 1 });
   await suggestion.click();
-  await page.keyboard.press('Enter');
   await expect(site.log.getByText('OK', { exact: true })).toBeVisible();
 });
 
