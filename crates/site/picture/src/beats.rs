@@ -1,7 +1,7 @@
 //! Chooses the messages that a Kubernetes cluster shows at normal speed. One command causes hundreds within a few
 //! milliseconds, so only its changes are shown, one after the other, each followed by its immediate effects.
 
-use super::schedule::{Slot, is_routine};
+use super::schedule::{Slot, has_words, is_routine};
 use crate::component::Family;
 use protocol::{Part, WireFate, WireKind, WireMessage};
 
@@ -44,11 +44,17 @@ fn is_call(message: &WireMessage) -> bool {
     message.kind == WireKind::Request && is_front(&message.to) && !is_front(&message.from)
 }
 
+/// Whether it belongs to the traffic of applications, which has lines of its own (`routes.rs`).
+fn is_traffic(message: &WireMessage) -> bool {
+    let ends = [&message.from, &message.to].map(Family::of);
+    let has_only_machines = ends.iter().all(|end| matches!(end, Family::Runtime | Family::Learner));
+    has_only_machines && ends.contains(&Family::Runtime) && !has_words(message)
+}
+
 impl Beats {
     /// Decides about a message, which is one of `all` that arrived together.
     pub fn choose(&mut self, message: &WireMessage, all: &[WireMessage], now: f64) -> Choice {
-        // Steady traffic between the nodes has lines of its own (`routes.rs`).
-        if message.root == 0 && [&message.from, &message.to].map(Family::of) == [Family::Runtime; 2] {
+        if is_traffic(message) {
             return Choice::Omitted;
         }
         if is_routine(message) {
@@ -142,6 +148,19 @@ mod tests {
             call("kube-scheduler", "bind pod to worker1", 1),
         ];
         assert_eq!(starts(&all), [None, Some(0.0), Some(BEAT), None, Some(2.0 * BEAT)]);
+    }
+
+    #[test]
+    fn your_request_to_an_application_does_not_cross_the_control_plane() {
+        let to_machine = |words| WireMessage {
+            to: protocol::Program::Runtime.on("worker1"),
+            gist: Gist { words, is_change: false },
+            ..call("learner", "", 1)
+        };
+        let choice = |message: WireMessage| Beats::default().choose(&message, &[], 0.0);
+
+        assert_eq!(choice(to_machine(String::new())), Choice::Omitted);
+        assert_eq!(choice(to_machine("list containers".into())), Choice::Usual);
     }
 
     #[test]
