@@ -254,7 +254,7 @@ impl Lanes<'_> {
         // A low tile has little room below it.
         let is_open_at_side =
             |rect: Rect| rect.w + 1.0 >= area.w || (rect.h < TWO_LINES && (side(rect).0 - side(area).0).abs() < 1.0);
-        let mut way = match room.slot_of(occupant) {
+        let mut way = match room.end_for(occupant) {
             Some(slot) if !is_open_at_side(slot.rect) => {
                 let (x, rail) = (slot.rect.center().0 + 3.0 * aside, slot.rail + aside / 2.0);
                 vec![(x, slot.rect.bottom()), (x, rail), (trunk, rail)]

@@ -1,6 +1,7 @@
 use super::*;
 use crate::labels::crosses;
 use crate::layout::{Look, Point, Rect, tests::ROOMS};
+use crate::pods::{Form, Slot};
 use crate::poster::{first_scene, healthy_card, healthy_deployment, running_pod};
 use crate::press::{Arrow, Control};
 use crate::routes::End;
@@ -298,6 +299,45 @@ fn a_selected_service_stands_in_front_and_its_wires_answer_a_press() {
 
         assert_eq!(plan.front.find(&part).is_some(), selected.is_some());
         assert_eq!(plan.routes.draw()[0].action, Some(answer));
+    }
+}
+
+#[test]
+fn a_press_on_a_service_leaves_the_rows_as_they_are() {
+    for (workloads, size) in (2..6).flat_map(|count| ROOMS.map(|size| (count, size))) {
+        let mut cluster = Cluster::with_workloads(workloads);
+        let second = ServiceView { name: "second".into(), ..(*cluster.scene.known.services[0]).clone() };
+        cluster.scene.known.take(KubernetesNews { services: vec![second.clone()], ..KubernetesNews::default() });
+        cluster.objects.spaces[0].apps[1].services.push(healthy_card("Service", "second", Facts::None));
+
+        let part = second.part();
+        let [before, after] = [None, Some(&part)].map(|selected| {
+            let mut sight = cluster.sight();
+            sight.selected = selected;
+            let rows = Planner::new(ground(size)).plan(&sight).list.rows;
+            rows.into_iter().map(|laid| laid.row.control).collect::<Vec<_>>()
+        });
+        assert_eq!(before, after, "{workloads} in {size:?}");
+    }
+}
+
+#[test]
+fn on_an_unfolded_node_no_line_ends_at_the_tile_of_another_pod() {
+    for (workloads, size) in [5, 9, 12, 40].into_iter().flat_map(|count| ROOMS.map(|size| (count, size))) {
+        let mut cluster = Cluster::with_workloads(workloads);
+        cluster.unfolded.push(Fold::SystemPods("worker1".into()));
+        let plan = cluster.plan(size);
+
+        for route in &plan.routes.all {
+            let (End::Pods(pods), Some(end)) = (&route.end, route.way.last()) else { continue };
+            for room in &plan.rooms {
+                let is_touched = |slot: &&Slot| slot.rect.inset(-1.0).contains(Rect::centered(*end, 0.0, 0.0));
+                for slot in room.slots.iter().filter(|slot| slot.form == Form::Tile).filter(is_touched) {
+                    let name = &room.contents.occupants[slot.occupants[0]].pod.name;
+                    assert!(pods.contains(name), "the line to {pods:?} ends at {name}: {workloads} in {size:?}");
+                }
+            }
+        }
     }
 }
 

@@ -84,6 +84,11 @@ pub fn verdict(flow: &Flow) -> &'static str {
 /// The Service in front of the nodes: the selected one, one in the spotlight, the one with visitors, one in trouble, or
 /// the first. The wires of several would share their lanes.
 pub fn lead<'a>(sight: &Sight<'a>) -> Option<&'a ServiceView> {
+    lead_with(sight, sight.selected)
+}
+
+/// The [`lead`] if this part were selected.
+pub fn lead_with<'a>(sight: &Sight<'a>, selected: Option<&Part>) -> Option<&'a ServiceView> {
     let services = sight.scene.known.services.iter().map(|service| &**service);
     let is_yours =
         |service: &&ServiceView| !crate::pods::is_system_namespace(&service.namespace) || sight.names(&service.part());
@@ -96,7 +101,7 @@ pub fn lead<'a>(sight: &Sight<'a>) -> Option<&'a ServiceView> {
         // In a lesson, a Service that leads nowhere leaves the wires to one that has some.
         let has_no_wires = sight.cast().is_some() && service.receivers().is_empty();
         let is_aside = (!sight.names(&part), has_no_wires, !sight.spotlight.contains(&part));
-        (sight.selected != Some(&part), is_aside, !sight.is_visited(service), is_quiet, is_add_on, age)
+        (selected != Some(&part), is_aside, !sight.is_visited(service), is_quiet, is_add_on, age)
     })
 }
 

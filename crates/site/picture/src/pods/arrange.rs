@@ -160,9 +160,18 @@ impl Filling {
         whole.filter_map(|attempt| flow.slots(attempt)).map(|slots| flow.height(&slots)).fold(f32::MAX, f32::min)
     }
 
-    /// The place of a pod that has a tile.
-    pub fn slot_of(&self, occupant: usize) -> Option<&Slot> {
-        self.slots.iter().find(|slot| slot.form != Form::Mark && slot.occupants.contains(&occupant))
+    /// Where a line to a pod ends: at its tile, at the lowest mark of its stack, or at the numbers that count it.
+    pub fn end_for(&self, occupant: usize) -> Option<&Slot> {
+        let Some(own) = self.slots.iter().find(|slot| slot.occupants.contains(&occupant)) else {
+            return self.slots.iter().find(|slot| slot.form == Form::Summary);
+        };
+
+        let is_stacked = |slot: &&Slot| {
+            let distance = slot.rect.y - own.rect.y;
+            slot.form == Form::Mark && slot.rect.x == own.rect.x && (0.0..=own.rect.h + 0.5).contains(&distance)
+        };
+        let stack = self.slots.iter().filter(|_| own.form == Form::Mark).filter(is_stacked);
+        stack.max_by(|one, other| one.rect.y.total_cmp(&other.rect.y)).or(Some(own))
     }
 }
 

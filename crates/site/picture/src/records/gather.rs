@@ -20,14 +20,15 @@ struct Gatherer<'a> {
     sight: &'a Sight<'a>,
     scope: Scope,
     tints: &'a Tints,
-    /// The Service in front of the nodes.
+    /// The Service that is in front of the nodes while none is selected.
     lead: Option<Part>,
     records: Vec<Record>,
 }
 
 /// The records in the order of reading: an application after the other, each with its workloads first, and then your keys.
 pub fn gather(sight: &Sight, scope: Scope, tints: &Tints) -> Vec<Record> {
-    let lead = crate::front::lead(sight).map(protocol::ServiceView::part);
+    // A press on a row must not change the rows.
+    let lead = crate::front::lead_with(sight, None).map(protocol::ServiceView::part);
     let mut gatherer = Gatherer { sight, scope, tints, lead, records: Vec::new() };
 
     for app in sight.objects.spaces.iter().flat_map(|space| &space.apps) {
