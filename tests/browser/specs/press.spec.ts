@@ -225,7 +225,9 @@ test.describe('on a phone', () => {
         await chip(page, 'etcdctl').tap();
         // They are the same in every task.
         await expect(chips(page).getByRole('button').filter({ hasText: /^(put|get|del)$/ })).toHaveText(['put', 'get', 'del']);
+        const row = await page.locator('.drill-keys').boundingBox();
         for (const word of answer(await title.locator('code').allTextContents())) await chip(page, word).tap();
+        expect(await page.locator('.drill-keys').boundingBox(), 'the chips stay under your finger').toEqual(row);
       }
 
       await expect(prompt).toBeFocused();
