@@ -23,7 +23,7 @@ use leptos::{either::EitherOf4, prelude::*};
 use page::shown::Brief;
 use picture::icon::Icon;
 use picture::insides::suggestions::Situation;
-use picture::panel::{actions::card_of, away, commands::Section, is_group, summary, trouble::trouble};
+use picture::panel::{BARE_MACHINE, actions::card_of, away, commands::Section, is_group, summary, trouble::trouble};
 use protocol::{Part, Program, decisions::Component};
 
 #[wasm_split(views, fallible)]
@@ -65,6 +65,11 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
     let is_present = Memo::new(move |_| is_known.get() || is_group(&part.read_value(), &scene(world)));
     let state = Memo::new(move |_| summary::state(&part.read_value(), &scene(world)));
 
+    let is_machine = Memo::new(move |_| {
+        let is_essay = world.prepared_for().is_some_and(|name| name == lesson::site::ESSAY);
+        summary::is_bare_machine(&part.read_value(), world.setup(), is_essay, &world.kubernetes.read())
+    });
+
     let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));
     let is_object = subject.is_some();
     let card = Memo::new(move |_| {
@@ -79,11 +84,15 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
 
     let short_title = subject.as_ref().map_or_else(|| title(&name), |it| format!("{} {}", it.kind, it.name));
     let icon = Icon::of(&name);
-    let heading = move || (icon.map(program_icon), short_title.clone());
+    let heading = move || {
+        let short_title = short_title.clone();
+        let words = move || if is_machine.get() { title(&part.read_value()) } else { short_title.clone() };
+        (icon.map(program_icon), words)
+    };
     let content = move || match (subject.clone(), section.get()) {
         _ if shows_more.get() => EitherOf4::A(view! { <RareFaults faults /> }),
         (None, _) | (_, Section::Status) => {
-            EitherOf4::B(view! { <Status name=part.get_value() is_known is_present trouble /> })
+            EitherOf4::B(view! { <Status name=part.get_value() is_known is_present is_machine trouble /> })
         }
         (Some(subject), Section::Why) => EitherOf4::C(view! { <Causes subject /> }),
         (Some(subject), section) => EitherOf4::D(view! { <Details subject section /> }),
@@ -96,7 +105,7 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
     let buttons = move || {
         view! {
             {look_inside}
-            {is_object.then(|| view! { <Sections chosen=section /> })}
+            {move || (is_object && !is_machine.get()).then(|| view! { <Sections chosen=section /> })}
             <MainFaults faults shows_more />
             {deeds.clone().map(|subject| view! { <Deeds subject card unseen /> })}
         }
@@ -114,7 +123,14 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
 
 /// What a part is and does.
 #[component]
-fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>, trouble: Memo<Option<String>>) -> impl IntoView {
+fn Status(
+    name: Part,
+    is_known: Memo<bool>,
+    is_present: Memo<bool>,
+    /// The words about a node would be false for it.
+    is_machine: Memo<bool>,
+    trouble: Memo<Option<String>>,
+) -> impl IntoView {
     let world = PanelFacet::from_context();
     let part = StoredValue::new(name.clone());
 
@@ -143,6 +159,7 @@ fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>, trouble: Mem
     let facts = move || match part.get_value() {
         Part::Object(subject) => view! { <Details subject=*subject section=Section::Status /> }.into_any(),
         name if is_known.get() => view! { <Now name /> }.into_any(),
+        _ if is_machine.get() => view! { <p class="panel-now">{BARE_MACHINE}</p> }.into_any(),
         name => view! { <Away name /> }.into_any(),
     };
     let is_absent_pod = move || matches!(*part.read_value(), Part::Pod { .. }) && !is_known.get();
@@ -150,10 +167,10 @@ fn Status(name: Part, is_known: Memo<bool>, is_present: Memo<bool>, trouble: Mem
 
     view! {
         {move || trouble.get().map(|words| view! { <p class="panel-trouble">{words}</p> })}
-        <Show when=move || !is_explained()><About part=part.get_value() has_kubernetes /></Show>
+        <Show when=move || !is_explained() && !is_machine.get()><About part=part.get_value() has_kubernetes /></Show>
         {activity}
         {facts}
-        <Show when=move || !is_absent_pod()><Commands name=part.get_value() /></Show>
+        <Show when=move || !is_absent_pod() && !is_machine.get()><Commands name=part.get_value() /></Show>
         {move || view! { <Partners name=part.get_value() has_kubernetes=has_kubernetes.get() /> }}
         <Watches name=name.clone() />
         {pods}

@@ -3,6 +3,17 @@ import { expectTask, lead, readOn, taskBar, taskButton } from '../support/task';
 
 const ESSAY = 'notes/how-kubernetes-works';
 
+test('the first machine is not called a node', async ({ site, page }) => {
+  await site.open(ESSAY);
+  await taskButton(page, 'Do it for me').click();
+  await expect(page.locator('.diagram .container')).toContainText('container, up', { timeout: 90_000 });
+
+  await page.locator('.diagram').getByRole('button', { name: /^controlplane/ }).press('Enter');
+  await expect(page.getByText('This Linux machine runs what you start on it.')).toBeVisible();
+  await expect(page.getByText('This node runs the control plane')).toBeHidden();
+  await expect(page.getByRole('button', { name: 'YAML' })).toBeHidden();
+});
+
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 

@@ -15,6 +15,10 @@ use protocol::{MemberView, Part, Power, Setup};
 
 pub const WITHOUT_ETCD: &str = "etcd is not running, so the object cannot be read.";
 
+/// See [`summary::is_bare_machine`].
+pub const BARE_MACHINE: &str =
+    "This Linux machine runs what you start on it. It becomes a node when its kubelet registers with an API server.";
+
 /// What takes the place of the facts about a part while there are none.
 pub fn without_facts(part: &Part, members: &[MemberView]) -> &'static str {
     let is_etcd_down = !members.is_empty() && members.iter().all(|member| member.power == Power::Stopped);
@@ -50,9 +54,6 @@ pub fn away(name: &Part, setup: Setup, scene: &Scene) -> &'static str {
         _ if matches!(name, Part::Pods(_)) && setup.nodes().is_some() => "Click a pod in the diagram to see its state.",
         _ if matches!(name, Part::Pod { .. }) => "This pod does not exist at this moment.",
         _ if matches!(name, Part::Service { .. }) => "This Service does not exist.",
-        _ if is_node && matches!(setup, Setup::BareNodes(_)) => {
-            "This machine becomes a node when its kubelet registers with an API server."
-        }
         _ if is_node && is_set_up => "The API server does not know this node yet.",
         _ if setup.nodes().is_some() => "It is not running here yet. The notes describe it.",
         _ => "It does not run here, because this cluster has only etcd. Start a Kubernetes cluster to see it at work.",

@@ -2,7 +2,7 @@
 
 use crate::{component::title, state::role_word};
 use page::cluster::{Known, Scene};
-use protocol::{MemberView, Nodes, Part, Power, Program, Role};
+use protocol::{MemberView, Nodes, Part, Power, Program, Role, Setup};
 
 /// What stands beside the title of a panel; empty if the part has no simple state.
 pub fn state(part: &Part, Scene { members, known }: &Scene) -> String {
@@ -36,6 +36,12 @@ pub fn is_plain_member(part: &Part, known: &Known) -> bool {
     part.member().is_some_and(|name| !has_api_server && !Nodes::is_name(name))
 }
 
+/// Whether a part is a machine that you have yet to make a node.
+pub fn is_bare_machine(part: &Part, setup: Setup, is_essay: bool, known: &Known) -> bool {
+    let is_built_by_hand = is_essay || matches!(setup, Setup::BareNodes(_));
+    is_built_by_hand && matches!(part, Part::Node(_)) && !known.knows(part)
+}
+
 /// What a member is doing now; `None` for any other part.
 pub fn role(part: &Part, members: &[MemberView]) -> Option<String> {
     let member = members.iter().find(|member| member.part() == *part)?;
@@ -60,6 +66,15 @@ pub fn role(part: &Part, members: &[MemberView]) -> Option<String> {
 mod tests {
     use super::*;
     use crate::poster::{first_scene, healthy_member};
+
+    #[test]
+    fn a_machine_is_bare_until_it_is_a_node() {
+        let (part, setup) = (Part::Node(Nodes::FIRST.into()), Setup::BareNodes(Nodes::FEW));
+
+        assert!(is_bare_machine(&part, setup, false, &Known::default()));
+        assert!(!is_bare_machine(&part, setup, false, &first_scene().0.known));
+        assert!(!is_bare_machine(&part, page::session::TOUR, false, &Known::default()));
+    }
 
     #[test]
     fn a_member_without_an_api_server_has_its_own_words() {
