@@ -77,13 +77,17 @@ test.describe("from the top of the front page, each of the README's three things
   test('add a pod', async ({ site, page }) => {
     const typist = new Typist(page);
     const follow = button(page, 'Follow: kubectl scale deployment web --replicas=4');
-    await typist.reach(button(page, 'Scale web up'), 'Tab');
+    await typist.reach(page.getByRole('link', { name: 'Skip to the content' }), 'Tab');
+    await typist.press('Enter');
+    await typist.reach(site.component('your machine'), 'Tab');
+    await typist.reach(button(page, 'Scale web up'), 'ArrowUp');
     await typist.press('Enter');
     await expect(site.log).toContainText('deployment.apps/web scaled');
     await typist.enter('kubectl rollout status deployment web');
     await expect(site.log).toContainText('successfully rolled out');
 
-    await typist.reach(follow, 'Shift+Tab');
+    await typist.reach(button(page, 'Follow: kubectl rollout status deployment web'), 'Shift+Tab');
+    await typist.reach(follow, 'ArrowUp');
     await typist.press('Enter');
     const bar = player(page, /^Follow kubectl scale/);
     await expect(button(page, 'Next')).toHaveAccessibleDescription(/kubectl asks the API server/);
