@@ -23,6 +23,13 @@ const BLOCKS: &str = ".commands > pre:not(.task-bar *)";
 /// (`js/start.js`).
 const EARLY: &str = "data-early-put";
 
+fn command_in(pressed: &Element) -> Option<String> {
+    let code = dom::query(pressed, "code")?.dyn_into::<HtmlElement>().ok()?;
+    // An example hides the part that this release does not need. The rendered text of a block has extra line breaks.
+    let text = if pressed.has_attribute(PUT) { code.inner_text() } else { code.text_content()? };
+    Some(text.trim_end().to_owned())
+}
+
 /// Makes the commands below `root` answer a press.
 pub fn follow_presses(root: Place) {
     let world = NoteFacet::from_context();
@@ -31,9 +38,7 @@ pub fn follow_presses(root: Place) {
     let stage: Stage = expect_context();
 
     let put = move |pressed: &Element| {
-        // An example can have a part that only some releases need.
-        let code = dom::query(pressed, "code").and_then(|code| code.dyn_into::<HtmlElement>().ok());
-        let Some(command) = code.map(|code| code.inner_text().trim_end().to_owned()) else { return };
+        let Some(command) = command_in(pressed) else { return };
 
         match pressed.get_attribute(PUT).as_deref() {
             Some("etcd") => world.require(Need::Etcd),
