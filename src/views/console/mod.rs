@@ -27,6 +27,7 @@ use crate::base::{
     screen_output::ScreenOutput,
 };
 use crate::link::world_link::ConsoleFacet;
+use crate::views::hooks::closest;
 pub(crate) use help::{Explanations, lazy_explanation};
 pub use input::ID as PROMPT;
 use page::console::screen::{Document, way_out};
@@ -257,6 +258,7 @@ pub fn Console(
             aria-label="Console"
             on:keydown=move |event: KeyboardEvent| keys.down_beside_prompt(&event)
             on:dblclick=|event: MouseEvent| _ = selection::extend_to_name(&event)
+            on:mousedown=hold_still
         >
             <h2 class="visually-hidden">"Console"</h2>
             <to_stories::ToStories />
@@ -287,6 +289,13 @@ pub fn Console(
             </div>
             <Piece><KeyRow /></Piece>
         </section>
+    }
+}
+
+/// The row of keys comes with the focus, and would move a button away from the finger that taps it.
+fn hold_still(event: MouseEvent) {
+    if closest(&event, "button").is_some() && dom::matches_media("(pointer: coarse)") {
+        event.prevent_default();
     }
 }
 
