@@ -84,7 +84,7 @@ pub(super) fn started_fresh() -> Notice {
 }
 
 pub(super) fn in_exam() -> Notice {
-    Notice::plain("Finish your exam or trial first. Until then, the cluster of its task stays open.")
+    Notice::plain("Finish your exam first. Until then, the cluster of its task stays open.")
 }
 
 pub(super) fn began_with_solutions() -> Notice {
