@@ -153,8 +153,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
 
       const words = [...element.childNodes].map((node) => (node instanceof Text ? node.data : '')).join('').trim();
       if (element.scrollTop > 0) note(element, `scrolled to ${element.scrollTop}`);
-      // The numbers of a command on a button do not change by themselves.
-      const fact = element.matches('button > code') ? words : words.replace(/[\d.,:]+/g, '#');
+      // The numbers of a command on a button, and between − and +, do not change by themselves.
+      const fact = element.matches('button > code, .scaler-number') ? words : words.replace(/[\d.,:]+/g, '#');
       if (words && isRendered(element) && isInView(element)) note(element, fact);
       if (element.matches(CONTROLS) && isRendered(element) && isInView(element)) {
         const isOn = element.matches(`${CHOSEN}, :checked, :disabled, [aria-checked=true], [aria-expanded=true], [open] > summary, :is(${FIELDS}):focus`);
