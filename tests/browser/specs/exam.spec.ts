@@ -1,5 +1,5 @@
 // The mock exam: tasks against the clock, each in its own cluster, and a score from their final state.
-import { reply } from '../support/task';
+import { readOn, reply, taskButton } from '../support/task';
 import { putSetting } from '../support/lab-values';
 import { button, excess, expect, Site, test, violations } from '../support/site';
 
@@ -139,4 +139,15 @@ test('an editor hides neither the task nor the question whether to end the exam'
 
   await button(page, 'End the exam').click();
   await expect(button(page, 'Yes, end the exam')).toBeVisible();
+});
+
+test('a note says why its cluster does not open during an exam', async ({ site, page }) => {
+  await site.open('exam');
+  await button(page, 'Start the exam').click();
+  await site.answers();
+
+  await site.open('notes/containers');
+  await readOn(page);
+  await taskButton(page, 'Open their cluster').click();
+  await expect(page.getByText('Finish your exam first.')).toBeInViewport();
 });

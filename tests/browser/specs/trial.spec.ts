@@ -1,6 +1,5 @@
 // The trial of a track: tasks without help, and a result that says what you can do and what to repeat.
 import { button, excess, expect, hold, test, violations } from '../support/site';
-import { readOn, taskButton } from '../support/task';
 
 test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
@@ -39,19 +38,6 @@ test('a trial survives a reload on a phone, and its result leads to the first no
 
   await page.goto('tracks/etcd');
   await expect(page.getByText(/done · trial: 1 of 6 passed$/)).toBeVisible();
-});
-
-test('a note says why its cluster does not open during a trial', async ({ site, page }) => {
-  await page.goto('trials/etcd');
-  await button(page, 'Start the trial').tap();
-  await page.getByRole('link', { name: 'Task 1' }).tap();
-  await page.getByRole('tab', { name: 'Console' }).tap();
-  await site.answers();
-
-  await site.open('notes/containers');
-  await readOn(page);
-  await taskButton(page, 'Open their cluster').tap();
-  await expect(page.getByText('Finish your exam or trial first.')).toBeInViewport();
 });
 
 test('a drawing survives Next task and a reload, and is judged when the trial ends', async ({ page }) => {
