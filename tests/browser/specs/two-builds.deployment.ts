@@ -272,7 +272,7 @@ test.describe('with a service worker', () => {
       'notes/etcd-maintenance#chapter-the-database-fills-up',
       'notes/etcd-maintenance#chapter-metrics-warn-you-in-time',
       'notes/replace-a-member',
-      'notes/probes',
+      'notes/deployments',
     ];
     const removed = 'notes/first-application';
     const open = async (path: string) => {
@@ -312,7 +312,7 @@ test.describe('with a service worker', () => {
     expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['kept']);
     await button(page, 'Finish').click();
     await button(page, 'Yes, finish the trial').click();
-    await expect(page.getByText(/You passed \d of 6 tasks without help/)).toBeVisible({ timeout: 120_000 });
+    await expect(page.getByText('You passed none of the 6 tasks this time.')).toBeVisible({ timeout: 120_000 });
 
     for (const [index, path] of lessons.entries()) {
       await open(path);
@@ -322,8 +322,9 @@ test.describe('with a service worker', () => {
 
     await open(START);
     await choose(page, 'Clusters', 'Your clusters');
-    const rows = page.getByRole('dialog', { name: 'Your clusters' }).getByRole('listitem');
-    await rows.filter({ hasText: /first-application|Replicas behind one address/ }).getByRole('button', { name: /^Open/ }).click();
+    const clusters = page.getByRole('dialog', { name: 'Your clusters' });
+    await clusters.locator('summary', { hasText: 'Notes' }).click();
+    await clusters.getByRole('listitem').filter({ hasText: /first-application|Replicas behind one address/ }).getByRole('button', { name: /^Open/ }).click();
     await site.answers();
     expect(await site.outputOf('cat ~/mine')).toEqual([`work-${100 + lessons.length}`]);
   });
