@@ -37,6 +37,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   const PANEL = 'section[aria-label$=" details"]';
   const KEYS = '[role=group][aria-label=Keys]';
   const LOADING = '.poster, .late, .bone';
+  /** The page waits for its cluster, so a press has to wait too. */
+  const AWAITING = '.player-main .spinner, .task-bar[data-state=waiting], .console-status .running.on';
   /** A list with more names than this is data, such as the terms in a text. */
   const NAMES_MAX = 9;
   /** A control that keeps this share has only lost its padding. */
@@ -191,7 +193,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     const editor = all('[aria-label="Console screen"]').map((it) => boxOf(it).height);
     const others = all('.banner, .pane, .presented, .no-picture, .of-lesson, .lent, .poster').map((it) => it.className);
     const task = all('.task-slot').map((it) => it.textContent);
-    return [location.pathname, location.hash, innerWidth, innerHeight, tabs, separators, editor, others, task].join();
+    const tools = [all('.no-tabs').length, all('.no-timeline').length];
+    return [location.pathname, location.hash, innerWidth, innerHeight, tabs, separators, editor, others, task, tools].join();
   }
 
   /** Rectangles by name, each with what may change it. Scrolling does not count. */
@@ -263,11 +266,14 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     async expectAnswer(mayBeIgnored: boolean) {
       hold();
       await nextFrame();
+      if (document.querySelector(AWAITING)) release();
+
       const [target, description, before, path] = [aimedAt, describe(aimedAt), facts(), location.pathname];
       const earlier = new Set(things());
       const families = new Set([...earlier].map(familyOf));
       const isNamed = target.matches(NAMED);
-      const isIdle = mayBeIgnored || target.matches(`${FIELDS}, ${CHOSEN}, [role=slider]`) || Reflect.get(target, 'href') === location.href;
+      const isAtPrompt = all('textarea').some((field) => nameOf(target) === Reflect.get(field, 'value'));
+      const isIdle = mayBeIgnored || isAtPrompt || target.matches(`${FIELDS}, ${CHOSEN}, [role=slider]`) || Reflect.get(target, 'href') === location.href;
 
       // The control can move away at the last moment, and an answer can be brief.
       let isHit = false;

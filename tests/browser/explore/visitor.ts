@@ -163,7 +163,8 @@ export class Visitor {
   private async lostWork(): Promise<string[]> {
     if (this.typedMarks.length === 0) return [];
 
-    const log = (await this.page.locator('[aria-label="Console output"]').allTextContents()).join();
+    // The console of a figure is not stored.
+    const log = (await this.page.locator('.console [aria-label="Console output"]').allTextContents()).join();
     for (const mark of this.typedMarks) {
       if (log.includes(mark)) this.shownMarks.add(mark);
     }
