@@ -37,8 +37,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   const PANEL = 'section[aria-label$=" details"]';
   const KEYS = '[role=group][aria-label=Keys]';
   const LOADING = '.poster, .late, .bone';
-  /** The page waits for its cluster, so a press has to wait too. */
-  const AWAITING = '.player-main .spinner, .task-bar[data-state=waiting], .console-status .running.on';
+  /** The page waits for its cluster, so a press has to wait too. A drill rehearses answers without a sign. */
+  const AWAITING = '.player-main .spinner, .task-bar[data-state=waiting], .console-status .running.on, .drill-round';
   /** A list with more names than this is data, such as the terms in a text. */
   const NAMES_MAX = 9;
   /** A control that keeps this share has only lost its padding. */
@@ -266,8 +266,6 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     async expectAnswer(mayBeIgnored: boolean) {
       hold();
       await nextFrame();
-      if (document.querySelector(AWAITING)) release();
-
       const [target, description, before, path] = [aimedAt, describe(aimedAt), facts(), location.pathname];
       const earlier = new Set(things());
       const families = new Set([...earlier].map(familyOf));
@@ -292,6 +290,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
           release();
           return [];
         }
+        if (document.querySelector(AWAITING)) release();
         if (!hasAnswer()) return [`no answer: ${description}`];
         if (isNamed && !all(PANEL).some(isInView)) return [`no panel: ${description}`];
 
