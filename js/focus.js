@@ -30,6 +30,12 @@ const handOver = (keeper) => {
   if (document.activeElement !== heir) keeper.focus({ preventScroll: true });
 };
 
+/** Back to an anchor drops the focus, unless its element can take it. */
+const followAnchor = () => {
+  const anchor = document.querySelector(':target');
+  if (anchor instanceof HTMLElement && document.activeElement === document.body) parkFocus(anchor);
+};
+
 export const keepFocus = () => {
   /** @type {EventTarget[]} The element that had the focus last, and its ancestors. */
   let path = [];
@@ -52,6 +58,7 @@ export const keepFocus = () => {
   // and the second one a link in a sentence.
   const observers = [new IntersectionObserver(rescueSoon), new ResizeObserver(rescueSoon)];
   addEventListener('focusout', rescueSoon);
+  addEventListener('popstate', () => requestAnimationFrame(followAnchor));
   addEventListener('focusin', (event) => {
     path = event.composedPath();
     for (const observer of observers) {
