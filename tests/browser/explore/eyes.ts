@@ -194,7 +194,9 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     const others = all('.banner, .pane, .presented, .no-picture, .of-lesson, .lent, .poster').map((it) => it.className);
     const task = all('.task-slot').map((it) => it.textContent);
     const tools = [all('.no-tabs').length, all('.no-timeline').length];
-    return [location.pathname, location.hash, innerWidth, innerHeight, tabs, separators, editor, others, task, tools].join();
+    // In a presentation, the picture has all the room that no panel needs.
+    const panel = all('.presented').length > 0 && all('[data-panel]').map((it) => it.getAttribute('data-panel'));
+    return [location.pathname, location.hash, innerWidth, innerHeight, tabs, separators, editor, others, task, tools, panel].join();
   }
 
   /** Rectangles by name, each with what may change it. Scrolling does not count. */

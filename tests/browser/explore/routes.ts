@@ -87,7 +87,7 @@ export async function walk(visitor: Visitor, path: string, seed: string, length:
     pressed.add(kind);
     const control = oneOf(visitor.controls.filter((control) => control.kind === kind));
     // A key can have nothing to do, such as Left at the start of a line.
-    return { press: control, mayBeIgnored: control.place === 'keys' };
+    return { press: control, mayBeIgnored: control.place === 'keys' || control.kind.startsWith('drill-keys') };
   };
 
   await visitor.act({ open: path });
