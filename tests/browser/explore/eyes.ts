@@ -155,8 +155,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
 
       const words = [...element.childNodes].map((node) => (node instanceof Text ? node.data : '')).join('').trim();
       if (element.scrollTop > 0) note(element, `scrolled to ${element.scrollTop}`);
-      // The numbers of a command on a button, and between − and +, do not change by themselves.
-      const fact = element.matches('button > code, .scaler-number') ? words : words.replace(/[\d.,:]+/g, '#');
+      // The numbers of a command on a button do not change by themselves.
+      const fact = element.matches('button > code') ? words : words.replace(/[\d.,:]+/g, '#');
       if (words && isRendered(element) && isInView(element)) note(element, fact);
       if (element.matches(CONTROLS) && isRendered(element) && isInView(element)) {
         const isOn = element.matches(`${CHOSEN}, :checked, :disabled, [aria-checked=true], [aria-expanded=true], [open] > summary, :is(${FIELDS}):focus`);
@@ -165,6 +165,9 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
       for (const child of element.children) visit(child);
     };
     visit(document.documentElement);
+
+    // The number between − and + is their answer, although it is drawn as a decoration.
+    for (const number of all('.scaler-number')) note(number, number.textContent ?? '');
     return found;
   }
 
