@@ -57,6 +57,12 @@ export const keepFocus = () => {
   // Not every browser sends `focusout` for an element that is removed. The first observer misses one that is out of view,
   // and the second one a link in a sentence.
   const observers = [new IntersectionObserver(rescueSoon), new ResizeObserver(rescueSoon)];
+  // A control can be disabled so briefly that it loses the focus, but needs no rescue afterward.
+  const disabling = new MutationObserver(([{ target }]) => {
+    if (target instanceof HTMLElement && document.activeElement === document.body) target.focus({ preventScroll: true });
+    rescueSoon();
+  });
+
   addEventListener('focusout', rescueSoon);
   addEventListener('popstate', () => requestAnimationFrame(followAnchor));
   addEventListener('focusin', (event) => {
@@ -65,5 +71,8 @@ export const keepFocus = () => {
       observer.disconnect();
       if (event.target instanceof Element) observer.observe(event.target);
     }
+
+    disabling.disconnect();
+    if (event.target instanceof HTMLButtonElement) disabling.observe(event.target, { attributeFilter: ['disabled'] });
   });
 };
