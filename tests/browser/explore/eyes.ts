@@ -258,9 +258,12 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
 
       aimedAt = target;
       const reach = () => (isInView(target) ? pointOn(target, shownPart(target).box) : undefined);
+      const before = target.getBoundingClientRect().top;
       target.scrollIntoView({ block: 'nearest', inline: 'nearest', behavior: 'instant' });
+      const hasScrolled = target.getBoundingClientRect().top !== before;
       await nextFrame();
-      if (reach()) return reach();
+      // A person who scrolls to a control does not stop with it at the very edge.
+      if (!hasScrolled && reach()) return reach();
 
       target.scrollIntoView({ block: 'center', behavior: 'instant' });
       await nextFrame();
