@@ -303,9 +303,9 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
         if (isNamed && !all(PANEL).some(isInView)) return [`no panel: ${description}`];
 
         // More of the same, such as a line in a log or a key that follows the prompt, can arrive anywhere.
-        // So can the console's menu, which loads late, and the line that repeats a fault of the picture.
+        // So can the menus that load late, and the line that repeats a fault of the picture.
         const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
-        const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log], .key-row, .console-tools, .fault-line'));
+        const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log], .key-row, .console-tools, .save-menu, .fault-line'));
         const beginsInView = (thing: Element) => !target.checkVisibility() || added.some(isInView) || continuesAnswer(thing, target, before);
         const unseen = opened.find((thing) => !(layers.includes(thing) ? isInView(thing) : beginsInView(thing)));
         return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
