@@ -5,6 +5,8 @@ test('a skip link leads to the console, and Shift+Tab out of it', async ({ site,
   await site.ready();
   await site.input.blur();
   await site.open();
+  // The link comes with the console, which a quick Tab would otherwise overtake.
+  await expect(site.input).toBeAttached();
   await tabTo(page, 'Skip to the console');
   await page.keyboard.press('Enter');
   await expect(site.input).toBeFocused();
