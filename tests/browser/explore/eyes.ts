@@ -37,8 +37,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   const PANEL = 'section[aria-label$=" details"]';
   const KEYS = '[role=group][aria-label=Keys]';
   const LOADING = '.poster, .late, .bone';
-  /** The page waits for its cluster, so a press has to wait too. A drill rehearses answers without a sign. */
-  const AWAITING = '.player-main .spinner, .task-bar[data-state=waiting], .console-status .running.on, .drill-round';
+  /** The page waits for its cluster, so a press has to wait too. */
+  const AWAITING = '.player-main .spinner, .task-bar[data-state=waiting], .console-status .running.on';
   /** A list with more names than this is data, such as the terms in a text. */
   const NAMES_MAX = 9;
   /** A control that keeps this share has only lost its padding. */

@@ -21,6 +21,9 @@ impl Round {
         let task = turn.question.as_ref().map_or_else(|| "Preparing the cluster…".to_owned(), |it| it.task());
         let mut bar = Bar::open(task, format!("Drill {} of {}", self.position() + 1, self.turns().len()));
         (bar.state, bar.reply) = reply(turn);
+        if self.has_typed_ahead() {
+            bar.state = TaskState::Waiting;
+        }
         if turn.question.is_none() {
             return bar;
         }

@@ -161,6 +161,11 @@ impl Round {
         self.turns.get(self.position)
     }
 
+    /// Whether something that the learner has asked for waits for the world.
+    pub fn has_typed_ahead(&self) -> bool {
+        !self.typed_ahead.is_empty()
+    }
+
     /// The turns that are graded.
     pub fn questions(&self) -> impl Iterator<Item = &Turn> {
         self.turns.iter().filter(|turn| turn.purpose != Purpose::Example)
@@ -349,6 +354,8 @@ impl Round {
                 let latest = self.turn().answers.last().map(|answer| answer.line.clone());
                 let line = if typed.trim().is_empty() { latest } else { Some(typed) };
                 self.turn().line_request = line.map(|line| self.explain(line));
+                // The same words are then news again, which the page brings into view.
+                self.turn().line_words.clear();
             }
             Command::Next if is_solved || self.turn().is_revealed => self.begin_turn(self.position + 1),
             Command::SkipExamples if self.turn().purpose == Purpose::Example => self.skip_examples(),

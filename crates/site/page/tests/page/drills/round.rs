@@ -264,6 +264,7 @@ fn an_explanation_belongs_to_its_request_and_tips_can_be_off() {
 
     for (typed, explained) in [("", "ls"), ("cat", "cat")] {
         learner.command(Command::Explain(typed.into()));
+        assert_eq!(learner.turn().line_words, []);
         let words = explanation(&mut learner);
         learner.handle(words);
         assert_eq!(learner.turn().line_words[0].text, explained);
@@ -309,6 +310,28 @@ fn a_line_waits_for_its_world_but_a_double_click_does_not() {
     learner.round.handle(Event::Command(Command::Submit("ls".into())), learner.context);
     assert_eq!(learner.turn().feedback(), None);
     assert!(matches!(learner.round.handle(Event::Opened, learner.context)[..], [Effect::Stop(_)]));
+}
+
+#[test]
+fn the_bar_shows_that_a_press_waits_for_the_rehearsal() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys/version", Mode::Asking);
+    learner.round.handle(Event::Command(Command::Start), learner.context);
+
+    let mut answer = Event::Opened;
+    while learner.round.task().is_none() {
+        let effects = learner.round.handle(answer, learner.context);
+        let [Effect::Try(trial)] = &effects[..] else { panic!("no trial in {effects:?}") };
+        answer = Event::Tried(learner.run(trial));
+    }
+    assert_eq!(learner.round.bar().state, TaskState::Open);
+
+    learner.command(Command::Reveal);
+    assert_eq!(learner.round.bar().state, TaskState::Waiting);
+
+    learner.handle(answer);
+    assert_eq!((learner.round.bar().state, learner.turn().is_revealed), (TaskState::Open, true));
 }
 
 #[test]
