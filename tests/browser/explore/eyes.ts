@@ -155,6 +155,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
 
       const words = [...element.childNodes].map((node) => (node instanceof Text ? node.data : '')).join('').trim();
       if (element.scrollTop > 0) note(element, `scrolled to ${element.scrollTop}`);
+      // A log is laid out from its end, so it scrolls by growing. Its last lines can be the same as before.
+      if (element.role === 'log' && isInView(element)) note(element, `scrolled to ${height}`);
       // The numbers of a command on a button do not change by themselves.
       const fact = element.matches('button > code') ? words : words.replace(/[\d.,:]+/g, '#');
       if (words && isRendered(element) && isInView(element)) note(element, fact);
