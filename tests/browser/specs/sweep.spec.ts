@@ -26,7 +26,7 @@ for (const [screen, path, isWanted] of SWEEPS) {
     test(`each kind of control keeps the rules on a ${screen}: ${path}`, { tag: '@gate' }, async ({ visitor }) => {
       await sweep(visitor, path, isWanted);
 
-      expect(visitor.failures).toEqual([]);
+      expect(visitor.failures, visitor.failures.join('; ')).toEqual([]);
       expect(visitor.actions.length).toBeGreaterThan(10);
     });
   });
