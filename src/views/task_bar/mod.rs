@@ -131,6 +131,7 @@ fn draw(
                 type="button"
                 class="button task-next"
                 class:primary=move || bar.read().is_next_due()
+                aria-disabled=move || bar.read().is_next_refused.then_some("true")
                 on:click=move |_| on_press.run(pressed.clone())
             >
                 {label}

@@ -58,6 +58,8 @@ pub struct Bar<Action> {
     pub skips_wait: bool,
     /// Whether you answer with a choice on the card, before anything is to be typed.
     pub awaits_choice: bool,
+    /// Whether `next` has been refused, and would be again.
+    pub is_next_refused: bool,
 }
 
 impl<Action> Bar<Action> {
@@ -72,16 +74,17 @@ impl<Action> Bar<Action> {
             next: None,
             skips_wait: false,
             awaits_choice: false,
+            is_next_refused: false,
         }
     }
 
     /// The same bar with other actions.
     pub fn map<Other>(self, mut convert: impl FnMut(Action) -> Other) -> Bar<Other> {
-        let Self { state, task, position, reply, help, next, skips_wait, awaits_choice } = self;
+        let Self { state, task, position, reply, help, next, skips_wait, awaits_choice, is_next_refused } = self;
         let mut button = |Button { label, action }| Button { label, action: convert(action) };
 
         let help = help.into_iter().map(&mut button).collect();
-        Bar { state, task, position, reply, help, next: next.map(button), skips_wait, awaits_choice }
+        Bar { state, task, position, reply, help, next: next.map(button), skips_wait, awaits_choice, is_next_refused }
     }
 
     /// Whether `next` is the thing to do now, rather than an answer in the console.

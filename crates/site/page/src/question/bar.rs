@@ -54,6 +54,7 @@ impl Asking {
                 // A trial judges all answers at its end.
                 if setting != Setting::Trial {
                     bar.next = Some(Button::new("Check my answer", Action::Check));
+                    bar.is_next_refused = self.is_check_early;
                 }
             }
         }

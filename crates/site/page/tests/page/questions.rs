@@ -321,6 +321,19 @@ fn the_bar_skips_a_slow_command_and_has_no_hint_in_a_trial() {
 }
 
 #[test]
+fn an_early_check_is_refused_until_the_answer_changes() {
+    let mut asking = Asking::new(QUESTIONS.get("build-core").unwrap().draw(1), 1);
+    let mut is_refused_after = |event| {
+        asking.handle(event);
+        asking.bar("", "", String::new(), Setting::Note).is_next_refused
+    };
+
+    assert!(!is_refused_after(Event::At(true)));
+    assert!(is_refused_after(Event::Check));
+    assert!(!is_refused_after(Event::Clear));
+}
+
+#[test]
 fn only_a_hint_or_the_explanation_before_counts_as_help() {
     let question = QUESTIONS.get("build-core").unwrap();
     for (is_right, has_used_hint, is_repeated, level, misses) in [
