@@ -4,6 +4,7 @@ use crate::base::layout::ClusterView;
 use crate::base::shown::ShownEvent;
 use crate::link::world_link::WorkbenchFacet;
 use leptos::prelude::*;
+use page::shown::Shown;
 
 #[component]
 pub fn PictureSwitch() -> impl IntoView {
@@ -17,12 +18,15 @@ pub fn PictureSwitch() -> impl IntoView {
     let switch =
         move |_| shown.send(if is_away() { ShownEvent::Resumed } else { ShownEvent::ViewChosen(ClusterView::Diagram) });
 
+    // Below the whole cluster, the row stays without its button, so that the diagram does not move.
     view! {
-        <Show when=is_offered>
+        <Show when=move || is_offered() || shown.with(Shown::is_whole)>
             <div class="picture-switch" class:away=is_away>
-                <button type="button" class="button small" class:plain=move || !is_away() on:click=switch>
-                    {move || if is_away() { "Back to the subject" } else { "Whole cluster" }}
-                </button>
+                <Show when=is_offered>
+                    <button type="button" class="button small" class:plain=move || !is_away() on:click=switch>
+                        {move || if is_away() { "Back to the subject" } else { "Whole cluster" }}
+                    </button>
+                </Show>
             </div>
         </Show>
     }
