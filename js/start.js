@@ -6,6 +6,7 @@ import { keepFocus } from './focus.js';
 import { followKeyboard } from './keyboard.js';
 import { offerOfflineCopy } from './offline.js';
 import { showPanic } from './panic.js';
+import { revealResults } from './reveal.js';
 
 const site = document.querySelector('meta[name="kubarium-site"]');
 const shell = document.querySelector('#shell');
@@ -13,6 +14,7 @@ superviseDownloads(site.content);
 offerOfflineCopy();
 followKeyboard();
 keepFocus();
+revealResults();
 // Without this mark, the styles report that this script has not arrived.
 shell.dataset.started = '';
 

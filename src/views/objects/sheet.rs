@@ -3,7 +3,8 @@
 
 use super::card::{AnyCard, Cards, Look};
 use super::{Controls, figure::Name, rollout::Rollout};
-use crate::views::{player::SaveMenu, rows::Rows};
+use crate::base::dom;
+use crate::views::{hooks::in_next_frame, player::SaveMenu, rows::Rows};
 use leptos::{either::Either, html, prelude::*};
 use protocol::objects::{App, Card, Health, ObjectsView, PodGroup, Space, Workload};
 
@@ -123,6 +124,16 @@ fn Namespace(space: Memo<Space>, controls: Controls) -> impl IntoView {
         controls.set_open(name, !is_open);
     };
 
+    // The world sends the contents later, and only then is there anything to scroll to.
+    let head = NodeRef::<html::Button>::new();
+    let is_open = select(space, |space| space.is_open);
+    Effect::new(move || {
+        let pressed = head.get_untracked().filter(|head| head.matches(":focus, :hover") == Ok(true));
+        if let (true, Some(head)) = (is_open.get(), pressed) {
+            in_next_frame(move || dom::keep_in_sight(&head));
+        }
+    });
+
     view! {
         <div class=class>
             <button
@@ -130,6 +141,7 @@ fn Namespace(space: Memo<Space>, controls: Controls) -> impl IntoView {
                 class="object-stop object-space-head"
                 tabindex="-1"
                 aria-expanded=move || space.read().is_open.to_string()
+                node_ref=head
                 on:click=toggle
             >
                 <span class="object-kind">{kind}</span>

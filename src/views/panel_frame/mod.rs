@@ -97,6 +97,7 @@ pub fn PanelFrame(
     let to_top = move |_| {
         if let Some(body) = body.try_get_untracked().flatten() {
             body.set_scroll_top(0);
+            dom::keep_in_sight(&body);
         }
     };
 
