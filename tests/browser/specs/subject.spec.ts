@@ -34,6 +34,18 @@ test.describe('on a laptop', () => {
     await expect(proxy).toHaveCount(0);
   });
 
+  test('the whole cluster stays in its place when Follow begins', async ({ site, page }) => {
+    await site.ready('notes/taking-it-apart');
+    await site.run('kubectl get pods');
+    await button(page, 'Whole cluster').click();
+    await expect(button(page, 'Back to the subject')).toBeVisible();
+    const atRest = await page.locator('.cluster > .stage').boundingBox();
+
+    await button(page, 'Follow: kubectl get pods').click();
+    await expect(button(page, 'Back to the subject')).toBeHidden();
+    expect(await page.locator('.cluster > .stage').boundingBox()).toEqual(atRest);
+  });
+
   test('a lab shows the objects with the names that it has drawn', async ({ site, page }) => {
     const drawn = page.locator('[data-value=app]').first();
     const subject = page.locator('.mechanism-view');

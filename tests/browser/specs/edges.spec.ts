@@ -1,0 +1,65 @@
+// What a control does at an edge of the window, or at the end of its life (js/reveal.js, js/focus.js).
+import type { Locator } from '@playwright/test';
+import { button, expect, test } from '../support/site';
+
+test.use({ viewport: { width: 1366, height: 650 } });
+
+/** Scrolls a control to an edge, without the margin that its styles ask for. */
+async function putAt(edge: 'start' | 'end', control: Locator) {
+  await control.evaluate((element: HTMLElement, block) => {
+    element.style.scrollMargin = '0';
+    element.scrollIntoView({ block, behavior: 'instant' });
+    element.style.scrollMargin = '';
+  }, edge);
+}
+
+/** Playwright's own click would scroll first. */
+async function clickInPlace(control: Locator) {
+  const box = await control.boundingBox();
+  if (!box) throw new Error('The control is not shown.');
+  await control.page().mouse.click(box.x + box.width / 2, box.y + box.height / 2);
+}
+
+test('a folded list at the lower edge shows its first entry', async ({ site, page }) => {
+  await site.open('labs');
+  await expect(page.getByText(/\d+ solved$/)).toBeVisible();
+  const list = page.locator('.all-labs details').last();
+  await putAt('end', list.locator('summary'));
+  await clickInPlace(list.locator('summary'));
+
+  await expect(list.getByRole('link').first()).toBeInViewport({ ratio: 1 });
+});
+
+test('a namespace at the lower edge shows what is in it', async ({ site, page }) => {
+  await site.ready('notes/cluster-architecture');
+  await page.getByRole('tab', { name: 'Objects' }).click();
+  const namespace = page.locator('.object-space', { hasText: 'kube-system' });
+  await putAt('end', namespace.locator('.object-space-head'));
+  await clickInPlace(namespace.locator('.object-space-head'));
+
+  await expect(namespace.locator('.object-card').first()).toBeInViewport({ ratio: 0.5 });
+});
+
+test('a button at the upper edge shows the text of its panel', async ({ site, page }) => {
+  await site.ready('./');
+  await site.component('deployment default/web').click();
+  const events = site.panel.getByRole('button', { name: 'Events' });
+  await putAt('start', events);
+  await clickInPlace(events);
+
+  await expect(site.panel.locator('.panel-body')).toBeInViewport({ ratio: 0.9 });
+});
+
+test('a button keeps the focus if it is only disabled for a moment', async ({ site, page }) => {
+  await site.ready('./');
+  const skip = button(page, 'Skip ahead');
+  await skip.focus();
+
+  await skip.evaluate(async (element: HTMLButtonElement) => {
+    element.disabled = true;
+    // The browser drops the focus in the next frame.
+    await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+    element.disabled = false;
+  });
+  await expect(skip).toBeFocused();
+});
