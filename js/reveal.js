@@ -10,6 +10,7 @@ export const revealResults = () => {
     if (summary) makeRoomBelow(summary);
   });
   addEventListener('change', ({ target }) => {
-    if (target instanceof HTMLSelectElement) makeRoomBelow(target);
+    const filters = target instanceof Element && target.closest('.filters');
+    if (filters) makeRoomBelow(filters);
   });
 };
