@@ -17,6 +17,8 @@ export type Action =
 /** How long the page may load, in milliseconds. */
 const LOADING_MAX = 120_000;
 const SHOT_INTERVAL = 10;
+/** Two taps within this many milliseconds and pixels are a double tap, which some buttons ignore on purpose. */
+const DOUBLE_TAP = { time: 500, distance: 100 };
 
 export class Visitor {
   readonly actions: Action[] = [];
@@ -36,6 +38,7 @@ export class Visitor {
   private typedMarks: string[] = [];
   private shownMarks = new Set<string>();
   private hasBrowserAnswered = false;
+  private latestTap = { x: 0, y: 0, time: 0 };
 
   constructor(readonly page: Page, private info: TestInfo, private hasTouch: boolean) {
     this.viewport = page.viewportSize();
@@ -95,9 +98,10 @@ export class Visitor {
     }
     this.hasBrowserAnswered = false;
 
-    if (!this.hasTouch) await page.mouse.move(point.x, point.y);
+    await (this.hasTouch ? this.avoidDoubleTap(point) : page.mouse.move(point.x, point.y));
     await page.evaluate((mayBeIgnored) => eyes.expectAnswer(mayBeIgnored), mayBeIgnored);
     await (this.hasTouch ? page.touchscreen.tap(point.x, point.y) : page.mouse.click(point.x, point.y));
+    this.latestTap = { ...point, time: Date.now() };
 
     // The browser draws the list of a select, which only keys reach.
     if (control.kind.includes('> select.')) {
@@ -105,6 +109,12 @@ export class Visitor {
       await page.keyboard.press('Enter');
     }
     return true;
+  }
+
+  private async avoidDoubleTap({ x, y }: { x: number; y: number }) {
+    const isNear = Math.hypot(x - this.latestTap.x, y - this.latestTap.y) < DOUBLE_TAP.distance;
+    const rest = this.latestTap.time + DOUBLE_TAP.time - Date.now();
+    if (isNear && rest > 0) await this.page.waitForTimeout(rest);
   }
 
   private async type(line: string): Promise<boolean> {
