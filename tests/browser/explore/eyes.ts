@@ -168,8 +168,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     };
     visit(document.documentElement);
 
-    // The number between − and + is their answer, although it is drawn as a decoration.
-    for (const number of all('.scaler-number')) note(number, number.textContent ?? '');
+    // These are drawn as decorations, but are the answer to − and +, and to Skip ahead.
+    for (const drawn of all('.scaler-number, .track-labels').filter(isInView)) note(drawn, drawn.textContent ?? '');
     return found;
   }
 
