@@ -35,6 +35,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   const NAMED = ':is([data-selects], .stage [data-component], .ring [data-component], .object-card):not([aria-pressed=true], [aria-expanded=true])';
   const COMPONENTS = '.diagram .part [data-component]:not(.record *, .stop *)';
   const PANEL = 'section[aria-label$=" details"]';
+  const EDITOR = '[aria-label="Console screen"]';
   const KEYS = '[role=group][aria-label=Keys]';
   const LOADING = '.poster, .late, .bone';
   /** The page waits for its cluster, so a press has to wait too. */
@@ -195,7 +196,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   function arrangement(): string {
     const tabs = all('[role=tab][aria-selected=true]').map(nameOf);
     const separators = all('[role=separator]').map((it) => `${it.ariaLabel} ${it.ariaValueNow}`);
-    const editor = all('[aria-label="Console screen"]').map((it) => boxOf(it).height);
+    const editor = all(EDITOR).map((it) => boxOf(it).height);
     const others = all('.banner, .pane, .presented, .no-picture, .of-lesson, .lent, .poster').map((it) => it.className);
     const task = all('.task-slot').map((it) => it.textContent);
     const tools = [all('.no-tabs').length, all('.no-timeline').length];
@@ -279,6 +280,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
       const [target, description, before, path] = [aimedAt, describe(aimedAt), facts(), location.pathname];
       const earlier = new Set(things());
       const families = new Set([...earlier].map(familyOf));
+      const covers = [...layers.filter((layer) => !layer.matches(POPUPS)), ...all(EDITOR)];
+      const wasCovered = () => covers.some((cover) => !isRendered(cover));
       const isNamed = target.matches(NAMED);
       const isAtPrompt = all('textarea').some((field) => nameOf(target) === Reflect.get(field, 'value'));
       const isIdle = mayBeIgnored || isAtPrompt || target.matches(`${FIELDS}, ${CHOSEN}, [role=slider]`) || Reflect.get(target, 'href') === location.href;
@@ -303,6 +306,9 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
         if (document.querySelector(AWAITING)) release();
         if (!hasAnswer()) return [`no answer: ${description}`];
         if (isNamed && !all(PANEL).some(isInView)) return [`no panel: ${description}`];
+
+        // What comes back from under a panel or an editor is where you have left it.
+        if (wasCovered()) return [];
 
         // More of the same, such as a line in a log or a key that follows the prompt, can arrive anywhere.
         // So can the menus that load late, and the line that repeats a fault of the picture.
