@@ -240,7 +240,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     return flaws;
   }
 
-  const things = () => all(`${CONTROLS}, ${REGIONS}, details[open] > *, :is([role=status], [role=alert]):not(:empty)`);
+  const things = () => all(`${CONTROLS}, ${REGIONS}, details[open] > summary:focus ~ *, :is([role=status], [role=alert]):not(:empty)`);
 
   /** What the latest action still owes you. */
   let debts: () => string[] = () => [];
