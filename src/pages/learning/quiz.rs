@@ -72,7 +72,10 @@ pub fn Quiz(
     let repetition = link.select(move |quizzes| quizzes.repetition(index));
 
     let answer = NodeRef::<leptos::html::P>::new();
+    let checked = RwSignal::new(None);
+    let is_disabled = move || (checked.get() == Some(chosen.get())).then_some("true");
     let check = move |_| {
+        checked.set(Some(chosen.get_untracked()));
         link.send(Event::Check { quiz: index, chosen: chosen.get_untracked() });
         request_animation_frame(move || {
             if let Some(answer) = answer.try_get_untracked().flatten() {
@@ -94,7 +97,7 @@ pub fn Quiz(
 
     view! {
         <Choices question chosen />
-        <button type="button" class="button" on:click=check>"Check the answer"</button>
+        <button type="button" class="button" aria-disabled=is_disabled on:click=check>"Check the answer"</button>
         <p class="verdict" class:right=is_right class:wrong=is_wrong role="status" node_ref=answer>{judgment}</p>
         {move || repetition.get().map(|when| view! { <p class="quiz-hint comes-back">{describe(when)}</p> })}
     }

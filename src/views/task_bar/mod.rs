@@ -62,9 +62,8 @@ where
     // With the actions taken out, all exercises share the code that draws.
     let shown = Memo::new(move |_| bar.get().map(|_| ()));
     let on_press = Callback::new(move |label: String| {
-        let Bar { help, next, .. } = bar.get_untracked();
-        if let Some(button) = help.into_iter().chain(next).find(|button| button.label == label) {
-            on_press.run(button.action);
+        if let Some(button) = bar.get_untracked().button(&label) {
+            on_press.run(button.action.clone());
         }
     });
 
@@ -98,7 +97,7 @@ fn draw(
     let task = Memo::new(move |_| bar.read().task.clone());
     let reply = Memo::new(move |_| bar.read().reply.clone());
     let help = Memo::new(move |_| bar.read().help.clone());
-    let next = Memo::new(move |_| bar.read().next.clone());
+    let next = Memo::new(move |_| bar.read().next.as_ref().map(|button| button.label.clone()));
 
     let way_on = Memo::new(move |_| bar.read().way_on().map(|button| format!("Enter presses “{}”.", button.label)));
 
@@ -120,18 +119,25 @@ fn draw(
         Some(on_pick) => view! { <Prose text=task.get() on_pick /> }.into_any(),
         None => view! { <Prose text=task.get() /> }.into_any(),
     };
+    let is_disabled = move |label: String| move || bar.read().button(&label)?.is_disabled.then_some("true");
     let help_button = move |Button { label, .. }: Button<()>| {
         let pressed = label.clone();
-        view! { <button type="button" class="button" on:click=move |_| on_press.run(pressed.clone())>{label}</button> }
+        let is_disabled = is_disabled(label.clone());
+        view! {
+            <button type="button" class="button" aria-disabled=is_disabled on:click=move |_| on_press.run(pressed.clone())>
+                {label}
+            </button>
+        }
     };
-    let next_button = move |Button { label, .. }: Button<()>| {
+    let next_button = move |label: String| {
         let pressed = label.clone();
+        let is_disabled = is_disabled(label.clone());
         view! {
             <button
                 type="button"
                 class="button task-next"
                 class:primary=move || bar.read().is_next_due()
-                aria-disabled=move || bar.read().is_next_refused.then_some("true")
+                aria-disabled=is_disabled
                 on:click=move |_| on_press.run(pressed.clone())
             >
                 {label}

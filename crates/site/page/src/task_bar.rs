@@ -32,11 +32,18 @@ impl TaskState {
 pub struct Button<Action> {
     pub label: String,
     pub action: Action,
+    /// Whether a press would change nothing. The button keeps its place and the focus.
+    pub is_disabled: bool,
 }
 
 impl<Action> Button<Action> {
     pub fn new(label: impl Into<String>, action: Action) -> Self {
-        Self { label: label.into(), action }
+        Self { label: label.into(), action, is_disabled: false }
+    }
+
+    #[must_use]
+    pub fn disabled_if(self, is_disabled: bool) -> Self {
+        Self { is_disabled, ..self }
     }
 }
 
@@ -58,8 +65,6 @@ pub struct Bar<Action> {
     pub skips_wait: bool,
     /// Whether you answer with a choice on the card, before anything is to be typed.
     pub awaits_choice: bool,
-    /// Whether `next` has been refused, and would be again.
-    pub is_next_refused: bool,
 }
 
 impl<Action> Bar<Action> {
@@ -74,17 +79,21 @@ impl<Action> Bar<Action> {
             next: None,
             skips_wait: false,
             awaits_choice: false,
-            is_next_refused: false,
         }
     }
 
     /// The same bar with other actions.
     pub fn map<Other>(self, mut convert: impl FnMut(Action) -> Other) -> Bar<Other> {
-        let Self { state, task, position, reply, help, next, skips_wait, awaits_choice, is_next_refused } = self;
-        let mut button = |Button { label, action }| Button { label, action: convert(action) };
+        let Self { state, task, position, reply, help, next, skips_wait, awaits_choice } = self;
+        let mut button = |Button { label, action, is_disabled }| Button { label, action: convert(action), is_disabled };
 
         let help = help.into_iter().map(&mut button).collect();
-        Bar { state, task, position, reply, help, next: next.map(button), skips_wait, awaits_choice, is_next_refused }
+        Bar { state, task, position, reply, help, next: next.map(button), skips_wait, awaits_choice }
+    }
+
+    /// The button with this label.
+    pub fn button(&self, label: &str) -> Option<&Button<Action>> {
+        self.help.iter().chain(&self.next).find(|button| button.label == label)
     }
 
     /// Whether `next` is the thing to do now, rather than an answer in the console.

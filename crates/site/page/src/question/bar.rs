@@ -1,6 +1,6 @@
 //! What the task bar says about a question.
 
-use super::{Asking, Phase};
+use super::{Answer, Asking, Phase};
 use crate::task_bar::{Bar, Button, TaskState};
 use lesson::question::Kind;
 
@@ -53,8 +53,7 @@ impl Asking {
                 bar.help = self.help(setting);
                 // A trial judges all answers at its end.
                 if setting != Setting::Trial {
-                    bar.next = Some(Button::new("Check my answer", Action::Check));
-                    bar.is_next_refused = self.is_check_early;
+                    bar.next = Some(Button::new("Check my answer", Action::Check).disabled_if(self.is_check_early));
                 }
             }
         }
@@ -70,7 +69,8 @@ impl Asking {
 
     fn help(&self, setting: Setting) -> Vec<Button<Action>> {
         if self.draw.kind != Kind::Find {
-            return vec![Button::new("Clear", Action::Clear)];
+            let is_empty = self.answer == Answer::empty(&self.draw, self.seed);
+            return vec![Button::new("Clear", Action::Clear).disabled_if(is_empty)];
         }
 
         let mut help = Vec::new();

@@ -321,16 +321,18 @@ fn the_bar_skips_a_slow_command_and_has_no_hint_in_a_trial() {
 }
 
 #[test]
-fn an_early_check_is_refused_until_the_answer_changes() {
+fn a_button_that_would_change_nothing_is_disabled() {
     let mut asking = Asking::new(QUESTIONS.get("build-core").unwrap().draw(1), 1);
-    let mut is_refused_after = |event| {
+    let mut disabled_after = |event| {
         asking.handle(event);
-        asking.bar("", "", String::new(), Setting::Note).is_next_refused
+        let bar = asking.bar("", "", String::new(), Setting::Note);
+        ["Clear", "Check my answer"].map(|label| bar.button(label).unwrap().is_disabled)
     };
 
-    assert!(!is_refused_after(Event::At(true)));
-    assert!(is_refused_after(Event::Check));
-    assert!(!is_refused_after(Event::Clear));
+    assert_eq!(disabled_after(Event::At(true)), [true, false]);
+    assert_eq!(disabled_after(Event::Check), [true, true]);
+    assert_eq!(disabled_after(Event::Place(Zone::ControlPlane)), [false, false]);
+    assert_eq!(disabled_after(Event::Clear), [true, false]);
 }
 
 #[test]
