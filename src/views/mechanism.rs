@@ -4,7 +4,7 @@ use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::{takes_as_press, use_painter};
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::link::world_link::{Phase, WorkbenchFacet};
-use crate::views::closeup::WayBack;
+use crate::views::closeup::{CloseupButton, WayBack};
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use page::mechanism::{Film, label, offered_for, query};
@@ -91,12 +91,9 @@ fn Drawing() -> impl IntoView {
 /// A button for each drawing that suits a part.
 #[component]
 pub fn Offers(part: Part) -> impl IntoView {
-    let world = WorkbenchFacet::from_context();
-
     let button = |mechanism: Mechanism| {
-        let (part, words) = (part.clone(), label(&mechanism));
-        let press = move |_| world.shown.open(Closeup::Drawing(part.clone(), mechanism.clone()));
-        view! { <button type="button" class="button small" on:click=press>{words}</button> }
+        let label = label(&mechanism);
+        view! { <CloseupButton closeup=Closeup::Drawing(part.clone(), mechanism) label class="button small" /> }
     };
     let buttons: Vec<_> = offered_for(&part).into_iter().map(button).collect();
 
