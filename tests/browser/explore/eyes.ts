@@ -200,9 +200,9 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     const others = all('.banner, .pane, .presented, .no-picture, .of-lesson, .lent, .poster').map((it) => it.className);
     const task = all('.task-slot').map((it) => it.textContent);
     const tools = [all('.no-tabs').length, all('.no-timeline').length];
-    // In a presentation, the picture has all the room that no panel needs.
-    const panel = all('.presented').length > 0 && all('[data-panel]').map((it) => it.getAttribute('data-panel'));
-    return [location.pathname, location.hash, innerWidth, innerHeight, tabs, separators, editor, others, task, tools, panel].join();
+    // In a presentation, the picture has all the room that nothing else needs.
+    const presented = all('.presented > .stage').map((it) => boxOf(it).height);
+    return [location.pathname, location.hash, innerWidth, innerHeight, tabs, separators, editor, others, task, tools, presented].join();
   }
 
   /** Rectangles by name, each with what may change it. Scrolling does not count. */
@@ -219,7 +219,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
 
     const parts = all(`.cluster:not(.of-lesson) ${COMPONENTS}`).filter((part) => part instanceof SVGGraphicsElement);
     const machines = parts.filter((part) => part.closest('.node')).map((part) => part.dataset.component);
-    const unfolded = all('.diagram [aria-expanded=true]').length;
+    // What you have unfolded grows with its contents.
+    const unfolded = all('.diagram [aria-expanded=true]').map(() => all('.diagram .part').length);
     const rooms = [...document.querySelectorAll('.diagram .pods > g')];
     for (const part of parts) {
       const { x, y } = part.getBBox();
