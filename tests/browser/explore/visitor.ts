@@ -1,6 +1,6 @@
 // Acts on the site as a person can, and checks the rules after each action.
 import { writeFileSync } from 'node:fs';
-import type { Page, TestInfo } from '@playwright/test';
+import type { Page, Request, TestInfo } from '@playwright/test';
 import { saveSheets, type Shot } from '../support/contact-sheet';
 import { newMark, test as base } from '../support/site';
 import { storedText } from '../support/stored';
@@ -16,6 +16,8 @@ export type Action =
 
 /** How long the page may load, in milliseconds. */
 const LOADING_MAX = 120_000;
+/** How long a request counts as loading, in milliseconds. One of a worker that has ended may never report its end. */
+const REQUEST_MAX = 5_000;
 const SHOT_INTERVAL = 10;
 /** Two taps within this many milliseconds and pixels are a double tap, which some buttons ignore on purpose. */
 const DOUBLE_TAP = { time: 500, distance: 100 };
@@ -38,6 +40,8 @@ export class Visitor {
   private typedMarks: string[] = [];
   private shownMarks = new Set<string>();
   private hasBrowserAnswered = false;
+  /** The open requests, and when each began. */
+  private requests = new Map<Request, number>();
   private latestTap = { x: 0, y: 0, time: 0 };
 
   constructor(readonly page: Page, private info: TestInfo, private hasTouch: boolean) {
@@ -46,6 +50,9 @@ export class Visitor {
     this.page.on('download', answered).on('filechooser', answered);
     this.page.on('popup', (popup) => popup.close().then(answered));
     this.page.on('pageerror', (error) => this.errors.push(`error: ${error.message}`));
+
+    const ended = (request: Request) => this.requests.delete(request);
+    this.page.on('request', (request) => this.requests.set(request, Date.now())).on('requestfinished', ended).on('requestfailed', ended);
   }
 
   /** Returns `false` if the action is not possible on this screen. */
@@ -159,6 +166,8 @@ export class Visitor {
       // Playwright's own encoding of objects is slow.
       sight = JSON.parse(await this.page.evaluate((hasAnswered) => eyes.look(hasAnswered).then(JSON.stringify), this.hasBrowserAnswered));
       sight.flaws.push(...this.errors);
+      // What arrives late would pass for the answer to the next press.
+      sight.isLoading ||= [...this.requests.values()].some((began) => Date.now() - began < REQUEST_MAX);
       if (readsStore) sight.flaws.push(...(await this.lostWork()));
     } catch (error) {
       if (!String(error).includes('navigation')) throw error;
