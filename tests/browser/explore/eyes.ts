@@ -283,6 +283,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
       const families = new Set([...earlier].map(familyOf));
       const covers = [...layers.filter((layer) => !layer.matches(POPUPS)), ...all(EDITOR)];
       const wasCovered = () => covers.some((cover) => !isRendered(cover));
+      const region = target.closest(REGIONS);
       const isNamed = target.matches(NAMED);
       const isAtPrompt = all('textarea').some((field) => nameOf(target) === Reflect.get(field, 'value'));
       const isIdle = mayBeIgnored || isAtPrompt || target.matches(`${FIELDS}, ${CHOSEN}, [role=slider]`) || Reflect.get(target, 'href') === location.href;
@@ -312,11 +313,11 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
         if (wasCovered()) return [];
 
         // More of the same, such as a line in a log or a key that follows the prompt, can arrive anywhere.
-        // So can the menus that load late, and the line that repeats a fault of the picture.
+        // So can what the cluster does to other regions.
         const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
-        const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log], .key-row, .console-tools, .save-menu, .fault-line'));
+        const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log], .key-row'));
         const beginsInView = (thing: Element) => !target.checkVisibility() || added.some(isInView) || continuesAnswer(thing, target, before);
-        const unseen = opened.find((thing) => !(layers.includes(thing) ? isInView(thing) : beginsInView(thing)));
+        const unseen = opened.find((thing) => !(layers.includes(thing) ? isInView(thing) : thing.closest(REGIONS) !== region || beginsInView(thing)));
         return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
       };
     },
