@@ -44,6 +44,8 @@ pub struct Layout {
     lessons: RwSignal<Vec<Tools>>,
     /// Whether you have asked for the other tools too.
     pub shows_all_tools: RwSignal<bool>,
+    /// Fires whenever something has to be seen in the console.
+    pub console_needed: Trigger,
     room: RwSignal<Room>,
     router: Router,
 }
@@ -93,6 +95,7 @@ impl Layout {
             has_task,
             lessons: RwSignal::default(),
             shows_all_tools: RwSignal::new(false),
+            console_needed: Trigger::new(),
             room: RwSignal::default(),
             router,
         };
@@ -116,6 +119,7 @@ impl Layout {
         }
         self.send(LayoutEvent::Needed(pane));
         if pane == Pane::Console {
+            self.console_needed.notify();
             self.uncover_console();
         }
     }

@@ -33,9 +33,9 @@ pub fn Deeds(
     let scaling = Scaling::new(Memo::new(move |_| card.read().as_ref().and_then(replicas)));
     let is_offered = move || exists.get() && !offered.read().is_empty() && !task.is_exercise();
 
-    // A phone has room for the picture or the console, and a change is seen in the picture.
+    // A phone or a presentation has room for the picture or the console, and a change is seen in the picture.
     let show_change = move |command: String| {
-        if layout.narrow.get_untracked() {
+        if layout.narrow.get_untracked() || world.playback.is_presented.get_untracked() {
             unseen.set(Some(command));
         } else {
             layout.reveal(Pane::Console);

@@ -47,6 +47,13 @@ fn Presenter() -> impl IntoView {
     });
     // A link leads to a page, which a presentation would hide.
     Effect::watch(move || router.visits.track(), move |_, _, _| set_presented(world.playback, false), false);
+    // So does a button whose result is in the console.
+    let uncover_console = move || {
+        if is_presented.get_untracked() {
+            set_presented(world.playback, false);
+        }
+    };
+    Effect::watch(move || layout.console_needed.track(), move |_, _, _| uncover_console(), false);
 
     // On the button Present, the next Space would end the presentation.
     let is_on = Memo::new(move |_| is_presented.get());

@@ -54,6 +54,19 @@ test('a story waits for you, goes back, leaves the console working, and is saved
   await expect(notReady).toBeVisible();
 });
 
+test('a presentation stays for a change, and ends for a result in the console', async ({ site, page }) => {
+  await site.open('cluster?present');
+  await site.component('deployment default/web').click({ timeout: 120_000 });
+  await button(page, 'Scale up').click();
+  await expect(site.panel).toContainText('--replicas=4');
+  await expect(button(page, 'Leave the presentation')).toBeVisible();
+
+  await page.getByRole('button', { name: /^pod default\/web.*Running/ }).first().click();
+  await button(page, 'Read the log').click();
+  await expect(site.log).toBeInViewport();
+  await expect(site.log).toContainText('kubectl logs');
+});
+
 test('a link presents a step of a story in large text, and a remote goes on from there', async ({ site, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await site.open('./?story=pod&step=2&present');
