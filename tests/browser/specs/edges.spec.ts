@@ -40,7 +40,7 @@ test('a namespace at the lower edge shows what is in it', async ({ site, page })
   await expect(namespace.locator('.object-card').first()).toBeInViewport({ ratio: 0.5 });
 });
 
-test('a button at the upper edge shows the text of its panel', async ({ site, page }) => {
+test('a button at the upper edge shows the text of its panel', async ({ site }) => {
   await site.ready('./');
   await site.component('deployment default/web').click();
   const events = site.panel.getByRole('button', { name: 'Events' });
