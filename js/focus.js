@@ -30,9 +30,9 @@ const handOver = (keeper) => {
   if (document.activeElement !== heir) keeper.focus({ preventScroll: true });
 };
 
-/** Back to an anchor drops the focus, unless its element can take it. */
+/** Back to an anchor drops the focus, unless its element can take it. An open dialog keeps it. */
 const followAnchor = () => {
-  const anchor = document.querySelector(':target');
+  const anchor = document.querySelector('dialog:modal') ?? document.querySelector(':target');
   if (anchor instanceof HTMLElement && document.activeElement === document.body) parkFocus(anchor);
 };
 

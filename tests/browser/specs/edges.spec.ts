@@ -1,6 +1,6 @@
 // What a control does at an edge of the window, or at the end of its life (js/reveal.js, js/focus.js).
 import type { Locator } from '@playwright/test';
-import { button, expect, test } from '../support/site';
+import { button, choose, expect, test } from '../support/site';
 
 test.use({ viewport: { width: 1366, height: 650 } });
 
@@ -62,4 +62,18 @@ test('a button keeps the focus if it is only disabled for a moment', async ({ si
     element.disabled = false;
   });
   await expect(skip).toBeFocused();
+});
+
+test('Back to an anchor gives it the focus, unless a dialog is open', async ({ site, page }) => {
+  await site.ready('notes/cluster-architecture#two-kinds-of-nodes');
+  const goOn = () => page.evaluate(() => history.pushState(null, '', '#containers-run-in-pods'));
+  await goOn();
+  await page.goBack();
+  await expect(page.locator('#two-kinds-of-nodes')).toBeFocused();
+
+  await goOn();
+  await choose(page, 'Clusters', 'Report a mistake');
+  await expect(page.getByRole('dialog')).toBeVisible();
+  await page.goBack();
+  await expect(page.getByRole('dialog')).toBeFocused();
 });
