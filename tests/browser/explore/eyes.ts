@@ -176,11 +176,10 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
 
   const screen = (found = facts()) => [...found.values()].join('\n');
 
-  /** Whether an element continues a text that has changed in view, in a box that scrolls apart from the pressed control. */
-  function continuesAnswer(element: Element, pressed: Element, before: Map<Element, string>): boolean {
-    const box = ancestry(element.parentElement).find((it) => /auto|scroll/.test(styleOf(it).overflow));
-    if (!box || box.contains(pressed)) return false;
-    return [...facts()].some(([it, fact]) => it !== box && box.contains(it) && fact !== before.get(it));
+  /** Whether there is something new to read in view, apart from the states of controls and from scrolling. */
+  function hasNewWords(pressed: Element, before: Map<Element, string>): boolean {
+    const isText = (it: Element) => !pressed.contains(it) && !it.matches(CONTROLS) && it.scrollTop === 0 && it !== document.documentElement;
+    return [...facts()].some(([it, fact]) => isText(it) && fact !== before.get(it));
   }
 
   /** What can be closed, in the order in which it was opened. */
@@ -316,8 +315,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
         // So can what the cluster does to other regions.
         const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
         const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log], .key-row'));
-        const beginsInView = (thing: Element) => !target.checkVisibility() || added.some(isInView) || continuesAnswer(thing, target, before);
-        const unseen = opened.find((thing) => !(layers.includes(thing) ? isInView(thing) : thing.closest(REGIONS) !== region || beginsInView(thing)));
+        const beginsInView = () => target.matches('a') || !target.checkVisibility() || added.some(isInView) || hasNewWords(target, before);
+        const unseen = opened.find((thing) => !(layers.includes(thing) ? isInView(thing) : thing.closest(REGIONS) !== region || beginsInView()));
         return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
       };
     },
