@@ -72,7 +72,7 @@ test('Back to an anchor gives it the focus, unless a dialog is open', async ({ s
   await expect(page.locator('#two-kinds-of-nodes')).toBeFocused();
 
   await goOn();
-  await choose(page, 'Clusters', 'Report a mistake');
+  await choose(page, 'Clusters', 'Your clusters');
   await expect(page.getByRole('dialog')).toBeVisible();
   await page.goBack();
   await expect(page.getByRole('dialog')).toBeFocused();
