@@ -75,5 +75,5 @@ test('Back to an anchor gives it the focus, unless a dialog is open', async ({ s
   await choose(page, 'Clusters', 'Your clusters');
   await expect(page.getByRole('dialog')).toBeVisible();
   await page.goBack();
-  await expect(page.getByRole('dialog')).toBeFocused();
+  await expect(page.locator('dialog:focus-within')).toBeVisible();
 });
