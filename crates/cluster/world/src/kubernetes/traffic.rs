@@ -1,6 +1,6 @@
 //! The requests between applications, put together from the journals of the nodes that they have passed.
 
-use super::{objects::object, registry::stored};
+use super::{objects::object, registry};
 use crate::{World, cluster::Cluster, story::list};
 use calendar::micros::SECOND;
 use json::Value;
@@ -32,10 +32,16 @@ pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, ra
     send_load(world, Load { namespace: namespace.into(), service: service.into(), to, rate: rate.unwrap_or(0) });
 }
 
-/// The [`address`] of the Service with this name.
+/// The [`address`] of the Service with this name. Without etcd, it still works, and the nodes' rules still have it.
 pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> Option<SocketAddrV4> {
+    if registry::store(cluster).is_none() {
+        let rules = cluster.sim.actor(load_sender(cluster)?)?.component()?.rules()?;
+        let port = rules.services().find(|it| (it.namespace, it.name, it.protocol) == (namespace, service, "tcp"))?;
+        return Some(port.socket);
+    }
+
     let key = format!("/registry/services/specs/{namespace}/{service}");
-    let found = stored(cluster, &key).into_iter().find(|kv| kv.key.as_slice() == key.as_bytes());
+    let found = registry::stored(cluster, &key).into_iter().find(|kv| kv.key.as_slice() == key.as_bytes());
     found.and_then(|kv| address(&object(&kv.value)?))
 }
 
