@@ -141,6 +141,23 @@ test('an editor hides neither the task nor the question whether to end the exam'
   await expect(button(page, 'Yes, end the exam')).toBeVisible();
 });
 
+test('the front page leads back to an exam that is being scored', async ({ site, page }) => {
+  await site.open('exam');
+  await button(page, 'Start the exam').click();
+  await site.answers();
+  await button(page, 'End the exam').click();
+
+  // The scoring could end before a click from outside the page arrives.
+  const hasLeft = page.waitForFunction(() => {
+    const home = document.querySelector('.exam-scoring') && document.querySelector<HTMLElement>('.site-header .brand');
+    home?.click();
+    return home !== null;
+  });
+  await button(page, 'Yes, end the exam').click();
+  await hasLeft;
+  await expect(page.getByRole('heading', { level: 1, name: /^Mock CKA exam: \d+ %/ })).toBeVisible({ timeout: 90_000 });
+});
+
 test('a note says why its cluster does not open during an exam', async ({ site, page }) => {
   await site.open('exam');
   await button(page, 'Start the exam').click();

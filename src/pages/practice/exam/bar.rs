@@ -29,6 +29,18 @@ fn Bar() -> impl IntoView {
     let layout: Layout = expect_context();
     let is_sitting = link.select(Desk::is_sitting);
     let is_scoring = link.select(|desk| matches!(desk.scorer(), Scorer::Claiming | Scorer::ThisTab));
+
+    // These pages are about your own cluster, which cannot open while the exam needs the tab.
+    Effect::new(move |_| {
+        let needs_own_cluster = matches!(
+            link.router.route.get(),
+            Route::Front | Route::Etcd | Route::Playground | Route::YourNotes | Route::Cluster
+        );
+        if needs_own_cluster && (is_sitting.get() || is_scoring.get()) {
+            link.router.go(&Route::Exam);
+        }
+    });
+
     view! {
         <Show when=move || is_sitting.get()><Running /></Show>
         <Show when=move || !is_sitting.get() && !is_scoring.get() && !layout.is(Arrangement::Page)><AfterExam /></Show>
@@ -80,14 +92,6 @@ pub fn keep_to_the_console() {
 fn Running() -> impl IntoView {
     let link = DeskLink::from_context();
     keep_to_the_console();
-    Effect::new(move |_| {
-        if matches!(
-            link.router.route.get(),
-            Route::Front | Route::Etcd | Route::Playground | Route::YourNotes | Route::Cluster
-        ) {
-            link.router.go(&Route::Exam);
-        }
-    });
 
     let name = link.select(|desk| desk.running().map(|exam| exam.name.clone()));
     let left = link.select(|desk| desk.seconds_left().unwrap_or(0));
