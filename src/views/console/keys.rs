@@ -128,10 +128,12 @@ impl Keys {
                 self.run(Command::Abort);
                 self.show(&Line::at_end(text));
                 dom::focus(PROMPT);
-                if world.selects_draft.get_untracked()
-                    && let Some(area) = self.area.get_untracked()
-                {
-                    _ = area.set_selection_start(Some(0));
+                if let Some(area) = self.area.get_untracked() {
+                    // A prompt that already has the focus does not scroll by itself.
+                    dom::keep_in_sight(&area);
+                    if world.selects_draft.get_untracked() {
+                        _ = area.set_selection_start(Some(0));
+                    }
                 }
 
                 world.selects_draft.set(false);

@@ -77,3 +77,17 @@ test('Back to an anchor gives it the focus, unless a dialog is open', async ({ s
   await page.goBack();
   await expect(page.locator('dialog:focus-within')).toBeVisible();
 });
+
+test('a second example command brings the prompt back into view', async ({ site, page }) => {
+  await page.setViewportSize({ width: 720, height: 400 });
+  await site.open('./');
+  await expect(site.input).toBeEditable({ timeout: 60_000 });
+  const examples = page.locator('.front-starters button');
+  await examples.first().click();
+  await expect(site.input).toBeFocused();
+
+  await putAt('start', examples.last());
+  await clickInPlace(examples.last());
+  await expect(site.input).toHaveValue(/^kubectl run/);
+  await expect(site.input).toBeInViewport();
+});
