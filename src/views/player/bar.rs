@@ -2,7 +2,7 @@
 
 use super::{PlayerLink, Players, buttons::Buttons, set_presented};
 use crate::base::escape::close_on_escape;
-use crate::base::{component::Family, flow::FlowLink};
+use crate::base::{component::Family, flow::FlowLink, shown::Panel};
 use crate::link::world_link::PlayerFacet;
 use crate::views::hooks::after;
 use leptos::{html, prelude::*};
@@ -51,8 +51,10 @@ pub fn PlayerBar(
     }
     // In a presentation, the key ends that first.
     let is_presented = PlayerFacet::from_context().playback.is_presented;
+    let shown = PlayerFacet::from_context().shown;
+    let is_in_front = Memo::new(move |_| matches!(*shown.panel.read(), Some(Panel::Follow | Panel::Story)));
     Effect::new(move || {
-        if let Some(on_close) = on_close.filter(|_| !is_presented.get()) {
+        if let Some(on_close) = on_close.filter(|_| is_in_front.get() && !is_presented.get()) {
             close_on_escape(move || on_close.run(()));
         }
     });

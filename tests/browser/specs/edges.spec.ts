@@ -91,3 +91,18 @@ test('a second example command brings the prompt back into view', async ({ site,
   await expect(site.input).toHaveValue(/^kubectl run/);
   await expect(site.input).toBeInViewport();
 });
+
+test('Escape closes the panel, and not the player behind it, after both have moved to another tab', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await site.open('playground');
+  await page.getByRole('tab', { name: 'Console' }).click();
+  await site.run('kubectl get nodes');
+  await page.getByRole('button', { name: 'Follow: kubectl get nodes' }).click();
+  await site.component('etcd controlplane').click();
+  await page.getByRole('tab', { name: 'Editor' }).click();
+  await expect(site.panel).toBeVisible();
+
+  await page.keyboard.press('Escape');
+  await expect(site.panel).toHaveCount(0);
+  await expect(page.locator('.player')).toBeVisible();
+});
