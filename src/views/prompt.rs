@@ -112,6 +112,15 @@ impl Field {
     pub fn fill(self, command: String) {
         self.focus();
         self.show(&Line::at_end(command));
+        // A prompt that already has the focus does not scroll by itself.
+        if let Some(area) = self.area.get_untracked() {
+            dom::keep_in_sight(&area);
+        }
+    }
+
+    /// Makes the current effect run again after each edit.
+    pub fn track(self) {
+        self.shown.track();
     }
 
     /// Empties the prompt, and returns its text.

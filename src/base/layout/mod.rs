@@ -133,7 +133,7 @@ impl Layout {
     }
 
     /// On a phone, the panel lies over the console.
-    fn uncover_console(self) {
+    pub fn uncover_console(self) {
         if self.narrow.get_untracked() {
             self.shown.send(ShownEvent::Deselected);
         }

@@ -2,7 +2,7 @@
 
 use super::verdict::{Explanations, ModelLine};
 use super::{Setting, changes::Changes, link::RoundLink, log::Log, progress::Dots};
-use crate::base::{dom, flow::FlowLink, route::Route};
+use crate::base::{dom, flow::FlowLink, layout::Layout, route::Route};
 use crate::link::store;
 use crate::pages::learning::NextUp;
 use crate::views::hooks::{closest, in_next_frame};
@@ -46,6 +46,9 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
         field.insert(&text);
     });
     let on_pick = Callback::new(move |name: String| field.put(&Chip::name(&name)));
+
+    let layout: Layout = expect_context();
+    Effect::watch(move || field.track(), move |(), _, _| layout.uncover_console(), false);
 
     let chips = link.select(Round::chips);
     let has_shell = link.select(|round| round.task().is_some());

@@ -106,3 +106,14 @@ test('Escape closes the panel, and not the player behind it, after both have mov
   await expect(site.panel).toHaveCount(0);
   await expect(page.locator('.player')).toBeVisible();
 });
+
+test('a drill closes the panel of a key that covers its prompt, as soon as you fill that', async ({ site, page }) => {
+  await page.setViewportSize({ width: 720, height: 400 });
+  await site.open('drills#keys/put');
+  await page.locator('.drill-state').getByRole('button').first().click({ timeout: 60_000 });
+  await expect(site.panel).toBeVisible();
+
+  await page.getByTitle('Put at the prompt').and(page.locator('.drill-answer *')).click();
+  await expect(site.panel).toHaveCount(0);
+  await expect(page.getByRole('textbox', { name: 'Your command' })).toBeInViewport();
+});
