@@ -43,7 +43,8 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
     let labels = NodeRef::<svg::Svg>::new();
     let painted_labels = use_painter(labels, move || {
         let latest = world.playback.latest.read().as_ref().map(|(id, _)| *id);
-        Some(track::labels(&report.read(), &axis.read(), latest, width.get()))
+        let current = world.shown.followed.read().as_ref().map(|story| story.command);
+        Some(track::labels(&report.read(), &axis.read(), latest, current, width.get()))
     });
 
     let drag = move |event: PointerEvent| {

@@ -117,3 +117,12 @@ test('a drill closes the panel of a key that covers its prompt, as soon as you f
   await expect(site.panel).toHaveCount(0);
   await expect(page.getByRole('textbox', { name: 'Your command' })).toBeInViewport();
 });
+
+test('the timeline marks the command that you follow', async ({ site, page }) => {
+  await site.open('playground');
+  await site.run('kubectl get nodes');
+  const label = page.locator('.track-follow');
+  await expect(label).toHaveAttribute('aria-current', 'false', { timeout: 60_000 });
+  await label.click();
+  await expect(label).toHaveAttribute('aria-current', 'true');
+});

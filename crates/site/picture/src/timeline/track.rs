@@ -150,7 +150,8 @@ fn is_astray(mark: &Mark, x: f64, marks: &[&Mark], axis: &Axis) -> bool {
 }
 
 /// The labels. That of a command with messages is a button that follows it, and that of `latest` is a Tab stop.
-pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64) -> Vec<Node> {
+/// `current` is the command that you are following.
+pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, current: Option<u64>, width: f64) -> Vec<Node> {
     let marks = visible(timeline, axis);
     let rank = |event: &Event| match event {
         Event::Command(command) if Some(command.id) == latest => 0,
@@ -213,6 +214,7 @@ pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64)
                 .on_press(Action::Follow(command.id))
                 .with("role", "button")
                 .with("aria-label", &format!("Follow {}", command.text.trim()))
+                .with("aria-current", if Some(command.id) == current { "true" } else { "false" })
                 .with("tabindex", if Some(command.id) == latest { "0" } else { "-1" })
                 .kid(el("title", "").text(&format!("Follow {}", command.text.trim())))
                 .kid(path("track-reach", &format!("M{} 0h{1}v24h-{1}z", pixels(left), pixels(length))))
@@ -249,7 +251,7 @@ mod tests {
         let times: Vec<u64> = events.iter().map(|(at, _)| *at).collect();
         let marks = events.iter().cloned().map(|(at, event)| Mark { at, event }).collect();
         let axis = Axis::new((0, 10), &times, None, width);
-        labels(&Timeline { marks, ..Timeline::default() }, &axis, None, width).iter().map(Node::words).collect()
+        labels(&Timeline { marks, ..Timeline::default() }, &axis, None, None, width).iter().map(Node::words).collect()
     }
 
     fn killed(member: &str) -> Event {
