@@ -39,21 +39,23 @@ pub fn Explanations(link: RoundLink) -> impl IntoView {
 
     let status = NodeRef::<Div>::new();
     Effect::new(move || {
-        let has_news = !tips.read().is_empty() || !line_words.read().is_empty();
+        let has_news = tips.read().len() + line_words.read().len() > 0;
         if let Some(status) = status.get().filter(|_| has_news) {
             in_next_frame(move || dom::keep_in_sight(&status));
         }
     });
 
     let on_fill = Callback::new(move |command| link.field.fill(command));
-    let gloss =
-        |words: Vec<Word>| (!words.is_empty()).then(|| view! { <div class="drill-words"><WordByWord words /></div> });
+    let gloss = |title: &'static str, words: Vec<Word>| {
+        (!words.is_empty())
+            .then(|| view! { <div class="drill-words"><p class="eyebrow">{title}</p><WordByWord words /></div> })
+    };
 
     view! {
         <div role="status" aria-atomic="false" node_ref=status>
             {move || tips.get().into_iter().map(|tip| view! { <TipCard tip on_fill /> }).collect_view()}
-            {move || gloss(line_words.get())}
+            {move || gloss("Your line", line_words.get())}
         </div>
-        {move || gloss(model_words.get())}
+        {move || gloss("The answer", model_words.get())}
     }
 }

@@ -27,7 +27,7 @@ async function remember(page: Page, ...ids: string[]) {
 test('a new command comes as an example, and then from memory', async ({ page }) => {
   await page.goto('drills#keys/get');
   const [shown] = await task(page, /^Read the key/);
-  await expect(page.locator('.drill-words').getByRole('term')).toHaveText(['etcdctl', 'get', `${shown}`]);
+  await expect(page.locator('.drill-words', { hasText: 'The answer' }).getByRole('term')).toHaveText(['etcdctl', 'get', `${shown}`]);
   expect(await violations(page)).toEqual([]);
   await enter(page, `etcdctl get ${shown}`);
   await expect(verdict(page)).toContainText('It comes again in this round');

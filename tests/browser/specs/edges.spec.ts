@@ -126,3 +126,16 @@ test('the timeline marks the command that you follow', async ({ site, page }) =>
   await label.click();
   await expect(label).toHaveAttribute('aria-current', 'true');
 });
+
+test('a drill brings the explanation of a line into view, also below a tip', async ({ site, page }) => {
+  await page.setViewportSize({ width: 720, height: 400 });
+  await site.open('drills#keys/put');
+  await button(page, 'Skip all examples').click({ timeout: 60_000 });
+  await expect(page.getByText('Now from memory')).toBeVisible();
+  await page.keyboard.insertText('etcdctl etcdctl put color blue');
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('note', { name: 'Tip' })).toBeVisible({ timeout: 60_000 });
+
+  await button(page, 'Explain').click();
+  await expect(page.locator('.drill-words', { hasText: 'Your line' })).toBeInViewport({ ratio: 0.9 });
+});
