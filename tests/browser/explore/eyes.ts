@@ -248,7 +248,11 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   let watcher: MutationObserver | undefined;
   let hasHadFocus = false;
   let isAnswered = false;
-  addEventListener('focusin', () => (hasHadFocus = true));
+  let latestFocus = '';
+  addEventListener('focusin', ({ target }) => {
+    hasHadFocus = true;
+    if (target instanceof Element) latestFocus = describe(target);
+  });
   addEventListener('beforeprint', () => (isAnswered = true));
   addEventListener('invalid', () => (isAnswered = true), true);
 
@@ -353,7 +357,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
       for (const scroller of all('html, main, .note-scroll')) {
         if (scroller.scrollWidth > scroller.clientWidth + 1) flaws.push(`scrolls sideways: ${familyOf(scroller)}`);
       }
-      if (hasHadFocus && document.activeElement === document.body) flaws.push('focus lost');
+      if (hasHadFocus && document.activeElement === document.body) flaws.push(`focus lost: ${latestFocus}`);
 
       const isLoading = document.querySelector('#shell') !== null || all('.starting p').length > 0 || all(LOADING).some(isInView);
       return { isLoading, flaws, controls: found.map(({ kind, name, place }) => ({ kind, name, place })) };

@@ -80,6 +80,7 @@ export class Visitor {
       await page.goto('robots.txt');
       await page.goto(action.open);
     } else if ('resize' in action) {
+      if (await page.evaluate(() => document.fullscreenElement !== null)) return false;
       await page.setViewportSize(action.resize);
     } else if ('key' in action) {
       if (action.key === 'Escape') await page.evaluate(() => eyes.expectEscape());
@@ -175,7 +176,7 @@ export class Visitor {
     }
 
     const isNew = (flaw: string) => !this.failures.includes(flaw);
-    const withCause = (flaw: string) => (flaw === 'focus lost' ? `focus lost: after ${JSON.stringify(this.actions.at(-1))}` : flaw);
+    const withCause = (flaw: string) => (flaw.startsWith('focus lost') ? `${flaw} after ${JSON.stringify(this.actions.at(-1))}` : flaw);
     return { ...sight, flaws: [...new Set(sight.flaws)].map(withCause).filter(isNew) };
   }
 
