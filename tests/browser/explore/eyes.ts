@@ -219,7 +219,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     const parts = all(`.cluster:not(.of-lesson) ${COMPONENTS}`).filter((part) => part instanceof SVGGraphicsElement);
     const machines = parts.filter((part) => part.closest('.node')).map((part) => part.dataset.component);
     // What you have unfolded grows with its contents.
-    const unfolded = all('.diagram [aria-expanded=true]').map(() => all('.diagram .part').length);
+    const unfolded = all('.diagram [aria-expanded=true]').map(() => [all('.diagram .part').length, all('.diagram .holder').map((it) => boxOf(it).height)]);
     const rooms = [...document.querySelectorAll('.diagram .pods > g')];
     for (const part of parts) {
       const { x, y } = part.getBBox();
