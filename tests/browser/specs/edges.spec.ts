@@ -1,6 +1,6 @@
 // What a control does at an edge of the window, or at the end of its life (js/reveal.js, js/focus.js).
 import type { Locator } from '@playwright/test';
-import { button, choose, expect, test } from '../support/site';
+import { button, choose, clock, expect, test } from '../support/site';
 
 test.use({ viewport: { width: 1366, height: 650 } });
 
@@ -138,4 +138,19 @@ test('a drill brings the explanation of a line into view, also below a tip', asy
 
   await button(page, 'Explain').click();
   await expect(page.locator('.drill-words', { hasText: 'Your line' })).toBeInViewport({ ratio: 0.9 });
+});
+
+test("the clock's drawer fits into a low pane below a notice", async ({ site, page }) => {
+  await page.setViewportSize({ width: 720, height: 400 });
+  await site.open('playground');
+  await page.getByRole('tab', { name: 'Console' }).click();
+  await site.outputOf('kubectl create namespace a-name-that-gives-the-notice-a-second-line');
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await clock(page).click();
+  await page.getByRole('button', { name: 'Continue from before' }).click();
+  await expect(button(page, 'Bring it back')).toBeVisible();
+  await expect(page.locator('.timeline-drawer')).toHaveCount(0);
+
+  await clock(page).click();
+  await expect(page.getByRole('tab', { name: 'Events' })).toBeInViewport({ ratio: 1 });
 });
