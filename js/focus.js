@@ -1,5 +1,5 @@
-// Keeps the focus near a control that is removed, hidden or disabled. The browser would drop it, and a screen reader would
-// begin at the top again.
+// Keeps the focus near a control that is removed, moved, hidden or disabled. The browser would drop it, and a screen reader
+// would begin at the top again.
 //
 // The nearest ancestor with `data-keeps-focus` gets it, or the element in there that this attribute's selector matches.
 // Without one, the nearest container holds it until a view takes it (`nobody_has_focus` in src/base/dom.rs).
@@ -44,6 +44,8 @@ export const keepFocus = () => {
     const [last, ...ancestors] = path;
     const isUsable = last instanceof Element && last.checkVisibility({ visibilityProperty: true }) && !last.matches(':disabled');
     const isDropped = document.activeElement === document.body || document.activeElement === last;
+    // What has lost the focus in another way, such as by `blur()`, must not get it back when it moves.
+    if (document.activeElement !== last) moving.disconnect();
     if (isUsable || !isDropped || !document.hasFocus()) return;
 
     const holders = [...ancestors, document.querySelector('main')].filter(canHoldFocus);
@@ -57,10 +59,17 @@ export const keepFocus = () => {
   // Not every browser sends `focusout` for an element that is removed. The first observer misses one that is out of view,
   // and the second one a link in a sentence.
   const observers = [new IntersectionObserver(rescueSoon), new ResizeObserver(rescueSoon)];
-  // A control can be disabled so briefly that it loses the focus, but needs no rescue afterward.
-  const disabling = new MutationObserver(([{ target }]) => {
-    if (target instanceof HTMLElement && document.activeElement === document.body) target.focus({ preventScroll: true });
+
+  // A control that moves, or is only disabled for a moment, can take the focus again.
+  const restore = () => {
+    const [last] = path;
+    if (last instanceof HTMLElement && document.activeElement === document.body) last.focus({ preventScroll: true });
     rescueSoon();
+  };
+  const disabling = new MutationObserver(restore);
+  const moving = new MutationObserver((records) => {
+    const removed = records.flatMap((record) => [...record.removedNodes]);
+    if (removed.some((node) => path.includes(node))) requestAnimationFrame(restore);
   });
 
   addEventListener('focusout', rescueSoon);
@@ -70,6 +79,11 @@ export const keepFocus = () => {
     for (const observer of observers) {
       observer.disconnect();
       if (event.target instanceof Element) observer.observe(event.target);
+    }
+
+    moving.disconnect();
+    for (const ancestor of path.slice(1)) {
+      if (ancestor instanceof Element) moving.observe(ancestor, { childList: true });
     }
 
     disabling.disconnect();

@@ -124,16 +124,9 @@ pub fn relocate(element: &Element, host: &Element) {
 
     let moved = StoredValue::new_local((marker, element.clone()));
     on_cleanup(move || {
-        let Some((marker, element)) = moved.try_get_value() else { return };
-        let focused = document().active_element().filter(|focused| element.contains(Some(focused)));
-        _ = marker.replace_with_with_node_1(&element);
-
-        // The browser drops the focus of what moves.
-        request_animation_frame(move || {
-            if let Some(focused) = focused.filter(|_| dom::nobody_has_focus()) {
-                dom::focus_in_place(&focused);
-            }
-        });
+        if let Some((marker, element)) = moved.try_get_value() {
+            _ = marker.replace_with_with_node_1(&element);
+        }
     });
 }
 

@@ -154,3 +154,20 @@ test("the clock's drawer fits into a low pane below a notice", async ({ site, pa
   await clock(page).click();
   await expect(page.getByRole('tab', { name: 'Events' })).toBeInViewport({ ratio: 1 });
 });
+
+test('a control keeps the focus when it moves, unless it has given it up', async ({ site, page }) => {
+  await site.ready('./');
+  const move = (element: Element) => element.parentElement?.append(element);
+  await site.input.focus();
+  await site.input.evaluate(move);
+  await expect(site.input).toBeFocused();
+
+  const letFramesPass = () => page.evaluate(async () => {
+    for (let frame = 0; frame < 4; frame += 1) await new Promise(requestAnimationFrame);
+  });
+  await site.input.blur();
+  await letFramesPass();
+  await site.input.evaluate(move);
+  await letFramesPass();
+  await expect(site.input).not.toBeFocused();
+});
