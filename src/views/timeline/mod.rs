@@ -162,16 +162,18 @@ fn NextMessage(is_paused: Memo<bool>) -> impl IntoView {
 #[component]
 fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
     let world = TimelineFacet::from_context();
-    let (asked_at, found, is_in_vain) = (RwSignal::new(None), RwSignal::new(String::new()), RwSignal::new(false));
+    let (asked_at, found, is_told) = (RwSignal::new(None), RwSignal::new(String::new()), RwSignal::new(false));
     let skips = Memo::new(move |_| report.with(|report| report.skips));
     Effect::new(move |_| {
         // This run has cancelled the timer of the one before.
-        is_in_vain.set(false);
+        is_told.set(false);
         let (1.., Some(from)) = (skips.get(), asked_at.get_untracked()) else { return };
         asked_at.set(None);
         report.with_untracked(|report| {
-            is_in_vain.set(report.skip == Skipped::InVain);
-            found.set(match report.marks.iter().find(|mark| mark.at > from) {
+            // Without a new mark on the track, only the clock would show that something has happened.
+            let mark = report.marks.iter().find(|mark| mark.at > from);
+            is_told.set(mark.is_none() || report.skip == Skipped::InVain);
+            found.set(match mark {
                 _ if report.skip == Skipped::InVain => {
                     format!("Nothing happened in {} minutes.", SKIP_LIMIT / 60_000_000)
                 }
@@ -179,9 +181,14 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
                 None => format!("It is {}.", seconds_text(report.now)),
             });
         });
-        after(NOTE_MS, move || is_in_vain.set(false));
+        after(NOTE_MS, move || is_told.set(false));
     });
+    let is_running = Memo::new(move |_| asked_at.get().is_some() && report.read().skip == Skipped::Running);
     let skip = move |_| {
+        if is_running.get_untracked() {
+            return;
+        }
+        is_told.set(false);
         asked_at.set(Some(report.with_untracked(|report| report.now)));
         world.end_story();
         world.timeline(TimelineRequest::Skip(SKIP_LIMIT));
@@ -193,12 +200,13 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
             aria-label="Skip ahead"
             title="Skip ahead to the next event"
             disabled=move || world.phase.get() != Phase::Ready
+            aria-disabled=move || is_running.get().to_string()
             on:click=skip
         >
             <span>"Skip ahead"</span>
             {icon(|| "M2 4.5v11l8-5.5zM10 4.5v11l8-5.5z")}
         </button>
-        <p class=move || if is_in_vain.get() { "timeline-note" } else { "visually-hidden" } aria-live="polite">
+        <p class=move || if is_told.get() { "timeline-note" } else { "visually-hidden" } aria-live="polite">
             {move || found.get()}
         </p>
     }
