@@ -171,3 +171,15 @@ test('a control keeps the focus when it moves, unless it has given it up', async
   await letFramesPass();
   await expect(site.input).not.toBeFocused();
 });
+
+test("an editor on a phone's front page leaves a notice free", async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await site.ready('./');
+  await site.run('vi notes');
+  await expect(site.screen).toBeVisible({ timeout: 60_000 });
+
+  // A real one comes when you go back to a moment at which an editor was open.
+  await page.getByRole('main').evaluate((main) => main.insertAdjacentHTML('beforebegin', '<p class="banner">A notice</p>'));
+  await page.getByText('A notice').click({ trial: true });
+  await expect(site.screen).toBeInViewport({ ratio: 1 });
+});
