@@ -28,7 +28,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   const FIELDS = 'textarea, select, [contenteditable], input:not([type=checkbox], [type=radio], [type=file])';
   const CHOSEN = '[aria-selected=true], [aria-pressed=true], [aria-current]:not([aria-current=false]), [type=radio]:checked';
   const POPUPS = '.save-formats, dialog[open], :popover-open, [role=dialog], [role=menu]';
-  const REGIONS = `${POPUPS}, section[aria-label], section[aria-labelledby], [role=region]`;
+  const REGIONS = `${POPUPS}, section[aria-label], section[aria-labelledby], [role=region], .scene-box`;
   /** These stay, although they contain a button that closes something. */
   const PANES = '.cluster, .console, .notes, .lent, .scene-box *';
   /** What a picture names. In a question, a click is the answer instead. */
