@@ -224,6 +224,10 @@ impl Log {
         let log = self.clone();
         request_animation_frame(move || {
             let mut sheet = log.0.borrow_mut();
+            // Its terminal has closed in the meantime.
+            if sheet.begun.is_disposed() {
+                return;
+            }
             sheet.asked_for_frame = false;
             sheet.write_batch();
             drop(sheet);

@@ -183,3 +183,21 @@ test("an editor on a phone's front page leaves a notice free", async ({ site, pa
   await page.getByText('A notice').click({ trial: true });
   await expect(site.screen).toBeInViewport({ ratio: 1 });
 });
+
+test('a terminal can close while its output is still being drawn', async ({ site, page }) => {
+  await site.ready('etcd');
+  await site.run('etcdctl watch color');
+  await button(page, 'Open a second terminal').click({ timeout: 30_000 });
+
+  // The lines take many frames, but a click from outside the page could still be too late.
+  const hasClosed = button(page, 'Close terminal 2').evaluate(async (close: HTMLElement) => {
+    while (!document.querySelector('.console')?.textContent?.includes('line 1500')) await new Promise(requestAnimationFrame);
+    close.click();
+  });
+  await site.run('seq -f "line %g" 1000 3000');
+  await hasClosed;
+
+  await expect(button(page, 'Close terminal 2')).toBeHidden();
+  await site.input.press('Control+c');
+  await site.answers();
+});
