@@ -64,6 +64,8 @@ export const keepFocus = () => {
   const restore = () => {
     const [last] = path;
     if (last instanceof HTMLElement && document.activeElement === document.body) last.focus({ preventScroll: true });
+    // A container stops being focusable when it loses a parked focus.
+    if (canHoldFocus(last) && document.activeElement === document.body) parkFocus(last);
     rescueSoon();
   };
   const disabling = new MutationObserver(restore);
