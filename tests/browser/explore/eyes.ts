@@ -30,7 +30,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   const POPUPS = '.save-formats, dialog[open], :popover-open, [role=dialog], [role=menu]';
   const REGIONS = `${POPUPS}, section[aria-label], section[aria-labelledby], [role=region], .scene-box`;
   /** These stay, although they contain a button that closes something. */
-  const PANES = '.cluster, .console, .notes, .lent, .scene-box *';
+  const PANES = '.cluster, .console, .notes, .lent, .scene-box, .scene-box *';
   /** What a picture names. In a question, a click is the answer instead. */
   const NAMED = ':is([data-selects], .stage [data-component], .ring [data-component], .object-card):not([aria-pressed=true], [aria-expanded=true])';
   const COMPONENTS = '.diagram .part [data-component]:not(.record *, .stop *)';
