@@ -8,6 +8,8 @@ export const OPTIONAL_FEATURES = [
   'at-rules.font-face.line-gap-override',
   // Paper has the browser's own margins.
   'at-rules.page',
+  // An editor on a phone's front page begins below the header, and so covers a notice.
+  'properties.anchor-name',
   // What is folded on the screen is folded on paper, under its summary (style/print.css).
   'properties.content-visibility',
   'selectors.details-content',
