@@ -45,12 +45,15 @@ pub struct Hub {
     commands: RwSignal<Vec<CommandView>>,
     /// See [`protocol::record::LineRecord::submission`].
     latest_submission: StoredValue<Option<usize>>,
+    is_download_canceled: StoredValue<bool>,
 }
 
 /// A request whose answer a task waits for.
 struct Waiting {
     id: u64,
     is_input: bool,
+    /// Whether [`Hub::cancel_download`] ends the wait.
+    is_download: bool,
     answer: Option<FileNews>,
     waker: Option<Waker>,
 }
@@ -74,6 +77,7 @@ impl Hub {
             changes: RwSignal::default(),
             commands: RwSignal::default(),
             latest_submission: StoredValue::new(None),
+            is_download_canceled: StoredValue::new(false),
         };
         Effect::new(move |_| {
             if !world.file_news.with(Vec::is_empty) {
@@ -153,7 +157,7 @@ impl Hub {
     }
 
     /// Sends a message with a new id, and waits for its answer; `None` if the world is not ready, or is replaced.
-    async fn request(self, message: impl FnOnce(u64) -> ToWorld) -> Option<FileNews> {
+    async fn request(self, is_download: bool, message: impl FnOnce(u64) -> ToWorld) -> Option<FileNews> {
         if self.world.phase.get_untracked() != Phase::Ready {
             return None;
         }
@@ -161,7 +165,7 @@ impl Hub {
         let id = LAST_ID.get();
         let message = message(id);
         let is_input = matches!(message, ToWorld::Input(_));
-        WAITING.with_borrow_mut(|all| all.push(Waiting { id, is_input, answer: None, waker: None }));
+        WAITING.with_borrow_mut(|all| all.push(Waiting { id, is_input, is_download, answer: None, waker: None }));
         self.world.send(&message);
         poll_fn(|context| {
             WAITING.with_borrow_mut(|all| match all.iter().position(|one| one.id == id) {
@@ -178,9 +182,28 @@ impl Hub {
 
     /// Asks the world about files.
     pub async fn ask(self, query: FileQuery) -> FileAnswer {
-        match self.request(|id| ToWorld::Files { id, query: Packed::of(&query) }).await {
+        match self.request(false, |id| ToWorld::Files { id, query: Packed::of(&query) }).await {
             Some(FileNews::Answer { answer, .. }) => answer,
             _ => FileAnswer::Nothing,
+        }
+    }
+
+    /// The same for a download; `None` if you cancel that before the answer.
+    pub async fn ask_for_download(self, query: FileQuery) -> Option<FileAnswer> {
+        self.is_download_canceled.set_value(false);
+        match self.request(true, |id| ToWorld::Files { id, query: Packed::of(&query) }).await {
+            Some(FileNews::Answer { answer, .. }) => Some(answer),
+            _ if self.is_download_canceled.get_value() => None,
+            _ => Some(FileAnswer::Nothing),
+        }
+    }
+
+    /// Stops waiting for the content of a download.
+    pub fn cancel_download(self) {
+        self.is_download_canceled.set_value(true);
+        let canceled: Vec<Waiting> = WAITING.with_borrow_mut(|all| all.extract_if(.., |one| one.is_download).collect());
+        for waker in canceled.into_iter().filter_map(|one| one.waker) {
+            waker.wake();
         }
     }
 
@@ -195,7 +218,7 @@ impl Hub {
         if !self.world.has_room_for(&input) {
             return Err(format!("the stored cluster would be larger than {} MiB", SESSION_LIMITS.bytes >> 20));
         }
-        let Some(FileNews::Stored { refusal }) = self.request(|_| ToWorld::Input(input)).await else {
+        let Some(FileNews::Stored { refusal }) = self.request(false, |_| ToWorld::Input(input)).await else {
             return Err("the cluster is not ready".to_owned());
         };
         self.changes.update(|count| *count += 1);

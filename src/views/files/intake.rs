@@ -132,7 +132,8 @@ impl Hub {
             self.progress.set(format!("Reading {path}…"));
             let name = split(&path).1.to_owned() + if is_folder { ".tar.gz" } else { "" };
             let query = if is_folder { FileQuery::Archive(path) } else { FileQuery::Read(path) };
-            let FileAnswer::Content(content) = self.ask(query).await else {
+            let answer = self.ask_for_download(query).await.ok_or("you canceled it")?;
+            let FileAnswer::Content(content) = answer else {
                 return Err("it does not exist, or is too large".to_owned());
             };
             scripts::transfer().await?.save(&name, &Uint8Array::from(&*content.0));

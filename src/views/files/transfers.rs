@@ -51,7 +51,10 @@ fn Transfers() -> impl IntoView {
 pub fn LatestTransfer(hub: Hub) -> impl IntoView {
     let layout: Layout = expect_context();
     let close = move || view! { <CloseButton label="Close the message" on_close=move || hub.report.set(None) /> };
-    let cancel = |_| spawn_local(async { scripts::transfer().await.iter().for_each(scripts::Transfer::cancel) });
+    let cancel = move |_| {
+        hub.cancel_download();
+        spawn_local(async { scripts::transfer().await.iter().for_each(scripts::Transfer::cancel) });
+    };
 
     let suggested = move |command: String| {
         let line = command.clone();

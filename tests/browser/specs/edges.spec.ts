@@ -201,3 +201,15 @@ test('a terminal can close while its output is still being drawn', async ({ site
   await site.input.press('Control+c');
   await site.answers();
 });
+
+test('Cancel ends a download that waits for the cluster', async ({ site, page }) => {
+  await site.ready('playground');
+  const download = page.getByRole('button', { name: 'Download /root as an archive' });
+  await download.focus();
+
+  // The cluster is as silent as one that packs a large folder.
+  await page.evaluate(() => void (Worker.prototype.postMessage = () => {}));
+  await download.press('Enter');
+  await button(page, 'Cancel').click();
+  await expect(page.getByText('/root was not downloaded: you canceled it.')).toBeVisible();
+});
