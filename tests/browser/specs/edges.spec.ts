@@ -203,7 +203,8 @@ test('a terminal can close while its output is still being drawn', async ({ site
 });
 
 test('Cancel ends a download that waits for the cluster', async ({ site, page }) => {
-  await site.ready('playground');
+  await site.ready('notes/cluster-architecture');
+  await page.getByRole('tab', { name: 'Files' }).click();
   const download = page.getByRole('button', { name: 'Download /root as an archive' });
   await download.focus();
 
