@@ -63,7 +63,8 @@ export const keepFocus = () => {
   // A control that moves, or is only disabled for a moment, can take the focus again.
   const restore = () => {
     const [last] = path;
-    if (last instanceof HTMLElement && document.activeElement === document.body) last.focus({ preventScroll: true });
+    const isElement = last instanceof HTMLElement || last instanceof SVGElement;
+    if (isElement && document.activeElement === document.body) last.focus({ preventScroll: true });
     // A container stops being focusable when it loses a parked focus.
     if (canHoldFocus(last) && document.activeElement === document.body) parkFocus(last);
     rescueSoon();
