@@ -39,6 +39,7 @@ pub fn Explanations(link: RoundLink) -> impl IntoView {
 
     let status = NodeRef::<Div>::new();
     Effect::new(move || {
+        // With `||`, a tip would keep the effect from following the words.
         let has_news = tips.read().len() + line_words.read().len() > 0;
         if let Some(status) = status.get().filter(|_| has_news) {
             in_next_frame(move || dom::keep_in_sight(&status));
