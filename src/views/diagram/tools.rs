@@ -4,7 +4,7 @@ use super::{Surface, kinds};
 use crate::base::shown::{Selection, ShownEvent};
 use crate::base::{dom, escape::close_on_escape};
 use crate::link::world_link::DiagramFacet;
-use crate::views::player::SaveMenu;
+use crate::views::{hooks::use_width, player::SaveMenu};
 use leptos::prelude::*;
 use protocol::WireKind;
 
@@ -38,11 +38,6 @@ pub fn Tools(picture: NodeRef<leptos::svg::Svg>, has_arrows: RwSignal<bool>) -> 
 #[component]
 pub fn LegendButton() -> impl IntoView {
     let is_open = RwSignal::new(false);
-    Effect::new(move || {
-        if is_open.get() {
-            close_on_escape(move || is_open.set(false));
-        }
-    });
 
     view! {
         <button
@@ -55,7 +50,7 @@ pub fn LegendButton() -> impl IntoView {
             {icon("M2 10a8 8 0 1 0 16 0a8 8 0 1 0-16 0M10 9v5M10 6v.2")}
         </button>
         <Show when=move || is_open.get()>
-            <Legend />
+            <Legend is_open />
         </Show>
     }
 }
@@ -64,9 +59,9 @@ fn icon(shape: &'static str) -> impl IntoView {
     view! { <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true"><path d=shape /></svg> }
 }
 
-/// The shapes that can appear in this cluster, with their meanings.
+/// The shapes that can appear in this cluster, with their meanings. It closes when its picture is hidden.
 #[component]
-fn Legend() -> impl IntoView {
+fn Legend(is_open: RwSignal<bool>) -> impl IntoView {
     let world = DiagramFacet::from_context();
     // A single member sends no messages of Raft.
     let has_raft = Memo::new(move |_| world.members.with(|members| members.len() > 1));
@@ -88,6 +83,17 @@ fn Legend() -> impl IntoView {
     };
     let root = NodeRef::<leptos::html::Div>::new();
     root.on_load(|root| dom::keep_in_sight(&root));
+
+    let close = move || is_open.set(false);
+    close_on_escape(close);
+    let width = use_width(root);
+    Effect::new(move |was_shown: Option<bool>| {
+        let is_shown = width.get() > 0.0;
+        if was_shown == Some(true) && !is_shown {
+            close();
+        }
+        is_shown
+    });
 
     view! {
         <div class="diagram-legend" role="dialog" aria-label="Legend" node_ref=root>

@@ -214,3 +214,16 @@ test('Cancel ends a download that waits for the cluster', async ({ site, page })
   await button(page, 'Cancel').click();
   await expect(page.getByText('/root was not downloaded: you canceled it.')).toBeVisible();
 });
+
+test('the legend goes with its picture', async ({ site, page }) => {
+  await site.ready('notes/cluster-architecture');
+  await button(page, 'Legend').click();
+  const legend = page.getByRole('dialog', { name: 'Legend' });
+  await site.answers();
+  await expect(legend).toBeVisible();
+
+  await site.lookInside('kube-scheduler');
+  await button(page, 'Back to the picture').click();
+  await expect(button(page, 'Legend')).toHaveAttribute('aria-expanded', 'false');
+  await expect(legend).toBeHidden();
+});
