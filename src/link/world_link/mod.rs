@@ -294,6 +294,11 @@ impl WorldLink {
 
     /// Sends a message. Does nothing while there is no worker.
     pub fn send(self, message: &ToWorld) {
+        // Follow draws the past, which would hide what a fault or a repair does.
+        if matches!(message, ToWorld::Input(Input::Fault { .. } | Input::Link { .. })) {
+            self.end_story();
+        }
+
         match message {
             ToWorld::Input(input) => self.act(|core| core.input(input.clone())),
             ToWorld::Clock(control) => self.act(|core| core.control_clock(*control)),

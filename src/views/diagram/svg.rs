@@ -118,10 +118,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let press = move |event: &Event| {
         let Some(control) = control_of(event) else { return };
         match control.press(&world.kubernetes.get_untracked()) {
-            press::Effect::Switch(node, fault) => {
-                world.end_story();
-                world.fault(&node, fault);
-            }
+            press::Effect::Switch(node, fault) => world.fault(&node, fault),
             press::Effect::ToggleFold(fold) => unfolded.update(|all| match all.iter().position(|it| *it == fold) {
                 Some(at) => drop(all.remove(at)),
                 None => all.push(fold),

@@ -227,3 +227,15 @@ test('the legend goes with its picture', async ({ site, page }) => {
   await expect(button(page, 'Legend')).toHaveAttribute('aria-expanded', 'false');
   await expect(legend).toBeHidden();
 });
+
+test('a fault ends Follow, which would hide it', async ({ site, page }) => {
+  await site.ready('etcd');
+  await site.run('etcdctl put color blue');
+  await page.getByRole('button', { name: /^Follow: etcdctl put/ }).click();
+  const follow = page.getByRole('region', { name: /^Follow etcdctl put/ });
+  await expect(follow).toBeVisible();
+
+  await button(page, 'Cut the link between etcd-1 and etcd-2').press('Enter');
+  await expect(button(page, 'Repair the link between etcd-1 and etcd-2')).toBeVisible({ timeout: 20_000 });
+  await expect(follow).toBeHidden();
+});
