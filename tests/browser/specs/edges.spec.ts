@@ -239,3 +239,13 @@ test('a fault ends Follow, which would hide it', async ({ site, page }) => {
   await expect(button(page, 'Repair the link between etcd-1 and etcd-2')).toBeVisible({ timeout: 20_000 });
   await expect(follow).toBeHidden();
 });
+
+test('on a phone, the line about a fault does not make the page scroll', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await site.open('your-notes');
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await button(page, 'Switch worker2 off').click();
+
+  await expect(page.getByRole('group', { name: 'Fault' })).toBeInViewport({ ratio: 1 });
+  expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(664);
+});
