@@ -45,8 +45,9 @@ fn Presenter() -> impl IntoView {
             is_presented.set(false);
         }
     });
-    // A link leads to a page, which a presentation would hide.
-    Effect::watch(move || router.visits.track(), move |_, _, _| set_presented(world.playback, false), false);
+    // A link or Back leads to a page, which a presentation would hide.
+    let page = Memo::new(move |_| (router.visits.get(), router.route.get()));
+    Effect::watch(move || page.get(), move |_, _, _| set_presented(world.playback, false), false);
     // So does a button whose result is in the console.
     let uncover_console = move || {
         if is_presented.get_untracked() {

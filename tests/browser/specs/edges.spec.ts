@@ -249,3 +249,17 @@ test('on a phone, the line about a fault does not make the page scroll', async (
   await expect(page.getByRole('group', { name: 'Fault' })).toBeInViewport({ ratio: 1 });
   expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(664);
 });
+
+test('Back to another page ends a presentation', async ({ site, page }) => {
+  await site.ready('./');
+  await page.locator('.site-header').getByRole('link', { name: 'Playground' }).click();
+  await site.answers();
+  await site.run('kubectl get pods');
+  await page.getByRole('button', { name: /^Follow: kubectl get pods/ }).click();
+  await button(page, 'Present').click();
+  await expect(button(page, 'Leave the presentation')).toBeVisible();
+
+  await page.goBack();
+  await expect(page.getByRole('heading', { level: 1, name: 'A Kubernetes cluster you can break' })).toBeVisible({ timeout: 20_000 });
+  await expect(button(page, 'Leave the presentation')).toBeHidden({ timeout: 20_000 });
+});
