@@ -309,6 +309,11 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
           return [];
         }
         if (document.querySelector(AWAITING)) release();
+        // An editor that you have started before can arrive late, and cover any answer.
+        if (all(EDITOR).some((editor) => !covers.includes(editor))) {
+          release();
+          return [];
+        }
         if (!hasAnswer()) return [`no answer: ${description}`];
         if (isNamed && !all(PANEL).some(isInView)) return [`no panel: ${description}`];
 
