@@ -45,12 +45,12 @@ pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> O
     found.and_then(|kv| address(&object(&kv.value)?))
 }
 
-/// The machine that sends the loads: the first with power, and among plain machines one with kube-proxy.
+/// The machine that sends the loads: the first with power that can reach a Service, or else the first with power.
 pub(super) fn load_sender(cluster: &Cluster) -> Option<NodeId> {
     let nodes = cluster.setup().nodes;
     let is_sending = |host: &NodeId| !loads_of(cluster, *host).is_empty();
     let current = cluster.components().iter().map(|component| component.node).find(is_sending);
-    // The first node does not take them back when it boots, because it has no rules for Services yet.
+    // The first node does not take them back once it has booted.
     if current.is_some() && !nodes.is_plain() {
         return current;
     }
@@ -60,8 +60,14 @@ pub(super) fn load_sender(cluster: &Cluster) -> Option<NodeId> {
         cluster.node(&format!("kube-proxy {node}")).is_some_and(|proxy| cluster.by_hand.contains(&proxy))
     };
 
-    let node = powered().find(|node| !nodes.is_plain() || has_proxy(node)).or_else(|| powered().next())?;
-    cluster.node(&format!("{}{node}", kube_cluster::MACHINE))
+    let machine = |node: &String| cluster.node(&format!("{}{node}", kube_cluster::MACHINE));
+    let has_rules = |node: &String| {
+        let rules = machine(node).and_then(|host| cluster.sim.actor(host)?.component()?.rules());
+        rules.is_some_and(|rules| rules.services().next().is_some())
+    };
+
+    let can_send = |node: &String| if nodes.is_plain() { has_proxy(node) } else { has_rules(node) };
+    machine(&powered().find(can_send).or_else(|| powered().next())?)
 }
 
 pub(super) fn send_load(world: &mut World, load: Load) {

@@ -44,6 +44,17 @@ fn visitors_who_first_come_while_the_control_plane_is_off_get_their_answers() {
 }
 
 #[test]
+fn visitors_who_first_come_while_the_control_plane_boots_get_their_answers() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    switch(&mut page, Nodes::FIRST, Fault::Stop);
+    switch(&mut page, Nodes::FIRST, Fault::Restart);
+
+    page.give(Input::Traffic { namespace: "default".into(), service: "website".into(), is_on: true });
+    page.wait(6 * SECOND);
+    assert!(matches!(visits(&mut page)[..], [(1.., 0)]));
+}
+
+#[test]
 fn the_first_node_takes_the_console_with_it_and_the_website_stays_up() {
     let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
     page.run("echo kept > file; variable=lost");
