@@ -77,6 +77,18 @@ fn a_scene_runs_on_if_you_ask_for_it_while_its_worker_starts() {
 }
 
 #[test]
+fn a_control_resumes_a_paused_scene() {
+    let mut rehearsal = open(COUNTER);
+    rehearsal.send(Event::Choose(COUNT));
+    rehearsal.send(Event::ToggleClock);
+    assert_eq!(rehearsal.stage.pace(), Pace::Paused);
+
+    rehearsal.send(Event::Choose(COUNT));
+    rehearsal.rest().unwrap();
+    assert_eq!(rehearsal.stage.main_run().watched, "2");
+}
+
+#[test]
 fn a_slider_only_runs_the_latest_of_the_values_that_wait() {
     let mut rehearsal = open(COUNTER);
     (1..5).for_each(|position| rehearsal.send(Event::Choose(Choice { control: 1, position })));

@@ -198,9 +198,11 @@ impl Stage {
         *self = Self { has_turn, is_seen, restarts: restarts + 1, is_ticked, hints, is_paused: false, ..earlier };
     }
 
-    /// Acts that you queue while a command runs are undone together with it.
-    fn remember(&mut self) {
+    /// Returns to a running present, and remembers it for Undo. Acts that you queue while a command runs are undone
+    /// together with it.
+    fn begin_act(&mut self) {
         self.looks_at = None;
+        self.is_paused = false;
         if self.runs.iter().any(Run::is_busy) {
             return;
         }
@@ -220,14 +222,14 @@ impl Stage {
         }
 
         let acts = control.positions[position].acts.clone();
-        self.remember();
+        self.begin_act();
         self.positions[index] = position;
         self.choices.push(Choice { control: index, position });
         self.enqueue(Some(index), &acts);
     }
 
     fn act(&mut self, act: Act) {
-        self.remember();
+        self.begin_act();
         self.choices.clear();
         self.enqueue(None, &[act]);
     }
