@@ -167,7 +167,10 @@ fn Column() -> impl IntoView {
             <div class="separator-slot" hidden=move || !has_separator()>
                 <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster />
             </div>
-            <TaskSlot has_place=Signal::derive(move || arranged.get().areas().has_task) />
+            <TaskSlot
+                has_place=Signal::derive(move || arranged.get().areas().has_task)
+                has_text=Signal::derive(move || arranged.get().shows(Pane::Notes))
+            />
             <PanelHere place=PanelPlace::Reserved />
             <PaneFrame pane=Pane::Console>
                 <Show when=move || layout.is(Arrangement::Teach)>

@@ -180,6 +180,8 @@ impl TaskPlace {
 pub fn TaskSlot(
     /// Whether the arrangement has a place for the card outside the text.
     has_place: Signal<bool>,
+    /// Whether the text is on the screen, which a presentation or an editor can cover.
+    has_text: Signal<bool>,
 ) -> impl IntoView {
     let place: TaskPlace = expect_context();
     let layout: Layout = expect_context();
@@ -193,7 +195,7 @@ pub fn TaskSlot(
             hidden=move || !place.is_taken() || !has_place.get() || layout.shows(Pane::Notes)
             node_ref=slot
         ></div>
-        <Show when=move || place.is_taken() && layout.shows(Pane::Notes)>
+        <Show when=move || place.is_taken() && has_text.get()>
             <div class="to-task">
                 <button type="button" class="button primary task-shortcut" on:click=move |_| place.focus()>
                     "Go to the task"
