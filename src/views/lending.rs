@@ -4,7 +4,7 @@ use crate::base::island::{Mount, Place, Text};
 use crate::base::layout::{Layout, LayoutEvent, Pane, mark_page};
 use crate::base::shown::ShownEvent;
 use crate::base::{dom, router::Router};
-use crate::link::world_link::{ConsoleFacet, NoteFacet};
+use crate::link::world_link::{ConsoleFacet, NoteFacet, PlayerFacet};
 use crate::views::console::PROMPT;
 use crate::views::hooks::{after, closest};
 use crate::views::sequence::Sequence;
@@ -141,7 +141,9 @@ impl Lender {
         let spot = self.spot_of(&place.element());
         // In an exam, the notes are documentation, and the console has to stay that of the task.
         let exercise = NoteFacet::from_context().lab;
-        let may_borrow = Memo::new(move |_| may_borrow && exercise.read().is_none());
+        // A presentation hides the text, and with it the controls of a scene.
+        let is_presented = PlayerFacet::from_context().playback.is_presented;
+        let may_borrow = Memo::new(move |_| may_borrow && exercise.read().is_none() && !is_presented.get());
         let is_at = Memo::new(move |_| spot.is_some() && self.lending.read().at() == spot);
 
         Effect::new(move || {

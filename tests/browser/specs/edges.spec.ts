@@ -263,3 +263,13 @@ test('Back to another page ends a presentation', async ({ site, page }) => {
   await expect(page.getByRole('heading', { level: 1, name: 'A Kubernetes cluster you can break' })).toBeVisible({ timeout: 20_000 });
   await expect(button(page, 'Leave the presentation')).toBeHidden({ timeout: 20_000 });
 });
+
+test('a presentation of a note with a scene has a way out, and no hidden way to the task', async ({ site, page }) => {
+  await site.open('notes/probes?present');
+  await expect(page.locator('.task-bar.is-current')).toBeAttached();
+  await expect(button(page, 'Leave the presentation')).toBeVisible();
+  await expect(button(page, 'Go to the task')).toHaveCount(0, { timeout: 5_000 });
+
+  await button(page, 'Leave the presentation').click();
+  await expect(button(page, 'Go to the task')).toBeAttached();
+});
