@@ -53,8 +53,12 @@ export const keepFocus = () => {
     if (keeper) handOver(keeper);
     else if (holders[0]) parkFocus(holders[0]);
   };
-  // The views get a frame to do better.
-  const rescueSoon = () => requestAnimationFrame(() => requestAnimationFrame(rescue));
+  // After the latest change, the views get a frame to do better.
+  let frame = 0;
+  const rescueSoon = () => {
+    cancelAnimationFrame(frame);
+    frame = requestAnimationFrame(() => (frame = requestAnimationFrame(rescue)));
+  };
 
   // Not every browser sends `focusout` for an element that is removed. The first observer misses one that is out of view,
   // and the second one a link in a sentence.
