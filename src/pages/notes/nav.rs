@@ -25,7 +25,8 @@ pub fn NotesNav() -> impl IntoView {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
 
-    let open = Overridable::<bool>::until(move || router.route.get());
+    // Wherever you go, the text needs the room.
+    let open = Overridable::<bool>::until(move || (router.route.get(), router.visits.get()));
 
     let listed = Memo::new(move |_| {
         let route = router.route.get();

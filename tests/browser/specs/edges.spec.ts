@@ -273,3 +273,13 @@ test('a presentation of a note with a scene has a way out, and no hidden way to 
   await button(page, 'Leave the presentation').click();
   await expect(button(page, 'Go to the task')).toBeAttached();
 });
+
+test('a part that you click closes Contents, and keeps its panel', async ({ site, page }) => {
+  await site.ready('notes/cluster-architecture');
+  await site.sidebar();
+  await site.component('kube-scheduler').click();
+
+  await expect(button(page, 'Contents')).toHaveAttribute('aria-expanded', 'false');
+  await expect(page.getByRole('heading', { name: 'The scheduler picks a node' })).toBeInViewport();
+  await expect(page.getByRole('region', { name: /^kube-scheduler.* details$/ })).toBeInViewport();
+});

@@ -11,7 +11,9 @@ use crate::link::world_link::{Narrator, NoteFacet};
 use crate::views::hooks::{closest, in_next_frame};
 use leptos::{ev, prelude::*};
 use lesson::data::{Island, SectionData};
-use page::reading::overview::{component_of, is_main_subject, part_of, section_about, section_in_view, subject_of};
+use page::reading::overview::{
+    component_of, is_main_subject, part_of, section_about, section_around, section_in_view, subject_of,
+};
 use picture::component::{content_ids, target_of};
 use protocol::Part;
 use protocol::decisions::{Component, Target};
@@ -140,7 +142,7 @@ impl Sections {
             if let Some(button) = closest(&event, ".run-button, .clean-button") {
                 // The store is about an earlier command. It opens again if this one calls etcd.
                 self.world.shown.send(ShownEvent::StoreClosed);
-                self.turn_to(section_in_view(&self.tops_from(&button), 0.0));
+                self.turn_to(section_around(&self.tops_from(&button)));
             }
         });
     }

@@ -7,13 +7,20 @@ use protocol::{Part, Program};
 
 /// Where the eye is, as a share of the pane's height.
 const READING_LINE: f64 = 0.4;
+/// In pixels. However short the pane is, the line lies below a heading to which a link has scrolled.
+const READING_LINE_MIN: f64 = 80.0;
 
 /// The section at the reading line, given the distance of each heading from the top of the pane. A heading that has
 /// been scrolled to the top counts even if its section is too short to reach that line.
 pub fn section_in_view(tops: &[f64], pane_height: f64) -> usize {
-    let line = pane_height * READING_LINE;
+    let line = (pane_height * READING_LINE).max(READING_LINE_MIN);
     let first_visible = tops.iter().position(|top| (0.0..line).contains(top));
-    first_visible.or_else(|| tops.iter().rposition(|top| *top < 0.0)).unwrap_or(0)
+    first_visible.unwrap_or_else(|| section_around(tops))
+}
+
+/// The section that contains a place, given the distance of each heading from there.
+pub fn section_around(tops: &[f64]) -> usize {
+    tops.iter().rposition(|top| *top < 0.0).unwrap_or(0)
 }
 
 /// The section that explains a part, given its IDs in `components.md` with the most specific one first.

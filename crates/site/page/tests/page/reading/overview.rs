@@ -30,3 +30,8 @@ fn the_reader_is_at_the_first_heading_above_the_reading_line_or_else_the_last_on
         assert_eq!(section_in_view(&tops, 1_000.0), expected, "{tops:?}");
     }
 }
+
+#[test]
+fn a_short_pane_is_at_the_heading_to_which_a_link_has_scrolled() {
+    assert_eq!(section_in_view(&[-492.0, 52.0, 417.0], 60.0), 1);
+}
