@@ -212,7 +212,11 @@ fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
             world.shown.narrate(Narrator::Player, player.at.with(|_| spotlight.get()));
         }
     });
-    Effect::watch(move || player.at.get(), move |_, _, _| world.shown.send(ShownEvent::Stepped), false);
+
+    // What you open while you wait for a step stays. A call of etcd on the way there was the story's own.
+    let wanted = player.select(Player::wanted);
+    Effect::watch(move || wanted.get(), move |_, _, _| world.shown.send(ShownEvent::Stepped), false);
+    Effect::watch(move || player.at.get(), move |_, _, _| world.shown.send(ShownEvent::StoreClosed), false);
 
     Effect::new(move || match (looked_at.get(), playback.held_at.get_untracked()) {
         // The caption follows the timeline.

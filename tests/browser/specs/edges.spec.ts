@@ -1,5 +1,6 @@
 // What a control does at an edge of the window, or at the end of its life (js/reveal.js, js/focus.js).
 import type { Locator } from '@playwright/test';
+import { player } from '../support/player';
 import { button, choose, clock, expect, test } from '../support/site';
 
 test.use({ viewport: { width: 1366, height: 650 } });
@@ -282,4 +283,22 @@ test('a part that you click closes Contents, and keeps its panel', async ({ site
   await expect(button(page, 'Contents')).toHaveAttribute('aria-expanded', 'false');
   await expect(page.getByRole('heading', { name: 'The scheduler picks a node' })).toBeInViewport();
   await expect(page.getByRole('region', { name: /^kube-scheduler.* details$/ })).toBeInViewport();
+});
+
+test('a panel that you open while a story works on its next step stays open', async ({ site, page }) => {
+  await site.ready('notes/cluster-architecture');
+  await page.locator('.overview-section', { hasText: 'The API server' }).getByRole('button', { name: 'What happens without it?' }).first().click();
+  const bar = player(page, 'Without the API server');
+  await bar.locator('[aria-current=step]:enabled').waitFor();
+  await site.answers();
+
+  // The cluster cannot answer between these two clicks.
+  const scheduler = await page.locator('.diagram').getByRole('button', { name: /^kube-scheduler/ }).elementHandle();
+  await bar.getByRole('button', { name: 'Next' }).evaluate(async (next: HTMLElement, part) => {
+    next.click();
+    for (let turn = 0; turn < 100; turn += 1) await Promise.resolve();
+    part?.dispatchEvent(new MouseEvent('click', { bubbles: true }));
+  }, scheduler);
+  await expect(page.locator('.player [aria-current=step]:enabled')).toHaveAttribute('aria-label', /^Step 2/);
+  await expect(page.getByRole('region', { name: /^kube-scheduler.* details$/ })).toBeVisible();
 });

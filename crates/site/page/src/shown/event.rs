@@ -148,7 +148,7 @@ pub enum Event {
         has_kubernetes: bool,
     },
     FollowEnded,
-    /// A story or a followed command has gone to another step.
+    /// You have asked a story or a followed command for another step.
     Stepped,
 
     /// The scene or question in this spot takes the picture and the console, or gives them back.
