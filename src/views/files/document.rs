@@ -37,6 +37,8 @@ pub struct Documents {
     hub: Hub,
     pub open: RwSignal<Option<Document>>,
     edits: Edits,
+    /// The file that you have asked for, until the editor and its text have arrived.
+    pub opening: RwSignal<Option<String>>,
     /// The file that you have opened yourself, which no lesson folds.
     unfolded: RwSignal<Option<String>>,
     /// What went wrong last with the open file.
@@ -58,6 +60,7 @@ impl Documents {
             hub,
             open,
             edits,
+            opening: RwSignal::default(),
             unfolded: RwSignal::default(),
             trouble,
             editor: StoredValue::new_local(None),
@@ -103,8 +106,12 @@ impl Documents {
     /// Opens a file, which does not have to exist, and moves the focus into it.
     pub fn show(self, path: String) {
         self.unfolded.set(Some(path.clone()));
+        self.opening.set(Some(path.clone()));
         spawn_local(async move {
-            let Some(document) = self.prepare(path).await else { return };
+            let document = self.prepare(path.clone()).await;
+            self.opening.update(|opening| _ = opening.take_if(|opening| *opening == path));
+
+            let Some(document) = document else { return };
             self.present(document);
             // The editor is hidden until the page is drawn again.
             request_animation_frame(move || self.editor.with_value(|editor| editor.iter().for_each(Editor::focus)));

@@ -170,6 +170,12 @@ fn File(path: String, name: String, documents: Documents) -> impl IntoView {
     let path = StoredValue::new(path);
     let is_advanced = name.starts_with('.');
     let is_shown = move || documents.open.read().as_ref().is_some_and(|open| open.path == *path.read_value());
+    let state = move || {
+        if documents.opening.read().as_ref() == Some(&path.read_value()) {
+            return Some("opening…");
+        }
+        documents.is_edited(&path.read_value()).then_some("not saved")
+    };
 
     view! {
         <li class:advanced=is_advanced>
@@ -180,7 +186,7 @@ fn File(path: String, name: String, documents: Documents) -> impl IntoView {
                 on:click=move |_| documents.show(path.get_value())
             >
                 <span class="name">{name}</span>
-                <span class="meaning">{move || documents.is_edited(&path.read_value()).then_some("not saved")}</span>
+                <span class="meaning">{state}</span>
             </button>
         </li>
     }

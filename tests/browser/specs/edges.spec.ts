@@ -1,7 +1,7 @@
 // What a control does at an edge of the window, or at the end of its life (js/reveal.js, js/focus.js).
 import type { Locator } from '@playwright/test';
 import { player } from '../support/player';
-import { button, choose, clock, expect, test } from '../support/site';
+import { button, choose, clock, expect, hold, test } from '../support/site';
 
 test.use({ viewport: { width: 1366, height: 650 } });
 
@@ -301,4 +301,17 @@ test('a panel that you open while a story works on its next step stays open', as
   }, scheduler);
   await expect(page.locator('.player [aria-current=step]:enabled')).toHaveAttribute('aria-label', /^Step 2/);
   await expect(page.getByRole('region', { name: /^kube-scheduler.* details$/ })).toBeVisible();
+});
+
+test('a file says that it is opening while the editor loads', async ({ site, page }) => {
+  const letEditorCome = await hold(page, /editing\.js/);
+  await site.ready('notes/cluster-architecture');
+  await site.run('echo hello > notes.txt');
+  await page.getByRole('tab', { name: 'Files' }).click();
+  await button(page, 'notes.txt').click();
+  await expect(page.getByRole('button', { name: /^notes\.txt ?opening…/ })).toBeVisible();
+
+  letEditorCome();
+  await expect(page.locator('#file-editor')).toContainText('hello');
+  await expect(page.getByText('opening…')).toHaveCount(0);
 });
