@@ -315,3 +315,19 @@ test('a file says that it is opening while the editor loads', async ({ site, pag
   await expect(page.locator('#file-editor')).toContainText('hello');
   await expect(page.getByText('opening…')).toHaveCount(0);
 });
+
+test('on a phone, the menu that saves the objects stays in view while more of them arrive', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await site.open('playground');
+  await page.getByRole('tab', { name: 'Console' }).click();
+  await site.answers();
+  await site.outputOf('kubectl create deployment web --image=nginx');
+  await site.run('sleep 8; for name in a b c; do kubectl create deployment $name --image=nginx; done');
+  await page.getByRole('tab', { name: 'Cluster' }).click();
+  await page.getByRole('tab', { name: 'Objects' }).click();
+  await button(page, 'Save as image').click();
+  await expect(page.locator('.object-card', { hasText: /Deployment\s*c/ })).toHaveCount(0);
+
+  await expect(page.locator('.object-card', { hasText: /Deployment\s*c/ })).toBeAttached();
+  await expect(button(page, 'Save as PNG')).toBeInViewport({ ratio: 1 });
+});
