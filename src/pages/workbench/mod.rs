@@ -125,7 +125,10 @@ fn follow_address() {
     Effect::new(move || {
         if stage.is_built() && router.fragment.get() == PROMPT {
             layout.reveal(Pane::Console);
-            in_next_frame(|| dom::focus(PROMPT));
+            // The browser has already moved the focus, unless the console was hidden.
+            if document().active_element().is_none_or(|focused| focused.id() != PROMPT) {
+                in_next_frame(|| dom::focus(PROMPT));
+            }
         }
     });
 }

@@ -10,8 +10,6 @@ test('a skip link leads to the console, and Shift+Tab out of it', async ({ site,
   await tabTo(page, 'Skip to the console');
   await page.keyboard.press('Enter');
   await expect(site.input).toBeFocused();
-  // The page focuses the prompt again in the next frame, once it has revealed the console.
-  await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
   await page.keyboard.press('Shift+Tab');
   await expect(site.input).not.toBeFocused();
 });
