@@ -207,6 +207,7 @@ facets! {
     /// The tab Objects and its figures.
     ObjectsFacet {
         playback: Playback,
+        clock: Signal<Clock>,
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
         inside: InsideSignals,

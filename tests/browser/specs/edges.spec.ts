@@ -331,3 +331,13 @@ test('on a phone, the menu that saves the objects stays in view while more of th
   await expect(page.locator('.object-card', { hasText: /Deployment\s*c/ })).toBeAttached();
   await expect(button(page, 'Save as PNG')).toBeInViewport({ ratio: 1 });
 });
+
+test('Send traffic starts a paused clock', async ({ site, page }) => {
+  await site.ready('./');
+  await page.goto('cluster?view=objects&paused');
+  await expect(button(page, 'Play')).toBeVisible();
+
+  await button(page, 'Send traffic to website').click();
+  await expect(button(page, 'Stop traffic to website')).toBeVisible();
+  await expect(button(page, 'Pause time')).toBeVisible();
+});
