@@ -170,10 +170,7 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
         let (1.., Some(from)) = (skips.get(), asked_at.get_untracked()) else { return };
         asked_at.set(None);
         report.with_untracked(|report| {
-            // Without a new mark on the track, only the clock would show that something has happened.
-            let mark = report.marks.iter().find(|mark| mark.at > from);
-            is_told.set(mark.is_none() || report.skip == Skipped::InVain);
-            found.set(match mark {
+            found.set(match report.marks.iter().find(|mark| mark.at > from) {
                 _ if report.skip == Skipped::InVain => {
                     format!("Nothing happened in {} minutes.", SKIP_LIMIT / 60_000_000)
                 }
@@ -181,6 +178,8 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
                 None => format!("It is {}.", seconds_text(report.now)),
             });
         });
+        // The track has no room to name every mark.
+        is_told.set(true);
         after(NOTE_MS, move || is_told.set(false));
     });
     let is_running = Memo::new(move |_| asked_at.get().is_some() && report.read().skip == Skipped::Running);

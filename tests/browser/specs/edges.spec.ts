@@ -341,3 +341,10 @@ test('Send traffic starts a paused clock', async ({ site, page }) => {
   await expect(button(page, 'Stop traffic to website')).toBeVisible();
   await expect(button(page, 'Pause time')).toBeVisible();
 });
+
+test('Skip ahead says what it has found', async ({ site, page }) => {
+  await site.ready('your-notes');
+  await button(page, 'Switch worker2 off').click();
+  await button(page, 'Skip ahead').click();
+  await expect(page.locator('.timeline-note')).toContainText(/worker2|web/);
+});
