@@ -76,7 +76,8 @@ export const keepFocus = () => {
   const disabling = new MutationObserver(restore);
   const moving = new MutationObserver((records) => {
     const removed = records.flatMap((record) => [...record.removedNodes]);
-    if (removed.some((node) => path.includes(node))) requestAnimationFrame(restore);
+    const isRedrawn = records.some((record) => record.type === 'attributes');
+    if (isRedrawn || removed.some((node) => path.includes(node))) requestAnimationFrame(restore);
   });
 
   addEventListener('focusout', rescueSoon);
@@ -92,6 +93,8 @@ export const keepFocus = () => {
     for (const ancestor of path.slice(1)) {
       if (ancestor instanceof Element) moving.observe(ancestor, { childList: true });
     }
+    // An element that Leptos draws again is without its attributes for a moment.
+    if (event.target instanceof Element && !event.target.hasAttribute('data-holds-focus')) moving.observe(event.target, { attributeFilter: ['tabindex'] });
 
     disabling.disconnect();
     if (event.target instanceof HTMLButtonElement) disabling.observe(event.target, { attributeFilter: ['disabled'] });

@@ -348,3 +348,18 @@ test('Skip ahead says what it has found', async ({ site, page }) => {
   await button(page, 'Skip ahead').click();
   await expect(page.locator('.timeline-note')).toContainText(/worker2|web/);
 });
+
+test.describe(() => {
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true });
+
+  test('a tap on the other terminal leaves the focus in the console', async ({ site, page }) => {
+    await site.ready('etcd');
+    await site.run('etcdctl watch color');
+    await site.input.blur();
+    await button(page, 'Open a second terminal').tap();
+
+    await page.getByRole('log', { name: 'Output of terminal 1' }).tap();
+    await expect(page.getByRole('log', { name: 'Output of terminal 2' })).toBeVisible();
+    await expect(page.locator('.console:focus-within')).toBeVisible();
+  });
+});
