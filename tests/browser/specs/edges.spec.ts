@@ -362,4 +362,14 @@ test.describe(() => {
     await expect(page.getByRole('log', { name: 'Output of terminal 2' })).toBeVisible();
     await expect(page.locator('.console:focus-within')).toBeVisible();
   });
+
+  test('a phone that you turn gives the console below a note the room of the picture', async ({ site, page }) => {
+    await site.open('your-notes#example');
+    await page.locator('.own-command').first().tap();
+    await expect(page.locator('.workbench')).toHaveAttribute('data-arrangement', 'stack-both');
+
+    await page.setViewportSize({ width: 720, height: 400 });
+    await expect(page.locator('.pane-cluster')).toBeHidden();
+    await expect(site.input).toBeInViewport({ ratio: 1 });
+  });
 });

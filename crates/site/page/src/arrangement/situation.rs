@@ -201,7 +201,7 @@ impl Situation {
 
         match self.choice.tab {
             Pane::Notes if !self.choice.has_console => Arrangement::Text,
-            Pane::Notes if has_picture && self.kind != Kind::Foreign => Arrangement::StackBoth,
+            Pane::Notes if has_picture && !is_sideways && self.kind != Kind::Foreign => Arrangement::StackBoth,
             Pane::Notes => Arrangement::StackConsole,
 
             Pane::Cluster if is_sideways && (has_task || !self.is_embedded) => Arrangement::SidewaysCluster,
