@@ -119,10 +119,13 @@ impl Ground {
             pods.any(|pod| !is_own(pod) || sight.names(&pod.part())) || !known.containers_on(node).is_empty()
         };
 
+        let mut workers = u32::from(self.nodes.control_planes)..self.nodes.count();
+        let has_workers = workers.any(|index| self.has(&Part::Node(self.nodes.name(index))));
+
         let mut open: Vec<String> = (0..self.nodes.control_planes).map(|index| self.nodes.name(index.into())).collect();
         open.retain(|node| {
             let is_unfolded = sight.unfolded.contains(&Fold::SystemPods(node.clone()));
-            is_unfolded || self.nodes.workers == 0 || (has_author && is_cast(node))
+            is_unfolded || !has_workers || (has_author && is_cast(node))
         });
         Wants { size: self.size, has_agents: has_author || !open.is_empty(), open, ..Wants::default() }
     }

@@ -474,3 +474,12 @@ fn the_diagram_looks_like_its_references() {
     sight.is_step = true;
     crate::reference::check("diagram-step", &Planner::new(ground(FRONT)).plan(&sight).draw(&sight));
 }
+
+#[test]
+fn the_essays_first_node_has_room_for_containers_until_a_worker_joins() {
+    let cluster = Cluster::first();
+    let open = |assembled| Ground { assembled: Some(assembled), ..ground(PHONE) }.wants(&cluster.sight()).open;
+
+    assert_eq!(open(Vec::new()), [Nodes::FIRST]);
+    assert!(open(vec![Program::Kubelet.on("worker1")]).is_empty());
+}
