@@ -165,6 +165,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
         const isOn = element.matches(`${CHOSEN}, :checked, :disabled, [aria-checked=true], [aria-expanded=true], [open] > summary, :is(${FIELDS}):focus`);
         note(element, `${isOn} ${element.getAttribute('title')} ${Reflect.get(element, 'value')} ${Reflect.get(element, 'selectionStart')}`);
       }
+      // CodeMirror's field is in a shadow root.
+      if (element.shadowRoot?.activeElement) note(element, `focused at ${element.shadowRoot.querySelector('.cm-activeLine')?.textContent}`);
       for (const child of element.children) visit(child);
     };
     visit(document.documentElement);
