@@ -2,6 +2,7 @@
 
 use crate::link::store::{self, Kind, kinds::by_name};
 use crate::pages::notes::Body;
+use crate::views::task_bar::show_hint;
 use leptos::prelude::*;
 use lesson::HintLadder;
 use page::exercise::{HintOffer, Hints};
@@ -21,7 +22,7 @@ pub fn LatestHint(
         Some((format!("Hint {} of {}", hint + 1, ladder.hints.len()), ladder.hints.get(hint)?.clone()))
     });
     let draw = |(title, html): (String, String)| {
-        view! { <details open><summary>{title}</summary><Body html class="hint prose" /></details> }
+        view! { <details open use:show_hint><summary>{title}</summary><Body html class="hint prose" /></details> }
     };
     view! {
         <div class="latest-hint">{move || latest.get().map(draw)}</div>

@@ -4,7 +4,7 @@ use super::link::QuestionLink;
 use crate::base::flow::FlowLink;
 use crate::views::console::{INPUT_NAME, OUTPUT_NAME};
 use crate::views::small_console::{Log, ShellPrompt, Typing};
-use crate::views::task_bar::TaskPlace;
+use crate::views::task_bar::{TaskPlace, show_hint};
 use leptos::prelude::*;
 use lesson::question::Kind;
 use page::question::{Asking, Event, Phase, Printed};
@@ -89,7 +89,7 @@ pub fn Hint(link: QuestionLink) -> impl IntoView {
     };
 
     view! {
-        <div class="question-hint">
+        <div class="question-hint" use:show_hint>
             <p>"Each of these commands checks one part. Choose a command to run it."</p>
             <div translate="no">{link.peek(Asking::hint).into_iter().map(command).collect_view()}</div>
         </div>

@@ -3,7 +3,8 @@
 use super::{controls::Controls, link::SceneLink};
 use crate::base::{flow::FlowLink, island::Moved, router::Router};
 use crate::link::world_link::NoteFacet;
-use crate::views::{lending::Borrower, prose::sentence_from, task_bar::TaskBar};
+use crate::views::task_bar::{TaskBar, show_hint};
+use crate::views::{lending::Borrower, prose::sentence_from};
 use leptos::prelude::*;
 use page::scene::{Action, Event, Pace, Stage, wording};
 use page::session;
@@ -37,7 +38,7 @@ pub fn SceneBar(link: SceneLink, borrower: Borrower) -> impl IntoView {
     let is_solved = link.select(|stage| stage.is_ticked);
     let remarks = move || {
         view! {
-            {move || hint.get().map(|hint| view! { <p class="scene-hint step-advice">{hint}</p> })}
+            {move || hint.get().map(|hint| view! { <p class="scene-hint step-advice" use:show_hint>{hint}</p> })}
             <Show when=move || is_solved.get()><Moved part=result /></Show>
         }
     };

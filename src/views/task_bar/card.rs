@@ -13,6 +13,17 @@ use web_sys::Element;
 pub const BORROWERS: &str = ".scene-box, .question-place";
 /// The reply and the buttons.
 const ANSWER: &str = ":scope > .task-answer";
+/// The reply and the remarks, which scroll above the console.
+const SAID: &str = ".task-said";
+
+/// Brings a new hint into view above the console, where a long reply would hide it. Use it as `use:show_hint`.
+pub fn show_hint(hint: Element) {
+    in_next_frame(move || {
+        if let Ok(Some(said)) = hint.closest(SAID) {
+            said.scroll_by_with_x_and_y(0.0, edges(&hint, &said).0);
+        }
+    });
+}
 
 /// A bar in the document; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -47,6 +58,13 @@ impl Card {
 
     pub fn note_use(self) {
         self.is_used.try_set_value(true);
+    }
+
+    /// Scrolls back from a hint to the reply.
+    pub fn rewind_words(self) {
+        if let Some(said) = self.root.try_get_untracked().flatten().and_then(|root| dom::query(&root, SAID)) {
+            said.set_scroll_top(0);
+        }
     }
 
     /// You have entered a command, so you need the whole card. The same mistake again would leave the reply as it is.
@@ -118,6 +136,7 @@ impl Card {
         Effect::new(move || {
             self.wanted.track();
             if news.read().is_some() && self.is_used.get_value() {
+                self.rewind_words();
                 in_next_frame(move || self.show_reply());
             }
         });

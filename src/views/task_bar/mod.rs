@@ -6,7 +6,7 @@ mod card;
 mod lead;
 mod place;
 
-pub use card::BORROWERS;
+pub use card::{BORROWERS, show_hint};
 pub use lead::TaskLead;
 pub use place::{Evidence, Rank, TaskPlace, TaskSlot};
 
@@ -138,7 +138,10 @@ fn draw(
                 class="button task-next"
                 class:primary=move || bar.read().is_next_due()
                 aria-disabled=is_disabled
-                on:click=move |_| on_press.run(pressed.clone())
+                on:click=move |_| {
+                    card.rewind_words();
+                    on_press.run(pressed.clone());
+                }
             >
                 {label}
             </button>

@@ -2,6 +2,7 @@
 import type { Locator } from '@playwright/test';
 import { player } from '../support/player';
 import { button, choose, clock, expect, hold, test } from '../support/site';
+import { labIsReady, reply, taskButton } from '../support/task';
 
 test.use({ viewport: { width: 1366, height: 650 } });
 
@@ -342,6 +343,19 @@ test('Send traffic starts a paused clock', async ({ site, page }) => {
   await expect(button(page, 'Pause time')).toBeVisible();
 });
 
+test('the reply of a question does not cover the way to its picture', async ({ site, page }) => {
+  await site.open('notes/container-runtime');
+  await page.locator('.question-place').first().scrollIntoViewIfNeeded();
+  const way = button(page, 'Answer in the picture');
+  await way.click({ trial: true });
+
+  const reachesItsEdge = await way.evaluate((it) => {
+    const { left, width, bottom } = it.getBoundingClientRect();
+    return document.elementFromPoint(left + width / 2, bottom - 3) === it;
+  });
+  expect(reachesItsEdge).toBe(true);
+});
+
 test('Skip ahead says what it has found', async ({ site, page }) => {
   await site.ready('your-notes');
   await button(page, 'Switch worker2 off').click();
@@ -361,6 +375,21 @@ test.describe(() => {
     await page.getByRole('log', { name: 'Output of terminal 1' }).tap();
     await expect(page.getByRole('log', { name: 'Output of terminal 2' })).toBeVisible();
     await expect(page.locator('.console:focus-within')).toBeVisible();
+  });
+
+  test('a hint comes into view below a long reply, and Check brings the reply back', async ({ site, page }) => {
+    await site.open('incidents#easy-1');
+    await labIsReady(page);
+    await page.getByRole('tab', { name: 'Cluster' }).tap();
+    await button(page, 'Switch controlplane off').tap();
+    await taskButton(page, 'Check').tap();
+    await expect(reply(page)).toHaveText(/^Not yet/);
+    await page.getByRole('tab', { name: 'Files' }).tap();
+
+    await taskButton(page, 'Hint').tap();
+    await expect(page.locator('.latest-hint summary')).toBeInViewport({ ratio: 0.9 });
+    await taskButton(page, 'Check').tap();
+    await expect(reply(page)).toBeInViewport({ ratio: 0.9 });
   });
 
   test('a phone that you turn gives the console below a note the room of the picture', async ({ site, page }) => {

@@ -7,7 +7,7 @@ use crate::base::layout::{Arrangement, Layout, Pane};
 use crate::link::{reading::FlowHandle, world_link::NoteFacet};
 use crate::views::hooks::{Overridable, closest};
 use crate::views::lending::Lender;
-use crate::views::task_bar::{TaskBar, TaskPlace};
+use crate::views::task_bar::{TaskBar, TaskPlace, show_hint};
 use leptos::prelude::*;
 use page::reading::{HelpStage, Offer, Steps, choice_letter, choice_position};
 use page::task_bar::TaskState;
@@ -115,8 +115,10 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
     let shows_commands = move || !situation.read().is_asked || is_done.get() || is_open(HelpStage::Answer);
     let remarks = move || {
         view! {
-            <Show when=move || is_open(HelpStage::Hint)><Moved part=parts.hint /></Show>
-            <Show when=move || is_open(HelpStage::Gaps) && !shows_commands()><Moved part=parts.gaps /></Show>
+            <Show when=move || is_open(HelpStage::Hint)><div use:show_hint><Moved part=parts.hint /></div></Show>
+            <Show when=move || is_open(HelpStage::Gaps) && !shows_commands()>
+                <div use:show_hint><Moved part=parts.gaps /></div>
+            </Show>
             <Show when=move || is_done.get()>
                 {parts.result.map(|_| view! { <span class="visually-hidden">"Done."</span> })}
                 {step.judgment.map(|judgment| view! { <Verdict judgment /> })}
