@@ -252,6 +252,15 @@ test('on a phone, the line about a fault does not make the page scroll', async (
   expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(664);
 });
 
+test('a switch that you press while the cluster loads takes effect', async ({ site, page }) => {
+  const letWorkerCome = await hold(page, /start-worker/);
+  await site.open('your-notes');
+  await button(page, 'Switch worker2 off').click();
+
+  letWorkerCome();
+  await expect(button(page, 'Switch worker2 on')).toBeVisible();
+});
+
 test('Back to another page ends a presentation', async ({ site, page }) => {
   await site.ready('./');
   await page.locator('.site-header').getByRole('link', { name: 'Playground' }).click();
@@ -382,6 +391,7 @@ test.describe(() => {
     await labIsReady(page);
     await page.getByRole('tab', { name: 'Cluster' }).tap();
     await button(page, 'Switch controlplane off').tap();
+    await expect(page.getByRole('group', { name: 'Fault' })).toBeVisible();
     await taskButton(page, 'Check').tap();
     await expect(reply(page)).toHaveText(/^Not yet/);
     await page.getByRole('tab', { name: 'Files' }).tap();

@@ -50,6 +50,9 @@ impl<B: Browser> Cluster<'_, B> {
             self.hold(Held::Input(input));
         } else if self.send(ToWorld::Input(input.clone())) {
             self.run.unconfirmed.push_back(input);
+        } else if matches!(input, Input::Fault { .. } | Input::Link { .. }) && self.is_catching_up() {
+            // The diagram takes presses before its worker has the session.
+            self.held.push(Held::Input(input));
         }
     }
 

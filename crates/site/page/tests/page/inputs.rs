@@ -3,7 +3,7 @@
 use crate::tab::{Browser, Core};
 use page::route::Route;
 use page::session::EMPTY;
-use protocol::{ClockControl, Frame, FromWorld, Input, Nodes, Setup, TERMINALS_MAX, TerminalId};
+use protocol::{ClockControl, Fault, Frame, FromWorld, Input, Nodes, Setup, TERMINALS_MAX, TerminalId};
 
 #[test]
 fn scripts_run_one_after_another_even_if_they_come_before_the_worker() {
@@ -17,6 +17,19 @@ fn scripts_run_one_after_another_even_if_they_come_before_the_worker() {
     tab.settle();
     assert_eq!(tab.lines(), ["sleep 1", "echo two"]);
     assert_eq!(tab.core().session().ended.len(), 2);
+}
+
+#[test]
+fn a_fault_waits_for_the_worker() {
+    let tab = Browser::start().load(Route::Console, None);
+    tab.act(Core::wake);
+    tab.finish_saving();
+
+    let fault = Input::Fault { component: "etcd-1".into(), fault: Fault::Kill };
+    tab.act(|core| core.input(fault.clone()));
+    tab.settle();
+    tab.idle();
+    assert!(tab.core().session().log.iter().any(|logged| logged.input == fault));
 }
 
 #[test]
