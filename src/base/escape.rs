@@ -11,19 +11,30 @@ const FIELDS: &str = "textarea, [contenteditable]";
 /// The browser closes these, which lie above everything else.
 const ABOVE: &str = "dialog[open], :popover-open";
 
+/// Something that is open.
+struct Layer {
+    close: Box<dyn Fn()>,
+    is_spared: Signal<bool>,
+}
+
 thread_local! {
-    /// What closes each open thing, the latest last.
-    static OPEN: RefCell<Vec<Rc<dyn Fn()>>> = RefCell::default();
+    /// The latest is last.
+    static OPEN: RefCell<Vec<Rc<Layer>>> = RefCell::default();
 }
 
 /// Makes `close` the answer to Escape until the current owner ends, except while something later is open.
 pub fn close_on_escape(close: impl Fn() + 'static) {
-    push(Rc::new(close));
+    close_on_escape_unless(false.into(), close);
 }
 
-fn push(close: Rc<dyn Fn()>) {
-    let address = Rc::as_ptr(&close).addr();
-    OPEN.with_borrow_mut(|open| open.push(close));
+/// The same, but the key passes it over while `is_spared` holds. It keeps its place in the order.
+pub fn close_on_escape_unless(is_spared: Signal<bool>, close: impl Fn() + 'static) {
+    push(Rc::new(Layer { close: Box::new(close), is_spared }));
+}
+
+fn push(layer: Rc<Layer>) {
+    let address = Rc::as_ptr(&layer).addr();
+    OPEN.with_borrow_mut(|open| open.push(layer));
     on_cleanup(move || OPEN.with_borrow_mut(|open| open.retain(|other| Rc::as_ptr(other).addr() != address)));
 }
 
@@ -32,10 +43,10 @@ pub fn listen() {
     dom::listen(document(), ev::keydown, |event| {
         if event.key() == "Escape"
             && !is_taken(&event)
-            && let Some(close) = OPEN.with_borrow(|open| open.last().cloned())
+            && let Some(layer) = OPEN.with_borrow(|open| open.iter().rfind(|it| !it.is_spared.get_untracked()).cloned())
         {
             event.prevent_default();
-            untrack(|| close());
+            untrack(&layer.close);
         }
     });
 }

@@ -2,7 +2,7 @@
 
 use crate::base::layout::{Layout, Pane};
 use crate::base::shown::{Closeup, ShownEvent};
-use crate::base::{dom, escape::close_on_escape};
+use crate::base::{dom, escape::close_on_escape_unless};
 use crate::link::world_link::PanelFacet;
 use crate::views::{hooks::in_next_frame, panel_frame::sight};
 use leptos::prelude::*;
@@ -31,8 +31,8 @@ pub fn WayBack() -> impl IntoView {
     let layout: Layout = expect_context();
     let is_visible = Memo::new(move |_| layout.shows(Pane::Cluster));
     Effect::new(move || {
-        if is_visible.get() && !world.playback.is_presented.get() {
-            close_on_escape(close);
+        if is_visible.get() {
+            close_on_escape_unless(world.playback.is_presented.into(), close);
         }
     });
 

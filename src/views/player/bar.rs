@@ -1,7 +1,7 @@
 //! What you see of a player: its title, its progress, the caption and the buttons.
 
 use super::{PlayerLink, Players, buttons::Buttons, set_presented};
-use crate::base::escape::close_on_escape;
+use crate::base::escape::close_on_escape_unless;
 use crate::base::{component::Family, flow::FlowLink, shown::Panel};
 use crate::link::world_link::PlayerFacet;
 use crate::views::hooks::after;
@@ -54,8 +54,8 @@ pub fn PlayerBar(
     let shown = PlayerFacet::from_context().shown;
     let is_in_front = Memo::new(move |_| matches!(*shown.panel.read(), Some(Panel::Follow | Panel::Story)));
     Effect::new(move || {
-        if let Some(on_close) = on_close.filter(|_| is_in_front.get() && !is_presented.get()) {
-            close_on_escape(move || on_close.run(()));
+        if let Some(on_close) = on_close.filter(|_| is_in_front.get()) {
+            close_on_escape_unless(is_presented.into(), move || on_close.run(()));
         }
     });
 

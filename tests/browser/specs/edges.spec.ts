@@ -275,6 +275,23 @@ test('Back to another page ends a presentation', async ({ site, page }) => {
   await expect(button(page, 'Leave the presentation')).toBeHidden({ timeout: 20_000 });
 });
 
+test('after a presentation, Escape still closes what you have opened last', async ({ site, page }) => {
+  await site.ready('cluster?layout=teach');
+  await site.outputOf('etcdctl put greeting hello');
+  await button(page, 'All keys').click();
+  await button(page, 'Present').click();
+  const keys = page.getByRole('region', { name: 'All keys' });
+  await keys.getByRole('button', { name: 'greeting' }).click();
+  const panel = page.getByRole('region', { name: 'greeting details' });
+  await expect(panel).toBeVisible();
+  await button(page, 'Leave the presentation').click();
+  await expect(site.input).toBeVisible();
+
+  await page.keyboard.press('Escape');
+  await expect(panel).toBeHidden();
+  await expect(keys).toBeVisible();
+});
+
 test('a presentation of a note with a scene has a way out, and no hidden way to the task', async ({ site, page }) => {
   await site.open('notes/probes?present');
   await expect(page.locator('.task-bar.is-current')).toBeAttached();
