@@ -147,8 +147,9 @@ fn Hint(
         })
     };
     let asks = move || refusals.get() > 0 && advice.read().lack.is_some();
+    let refusal = move || asks().then_some("Nothing has run. ");
 
-    view! { <p class="run-hint" class:asks=asks role="status" node_ref=hint>{text}{offer}</p> }
+    view! { <p class="run-hint" class:asks=asks role="status" node_ref=hint>{refusal}{text}{offer}</p> }
 }
 
 /// Nothing if the block has no clean-up.

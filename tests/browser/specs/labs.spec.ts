@@ -102,7 +102,7 @@ test('a block of a note that needs Kubernetes offers to begin such a cluster, an
   await site.answers();
   const block = page.locator('.run').filter({ hasText: 'kubectl get nodes -v=6' });
   await block.getByRole('button', { name: 'Run in console' }).click();
-  await expect(block.getByRole('status')).toContainText('Kubernetes cluster');
+  await expect(block.getByRole('status')).toContainText('Nothing has run. These commands need a Kubernetes cluster');
   await block.getByRole('button', { name: 'Begin a Kubernetes cluster' }).click();
   await expect(block.getByRole('button', { name: 'Run in console' })).toBeFocused();
   await expect(block.getByRole('status')).toContainText('once');
