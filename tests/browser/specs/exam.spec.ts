@@ -158,6 +158,23 @@ test('the front page leads back to an exam that is being scored', async ({ site,
   await expect(page.getByRole('heading', { level: 1, name: /^Mock CKA exam: \d+ %/ })).toBeVisible({ timeout: 90_000 });
 });
 
+test('an exam that is being scored offers the notes instead of the header, which returns with the result', async ({ site, page }) => {
+  await site.open('exam');
+  await button(page, 'Start the exam').click();
+  await site.answers();
+  await button(page, 'End the exam').click();
+
+  // The scoring could end before a look from outside the page arrives.
+  const waiting = page.waitForFunction(() => {
+    const way = document.querySelector('[aria-label="While you wait"] a');
+    return way && { way: way.textContent, hasHeader: document.querySelector('.site-header')?.checkVisibility() };
+  });
+  await button(page, 'Yes, end the exam').click();
+  expect(await (await waiting).jsonValue()).toEqual({ way: 'Notes', hasHeader: false });
+  await expect(page.getByRole('heading', { level: 1, name: /^Mock CKA exam: \d+ %/ })).toBeVisible({ timeout: 90_000 });
+  await expect(page.locator('.site-header')).toBeVisible();
+});
+
 test('a note says why its cluster does not open during an exam', async ({ site, page }) => {
   await site.open('exam');
   await button(page, 'Start the exam').click();

@@ -43,7 +43,21 @@ fn Bar() -> impl IntoView {
 
     view! {
         <Show when=move || is_sitting.get()><Running /></Show>
+        <Show when=move || is_scoring.get() && link.router.route.get() == Route::Exam><WhileScored /></Show>
         <Show when=move || !is_sitting.get() && !is_scoring.get() && !layout.is(Arrangement::Page)><AfterExam /></Show>
+    }
+}
+
+/// Replaces the header, some of whose links would only lead back to this page.
+#[component]
+fn WhileScored() -> impl IntoView {
+    let link = DeskLink::from_context();
+    crate::base::layout::mark_page("awaits-score");
+
+    view! {
+        <section class="exam-top" aria-label="While you wait">
+            <div class="actions"><a class="button small" href=link.router.href(&Route::Notes)>"Notes"</a></div>
+        </section>
     }
 }
 
