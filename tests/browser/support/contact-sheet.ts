@@ -25,7 +25,7 @@ export async function saveSheets(browser: Browser, shots: Shot[], columns: numbe
         await image.decode();
 
         const cell = document.createElement('div');
-        cell.style.cssText = `font: 12px sans-serif; color: ${flaws.length > 0 ? 'red' : 'black'}`;
+        cell.style.cssText = `font: 12px sans-serif; overflow-wrap: anywhere; color: ${flaws.length > 0 ? 'red' : 'black'}`;
         cell.append(caption, image, flaws.slice(0, 2).join('; '));
         document.body.append(cell);
       }
