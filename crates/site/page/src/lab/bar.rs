@@ -45,6 +45,11 @@ impl Lab {
                 bar.next = leads_on.then(|| Button::new("Next", Event::Next));
             }
         }
+
+        // The help comes with the verdict, which takes a while on a slow machine.
+        if self.attempt.awaits_hint || self.attempt.awaits_why {
+            bar.state = TaskState::Waiting;
+        }
         bar
     }
 

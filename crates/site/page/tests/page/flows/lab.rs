@@ -334,7 +334,9 @@ fn hints_and_why_skip_what_was_done_a_moment_ago() {
     assert_eq!(page.send(Event::Hint), [Effect::Check]);
     assert_eq!(page.send(Event::Why), []);
     assert_eq!(page.lab.hint_offer(), HintOffer::Checking);
+    assert_eq!(page.bar().state, TaskState::Waiting);
     assert_eq!(page.answer(missing("3")), [TOOK_HELP, Effect::AskWhy(Some(1)), TOOK_HELP]);
+    assert_eq!(page.bar().state, TaskState::Open);
     assert_eq!(page.lab.hints().shown(), [0, 1]);
 
     page.work(&[], missing("1"));
