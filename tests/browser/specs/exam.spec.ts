@@ -139,6 +139,9 @@ test('an editor hides neither the task nor the question whether to end the exam'
 
   await button(page, 'End the exam').click();
   await expect(button(page, 'Yes, end the exam')).toBeVisible();
+  await expect(button(page, 'End the exam')).toBeDisabled();
+  await button(page, 'Keep working').click();
+  await expect(button(page, 'End the exam')).toBeEnabled();
 });
 
 test('the front page leads back to an exam that is being scored', async ({ site, page }) => {

@@ -177,6 +177,9 @@ fn Actions() -> impl IntoView {
         _ => last.cloned().unwrap_or(Route::Notes),
     });
 
+    let is_finishing = link.select(Desk::is_finishing);
+    let is_asking = move || is_finishing.get() && link.router.route.get() == Route::Exam && layout.shows(Pane::Notes);
+
     let search = move |_| dialogs.open(SiteDialog::Search { query: String::new() });
     let end = move |_| {
         if link.router.route.get_untracked() != Route::Exam {
@@ -191,7 +194,9 @@ fn Actions() -> impl IntoView {
         <div class="actions">
             <a class="button small" href=move || link.router.href(&notes.get())>"Notes"</a>
             <button type="button" class="button small" on:click=search>"Search"</button>
-            <button type="button" class="button small" on:click=end>"End the exam"</button>
+            <button type="button" class="button small" aria-disabled=move || is_asking().to_string() on:click=end>
+                "End the exam"
+            </button>
         </div>
     }
 }
