@@ -44,12 +44,42 @@ test('you can read a wrapped command without field-sizing', { tag: '@gate' }, as
 
 /** Gives each optional feature a name that no browser knows, so that Chromium drops what an older browser drops. */
 function withoutOptionalFeatures(css: string): string {
-  const before: Record<string, string> = { properties: '[{;]\\s*', selectors: '::', 'at-rules': '@|[{;]\\s*' };
+  const before: Record<string, string> = { properties: '[{;(]\\s*', selectors: '::', 'at-rules': '@|[{;]\\s*' };
   for (const feature of OPTIONAL_FEATURES) {
     const [group, ...names] = feature.split('.');
     css = css.replaceAll(new RegExp(`(${before[group]})(${names.at(-1)})(?=\\s*[:,{)])`, 'g'), '$1unknown-$2');
   }
-  return css;
+  return css.replaceAll(/\banchor\(/g, 'unknown-anchor(');
+}
+
+/** Serves the stylesheets as an older browser reads them. Returns how many names it has replaced so far. */
+async function dropOptionalFeatures(page: Page): Promise<() => number> {
+  let dropped = 0;
+  await page.route('**/*.css', async (request) => {
+    const response = await request.fetch();
+    const body = withoutOptionalFeatures(await response.text());
+    dropped += body.split('unknown-').length - 1;
+    await request.fulfill({ body, contentType: 'text/css' });
+  });
+  return () => dropped;
+}
+
+for (const route of ['', 'etcd']) {
+  test(`vi has its full height on /${route} without the optional styles`, { tag: '@gate' }, async ({ site, page }) => {
+    const dropped = await dropOptionalFeatures(page);
+    await page.setViewportSize({ width: 390, height: 800 });
+    await site.ready(route);
+    expect(dropped()).toBeGreaterThan(0);
+
+    await site.input.fill('vi notes.txt');
+    await site.input.press('Enter');
+    const screen = page.locator('.pane-console .full');
+    await expect(screen).toContainText('notes.txt');
+    for (const width of [390, 1280]) {
+      await page.setViewportSize({ width, height: 800 });
+      await expect.poll(async () => (await screen.boundingBox())?.height).toBeGreaterThan(width === 390 ? 500 : 250);
+    }
+  });
 }
 
 /** The edges of the headings, fields and panes, in pixels. */
@@ -74,15 +104,9 @@ for (const route of ['', 'notes/pods', 'etcd', 'drills#keys/get', 'your-notes'])
       usual.set(width, await edges(page));
     }
 
-    let dropped = 0;
-    await page.route('**/*.css', async (request) => {
-      const response = await request.fetch();
-      const body = withoutOptionalFeatures(await response.text());
-      dropped += body.split('unknown-').length - 1;
-      await request.fulfill({ body, contentType: 'text/css' });
-    });
+    const dropped = await dropOptionalFeatures(page);
     await open();
-    expect(dropped).toBeGreaterThanOrEqual(OPTIONAL_FEATURES.length);
+    expect(dropped()).toBeGreaterThanOrEqual(OPTIONAL_FEATURES.length);
 
     for (const [width, expected] of usual) {
       await page.setViewportSize({ width, height: 800 });
