@@ -198,7 +198,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
 }
 
 pub(crate) fn number_and_name(path: &str) -> (u32, &str) {
-    let name = path.rsplit('/').next().unwrap_or(path);
+    let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
     let name = name.strip_suffix(".md").unwrap_or(name);
     match name.split_once('-').map(|(number, rest)| (number.parse::<u32>(), rest)) {
         Some((Ok(number), rest)) => (number, rest),

@@ -166,8 +166,7 @@ fn every_page_has_the_arrangement_of_the_table() {
 #[test]
 fn the_styles_only_name_arrangements_that_exist() {
     let (_, used) = table();
-    for file in std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../style")).unwrap() {
-        let path = file.unwrap().path();
+    for path in sample::entries(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../style")) {
         if path.is_dir() {
             continue;
         }
