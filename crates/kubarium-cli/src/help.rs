@@ -92,7 +92,7 @@ and a load balancer.
                  implies --etcd current, whose etcdctl has no `snapshot restore`
   --verbose      also prints each command with its output
 
-The exit code is 0 if all pages pass, 1 if one fails, and 2 for a mistake in the options.
+The exit code is 0 if all pages pass, 1 if one fails or none runs a command, and 2 for a mistake in the options.
 ";
 
 /// `replay --help`.

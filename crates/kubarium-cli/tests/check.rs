@@ -68,8 +68,9 @@ fn a_block_without_a_language_gets_a_note() {
     assert_eq!(tutorial::unmarked_blocks(page), [3, 6]);
 
     let parts = ["a.md:3: note: this block has no language", "EMPTY   a.md: nothing has run, because no block is"];
-    let folder = folder("unmarked", &[("a.md", page)]);
-    check(&folder, "a.md", 0, &parts);
+    let folder = folder("unmarked", &[("a.md", page), ("b.md", "```sh\ntrue\n```\n")]);
+    check(&folder, "--bare-machine a.md b.md", 0, &parts);
+    check(&folder, "a.md a.md", 1, &["FAILED  no page has run a command"]);
     check(&folder, "--strict a.md", 1, &["a.md:3: this block has no language", "FAILED  a.md: nothing has run"]);
 }
 
@@ -98,7 +99,7 @@ fn outdated_commands_get_a_note_and_saving_a_file_is_not_running() {
         "a.md:8: note: this block has no language",
         "EMPTY   a.md: blocks 1, not run 1\n",
     ];
-    check(&folder("notes", &[("a.md", page)]), "--bare-machine a.md", 0, &parts);
+    check(&folder("notes", &[("a.md", page)]), "--bare-machine a.md", 1, &parts);
 }
 
 /// The reader of notes names these forms itself, because only the tools' code has them.

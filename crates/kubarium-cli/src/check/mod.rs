@@ -31,17 +31,42 @@ struct Options {
     is_strict: bool,
 }
 
+/// The result of a page.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Holds,
+    /// No command has run.
+    Empty,
+    Failed,
+}
+
+impl Outcome {
+    /// The word that begins the page's last line.
+    fn label(self) -> &'static str {
+        match self {
+            Self::Holds => "ok",
+            Self::Empty => "EMPTY",
+            Self::Failed => "FAILED",
+        }
+    }
+}
+
 /// `check [CLUSTER] [FILES] [OPTION...] PAGE...`
 pub fn run(words: &[String]) -> Result<ExitCode, String> {
     let Some(options) = parse(words).map_err(|error| format!("check: {error}"))? else {
         return output::print(crate::help::CHECK).map(|_| ExitCode::SUCCESS);
     };
     memory::limit(options.world.memory, || {});
-    let mut holds = true;
+    let mut outcomes = Vec::new();
     for page in &options.pages {
-        holds &= check(page, &options)?;
+        outcomes.push(check(page, &options)?);
     }
-    Ok(ExitCode::from(u8::from(!holds)))
+
+    if outcomes.iter().all(|outcome| *outcome == Outcome::Empty) {
+        output::print("FAILED  no page has run a command, so nothing was checked\n")?;
+        return Ok(ExitCode::FAILURE);
+    }
+    Ok(ExitCode::from(u8::from(outcomes.contains(&Outcome::Failed))))
 }
 
 /// `None` asks for the help.
@@ -80,14 +105,14 @@ fn parse(words: &[String]) -> Result<Option<Options>, String> {
     if options.pages.is_empty() { Err("which page or folder?".into()) } else { Ok(Some(options)) }
 }
 
-/// Prints what is wrong with a page, and a line with its result. Returns whether it holds.
-fn check(given: &Path, options: &Options) -> Result<bool, String> {
+/// Prints what is wrong with a page, and a line with its result.
+fn check(given: &Path, options: &Options) -> Result<Outcome, String> {
     let path = if given.is_dir() { given.join(scenario::INDEX) } else { given.to_owned() };
     let (folder, name) = (path.parent().unwrap_or(given), path.file_name().unwrap_or_default().to_string_lossy());
     let refuse = |file: &str, line: usize, what: &str| {
         let message =
             format!("{}:{line}: {what}\nFAILED  {}: it does not open\n", folder.join(file).display(), given.display());
-        output::print(&tutorial::compare::plain(&message)).map(|_| false)
+        output::print(&tutorial::compare::plain(&message)).map(|_| Outcome::Failed)
     };
     let text = match disk::text(&path) {
         Ok(text) => text,
@@ -105,9 +130,10 @@ fn check(given: &Path, options: &Options) -> Result<bool, String> {
         }
     };
     if scenario.world.is_none() && scenario.steps.iter().all(|step| step.actions.is_empty()) {
-        let result = if options.is_strict { "FAILED" } else { "EMPTY" };
+        let outcome = if options.is_strict { Outcome::Failed } else { Outcome::Empty };
+        let result = outcome.label();
         let line = format!("{result:8}{}: nothing has run, because no block is marked as commands\n", given.display());
-        return output::print(&line).map(|_| !options.is_strict);
+        return output::print(&line).map(|_| outcome);
     }
     let mut play = Play::new(Reader::new(begin(&scenario, options)?), folder, scenario.format, options);
     if scenario.world.is_none() && !options.world.is_chosen() {
@@ -122,14 +148,15 @@ fn check(given: &Path, options: &Options) -> Result<bool, String> {
         disk::rewrite(&path, &disk::updated(&text, &play.updates))
             .map_err(|error| format!("{}: {error}", path.display()))?;
     }
-    let result = match play.failures {
-        0 if play.has_run_nothing() => "EMPTY",
-        0 => "ok",
-        _ => "FAILED",
+    let outcome = match play.failures {
+        0 if play.has_run_nothing() => Outcome::Empty,
+        0 => Outcome::Holds,
+        _ => Outcome::Failed,
     };
+    let result = outcome.label();
     output::print(&format!("{}{result:8}{}: {}\n", play.report, given.display(), play.summary()))?;
     options.world.exchange.copy_out(play.reader.world.machine())?;
-    Ok(play.failures == 0)
+    Ok(outcome)
 }
 
 fn uses_k(scenario: &Scenario) -> bool {
