@@ -1,7 +1,7 @@
 //! The cash register of a lesson: a client of etcd whose sales go on for the whole session, and are all counted, like the
 //! visitors of a Service. It is a process on the simulated network, so a fork of the world has it too.
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Member};
 use crate::node::Node;
 use calendar::micros::SECOND;
 use etcd::rpc::{PutRequest, RangeRequest, Request, errors};
@@ -34,6 +34,8 @@ type Out = sim::Out<Msg, Note>;
 pub(crate) struct CashRegister {
     /// The client port of each member, and the process that listens there.
     endpoints: Vec<(u16, Option<NodeId>)>,
+    /// Whether most voting members of its cluster are running.
+    has_majority: bool,
     /// The index of the endpoint that has answered last, which gets the next sale.
     favorite: usize,
     /// The time between two writes; `None` if it only reads.
@@ -93,7 +95,7 @@ impl CashRegister {
     /// Gives up on the sales that have taken too long, tries the others on one more member, and begins the next.
     fn tick(&mut self, now: u64, out: &mut Out) {
         let (patience, reason) =
-            if self.has_majority() { (PATIENCE, Reason::TimedOut) } else { (INTERVAL, Reason::MembersDown) };
+            if self.has_majority { (PATIENCE, Reason::TimedOut) } else { (INTERVAL, Reason::MembersDown) };
         while self.open.first().is_some_and(|sale| now >= sale.began_at + patience) {
             let began_at = self.close(0, out);
             self.count_loss(began_at, reason.clone());
@@ -203,19 +205,49 @@ impl CashRegister {
         &mut self.seconds[index]
     }
 
-    fn has_majority(&self) -> bool {
-        2 * self.endpoints.iter().filter(|(_, listener)| listener.is_some()).count() > self.endpoints.len()
+    fn knows_port(&self, port: u16) -> bool {
+        self.endpoints.iter().any(|(known, _)| *known == port)
     }
 
     /// Somebody is always at the register, so losing the majority costs a sale, however soon it is back.
-    fn set_listeners(&mut self, now: u64, listener_at: impl Fn(u16) -> Option<NodeId>) {
-        let had_majority = self.has_majority();
+    fn set_servers(&mut self, now: u64, servers: &[KnownServer], listener_at: impl Fn(u16) -> Option<NodeId>) {
+        // Like a client of etcd with `AutoSyncInterval`, it learns the addresses of members that you add.
+        let known = servers.iter().filter(|server| self.knows_port(server.port));
+        let clusters: Vec<u64> = known.filter_map(|server| server.view.cluster).collect();
+        for server in servers {
+            if server.view.cluster.is_some_and(|id| clusters.contains(&id)) && !self.knows_port(server.port) {
+                self.endpoints.push((server.port, None));
+            }
+        }
         for (port, listener) in &mut self.endpoints {
             *listener = listener_at(*port);
         }
-        if had_majority && !self.has_majority() {
+
+        let mut reachable = servers.iter().filter(|server| self.endpoints.contains(&(server.port, Some(server.node))));
+        let has_majority = reachable.any(|server| server.has_majority_among(servers));
+        if std::mem::replace(&mut self.has_majority, has_majority) && !has_majority {
             self.count_loss(now, Reason::MembersDown);
         }
+    }
+}
+
+/// A server of etcd, running or not, with what it knows of its cluster.
+struct KnownServer {
+    node: NodeId,
+    port: u16,
+    view: etcd::server::View,
+}
+
+impl KnownServer {
+    /// Whether most voters of its cluster are running, by the latest list of members that any of them has.
+    fn has_majority_among(&self, servers: &[Self]) -> bool {
+        let peers = || servers.iter().map(|server| &server.view).filter(|view| view.cluster == self.view.cluster);
+        let latest = peers().max_by_key(|view| view.listed_at).unwrap_or(&self.view);
+        let voters = || latest.members.iter().filter(|member| !member.is_learner);
+        let running = voters().filter(|voter| peers().any(|peer| peer.id == voter.id && peer.running));
+
+        // A new cluster has no list yet. If it never forms, its sales time out.
+        latest.members.is_empty() || 2 * running.count() > voters().count()
     }
 }
 
@@ -232,6 +264,7 @@ impl Cluster {
         let ports = (0..usize::from(setup.members)).map(|member| protocol::Setup::etcd_ports(member).0);
         let register = CashRegister {
             endpoints: ports.map(|port| (port, None)).collect(),
+            has_majority: false,
             favorite: 0,
             write_interval,
             write_at: 0,
@@ -268,8 +301,13 @@ impl Cluster {
         }
         let listener_at =
             |port| if let Listener::Client(node) = names.find("127.0.0.1", port)? { Some(node) } else { None };
+        let known_server = |member: &Member| {
+            let view = self.server(member.node)?.view_with_disk();
+            Some(KnownServer { node: member.node, port: member.client_port, view })
+        };
+        let servers: Vec<KnownServer> = self.members().iter().filter_map(known_server).collect();
         if let Some(Node::CashRegister(register)) = self.sim.actor_mut(ADDRESS) {
-            register.set_listeners(now, listener_at);
+            register.set_servers(now, &servers, listener_at);
         }
     }
 }

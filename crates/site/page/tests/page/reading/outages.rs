@@ -112,3 +112,20 @@ fn a_cluster_of_3d0603ae_has_no_cash_register_and_can_be_finished() {
     reader.enter("systemctl restart etcd-1; sleep 3; systemctl restart etcd-2");
     reader.until(|reader| reader.states()[step] == Done);
 }
+
+#[test]
+fn removed_members_do_not_count_against_the_majority() {
+    let steps = vec![protocol::Preparation::Servers("cash-register 1".into())];
+    let lab = protocol::LabSetup { members: 3, steps, ..crate::tab::lab("sample") };
+    let mut worker = crate::worker::Worker::open(protocol::Session::of_lab(1, lab));
+    worker.until(|message| matches!(message, FromWorld::Ready));
+
+    let remove = "etcdctl member remove $(etcdctl member list | grep $name | cut -d, -f1)";
+    let messages = worker.enter(&format!("for name in etcd-2 etcd-1; do sleep 8; {remove}; done; sleep 8"));
+    assert_eq!(crate::worker::output(&messages).matches("removed from cluster").count(), 2);
+
+    let Some(FromWorld::Frame(frame)) = messages.iter().rfind(|message| matches!(message, FromWorld::Frame(_))) else {
+        panic!("a command ends with a frame")
+    };
+    assert_eq!(frame.sales.open().expect("there is a cash register").outages, []);
+}
