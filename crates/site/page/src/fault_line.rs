@@ -152,7 +152,8 @@ impl Facts<'_> {
         self.session.nodes().is_none() && (peers.count() > 1 || self.members.len() == 1)
     }
 
-    /// Whether the cluster began intact, and you have entered a line since a button last started or killed the part.
+    /// Whether the cluster began intact, and you have entered a line that may keep the part down. On a node, where a start
+    /// takes time, only the lines count since a button last started or killed it.
     fn may_come_from_your_line(&self, part: &Part) -> bool {
         if self.session.lab.is_some() || matches!(self.session.setup, Setup::Bare | Setup::BareNodes(_)) {
             return false;
@@ -162,7 +163,7 @@ impl Facts<'_> {
         for logged in self.session.log.iter().rev() {
             match &logged.input {
                 Input::Submit { .. } | Input::Disks(_) => return true,
-                Input::Fault { component, fault: Fault::Restart | Fault::Kill } => {
+                Input::Fault { component, fault: Fault::Restart | Fault::Kill } if self.session.nodes().is_some() => {
                     let pressed = Part::from(component.as_str());
                     if pressed == *part || Some(pressed) == node {
                         return false;

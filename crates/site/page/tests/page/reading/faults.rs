@@ -103,3 +103,18 @@ fn a_booting_node_needs_no_repair() {
     reader.until(|reader| reader.fault_line() != booting);
     assert_eq!(reader.fault_line(), None);
 }
+
+#[test]
+fn a_member_that_cannot_start_stays_on_the_line() {
+    let mut reader = Reader::beside_picture(Route::Etcd);
+    reader.press("etcd-0", Fault::Stop);
+    reader.enter("etcd --data-dir mine 2> /dev/null &");
+    reader.pause(2);
+    reader.press("etcd-0", Fault::Restart);
+    reader.pause(5);
+    assert_eq!(reader.fault_line().unwrap().sentence, "etcd-0 is stopped.");
+
+    reader.enter("kill %1");
+    reader.pause(2);
+    reader.repair_fault("etcd-0 is stopped.", "Start it");
+}
