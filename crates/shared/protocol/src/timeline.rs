@@ -42,6 +42,8 @@ pub struct Timeline {
     pub marks: Vec<Mark>,
     /// The seconds that had requests, oldest first.
     pub requests: Vec<Requests>,
+    /// The same for the requests to the [`SERVICE`] alone.
+    pub visits: Vec<Requests>,
     /// The number of skips that have ended, and the state of the latest one.
     pub skips: u32,
     pub skip: Skipped,
@@ -196,8 +198,17 @@ impl Event {
 impl Timeline {
     /// The numbers of answered and of failed requests in the seconds from one time to another.
     pub fn requests_between(&self, from: u64, to: u64) -> (u32, u32) {
-        let first = self.requests.partition_point(|of| of.second < from / 1_000_000);
-        let within = self.requests[first..].iter().take_while(|of| of.second <= to / 1_000_000);
-        within.fold((0, 0), |(answered, failed), of| (answered + of.answered, failed + of.failed))
+        sum_between(&self.requests, from, to)
     }
+
+    /// The same for the requests to the [`SERVICE`] alone.
+    pub fn visits_between(&self, from: u64, to: u64) -> (u32, u32) {
+        sum_between(&self.visits, from, to)
+    }
+}
+
+fn sum_between(seconds: &[Requests], from: u64, to: u64) -> (u32, u32) {
+    let first = seconds.partition_point(|of| of.second < from / 1_000_000);
+    let within = seconds[first..].iter().take_while(|of| of.second <= to / 1_000_000);
+    within.fold((0, 0), |(answered, failed), of| (answered + of.answered, failed + of.failed))
 }

@@ -49,14 +49,14 @@ impl Host {
 
 /// Sends the response to such a client.
 pub(super) fn send_outside(node: NodeId, id: u64, answer: &PacketAnswer, out: &mut Out) {
+    let failure = |words| Message::Reply { id, result: Err(net::Status::new(net::Code::Unavailable, words)) };
     let msg = match answer {
         PacketAnswer::Http(response) => Message::Reply { id, result: Ok(Response::Http((**response).clone())) },
         PacketAnswer::Text(text) => Message::Reply { id, result: Ok(Response::Http(HttpResponse::new(200, "", text))) },
         PacketAnswer::Names(answer) => Message::Reply { id, result: Ok(Response::Dns(answer.clone())) },
-        _ => {
-            let status = net::Status::new(net::Code::Unavailable, "connection refused");
-            Message::Reply { id, result: Err(status) }
-        }
+        PacketAnswer::Refused | PacketAnswer::Unreachable => failure("connection refused"),
+        // The server has accepted the connection, and closed it without an answer that this client can read.
+        PacketAnswer::Connected | PacketAnswer::Rules(_) | PacketAnswer::Reply(_) => failure("EOF"),
     };
     out.send(node, Msg::Net(msg));
 }

@@ -215,7 +215,8 @@ impl Driver {
         let survey = surveyor.map(|kubernetes| (kubernetes.survey)(&self.world));
         let seconds = self.world.cluster.cash_register().map_or(&history.requests, CashRegister::seconds);
         let (requests, skips, skip) = (seconds.iter().copied().collect(), self.time.skips, self.time.skipped);
-        let timeline = Timeline { since, now, marks, requests, skips, skip, survey, spread: self.time.spread.clone() };
+        let (visits, spread) = (history.visits.iter().copied().collect(), self.time.spread.clone());
+        let timeline = Timeline { since, now, marks, requests, visits, skips, skip, survey, spread };
         out.push(FromWorld::Timeline(Packed::of(&timeline)));
     }
 }

@@ -33,8 +33,14 @@ pub(crate) trait Witness {
     /// The number of pods at the last call of [`Self::events`].
     fn pods(&self) -> usize;
 
-    /// Updates the counts of the latest requests.
-    fn count(&mut self, cluster: &Cluster, now: u64, requests: &mut VecDeque<Requests>);
+    /// Updates the counts of the latest requests, and of those among them that are [visits](History::visits).
+    fn count(
+        &mut self,
+        cluster: &Cluster,
+        now: u64,
+        requests: &mut VecDeque<Requests>,
+        visits: &mut VecDeque<Requests>,
+    );
 }
 
 /// Collects the facts for the drawing of a mechanism. Worlds with only etcd are linked without it.
@@ -54,6 +60,8 @@ pub(crate) struct History {
     /// All marks but those of commands, which the terminals remember.
     pub marks: VecDeque<Mark>,
     pub requests: VecDeque<Requests>,
+    /// See [`protocol::timeline::Timeline::visits`].
+    pub visits: VecDeque<Requests>,
     /// When you have started and stopped the traffic to each namespace and Service, oldest first.
     pub traffic: sorted::SortedMap<(String, String), Vec<(u64, bool)>>,
     /// The number of consequences so far, including those without a mark.
@@ -98,6 +106,7 @@ impl History {
         Self {
             marks: VecDeque::new(),
             requests: VecDeque::new(),
+            visits: VecDeque::new(),
             traffic: sorted::SortedMap::new(),
             consequences: 0,
             nodes: nodes::NodeRecord::default(),
@@ -159,7 +168,7 @@ impl History {
             let have_objects_changed = witness.events(cluster, &mut events);
             has_changed |= have_objects_changed;
             self.has_effect |= have_objects_changed && self.acted_at.is_some();
-            witness.count(cluster, at, &mut self.requests);
+            witness.count(cluster, at, &mut self.requests, &mut self.visits);
 
             let may_differ = !events.is_empty() || has_changed && self.nodes.has_begun();
             if may_differ || self.nodes.is_follow_up_due(at) {

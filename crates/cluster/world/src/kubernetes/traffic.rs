@@ -237,6 +237,9 @@ impl<'a> Request<'a> {
         let silent = |why: String| (now >= self.at() + PATIENCE).then(|| (self.at() + PATIENCE, Err(why)));
         match (&passage.fate, end.map(|(at, end)| (at.as_micros(), end))) {
             (_, Some((at, End::Http(status @ 500..)))) => Some((at, Err(format!("The pod answers with {status}")))),
+            (_, Some((at, End::Answered))) if matches!(passage.question, Question::Http { .. }) => {
+                Some((at, Err(format!("The server on port {port} of {to} does not speak HTTP"))))
+            }
             (_, Some((at, End::Http(_) | End::Answered | End::NoAddress))) => Some((at, Ok(()))),
             (_, Some((at, End::NoHandshake))) => {
                 Some((at, Err("The server accepts none of the versions of TLS that the client offers".into())))

@@ -9,9 +9,10 @@ use etcd::{Bytes, store::Store};
 use kube_api::Object;
 use kube_runtime::client::pods::{condition, is};
 use kube_runtime::journal::Fate;
-use protocol::timeline::{Event, Placement, PodChange, Pods, Requests};
+use protocol::timeline::{Event, NAMESPACE, Placement, PodChange, Pods, Requests, SERVICE};
 use protocol::{Power, Program};
 use std::collections::VecDeque;
+use std::net::SocketAddrV4;
 
 /// For this many seconds, the outcome of a request may still be open.
 const OPEN_SECONDS: u64 = 4;
@@ -34,6 +35,8 @@ pub(super) struct Sample {
     pods: Seen<Pods>,
     processes: Vec<(sim::NodeId, bool)>,
     counted: u64,
+    /// The latest address of the stories' Service, to which its visitors go even after it is deleted.
+    website: Option<SocketAddrV4>,
 }
 
 impl Witness for Sample {
@@ -57,25 +60,46 @@ impl Witness for Sample {
         self.pods.len()
     }
 
-    fn count(&mut self, cluster: &Cluster, now: u64, seconds: &mut VecDeque<Requests>) {
+    fn count(
+        &mut self,
+        cluster: &Cluster,
+        now: u64,
+        requests: &mut VecDeque<Requests>,
+        visits: &mut VecDeque<Requests>,
+    ) {
         if std::mem::replace(&mut self.counted, now / SECOND) == now / SECOND {
             return;
         }
         let first = (now / SECOND).saturating_sub(OPEN_SECONDS);
-        seconds.truncate(seconds.partition_point(|of| of.second < first));
-        for request in traffic::requests(cluster, first * SECOND) {
+        for seconds in [&mut *requests, &mut *visits] {
+            seconds.truncate(seconds.partition_point(|of| of.second < first));
+        }
+
+        let recent = traffic::requests(cluster, first * SECOND);
+        if !recent.is_empty() {
+            self.website = traffic::address_of(cluster, NAMESPACE, SERVICE).or(self.website);
+        }
+        for request in recent {
             // The address of a deleted Service has no rule any more.
             let is_for_service = request.ruled.is_some() || matches!(request.last.passage.fate, Fate::Astray);
             let is_internal = request.is_query() || matches!(request.last.passage.fate, Fate::ApiServer);
             let Some((_, outcome)) = request.outcome(now).filter(|_| is_for_service && !is_internal) else { continue };
-            let (second, answered, failed) = (request.at() / SECOND, outcome.is_ok().into(), outcome.is_err().into());
-            match seconds.back_mut().filter(|last| last.second == second) {
-                Some(last) => (last.answered, last.failed) = (last.answered + answered, last.failed + failed),
-                None => seconds.push_back(Requests { second, answered, failed }),
+            add_request(requests, request.at() / SECOND, outcome.is_ok());
+            if Some(request.first.passage.asked) == self.website {
+                add_request(visits, request.at() / SECOND, outcome.is_ok());
             }
         }
-        seconds.drain(..seconds.len().saturating_sub(SECONDS_MAX));
     }
+}
+
+/// Counts a request of the latest second, or of a later one.
+fn add_request(seconds: &mut VecDeque<Requests>, second: u64, is_answered: bool) {
+    let (answered, failed) = (is_answered.into(), (!is_answered).into());
+    match seconds.back_mut().filter(|last| last.second == second) {
+        Some(last) => (last.answered, last.failed) = (last.answered + answered, last.failed + failed),
+        None => seconds.push_back(Requests { second, answered, failed }),
+    }
+    seconds.drain(..seconds.len().saturating_sub(SECONDS_MAX));
 }
 
 impl Sample {

@@ -112,3 +112,22 @@ fn the_past_has_no_traffic_that_began_later() {
         assert_eq!(ask(&mut page, TimelineRequest::LookAt(Some(at))).iter().find_map(flows), Some(expected));
     }
 }
+
+#[test]
+fn visitors_of_a_server_without_http_fail_and_are_not_those_of_the_website() {
+    let mut page = Page::open(Session::fresh(1, Setup::Serving(Nodes::FEW)));
+    page.run("kubectl run cache --image=redis --port=6379 --expose; sleep 15");
+    let output = page.run("curl -sS $(kubectl get service cache -o jsonpath={.spec.clusterIP}):6379").concat();
+    assert!(output.contains("(52) Empty reply from server"), "{output}");
+
+    page.wait(2 * SECOND);
+    let began = timeline(&mut page).now;
+    crate::objects::traffic(&mut page, true);
+    page.give(Input::Traffic { namespace: "default".into(), service: "cache".into(), is_on: true });
+    page.wait(10 * SECOND);
+
+    let timeline = timeline(&mut page);
+    let (answered, failed) = timeline.requests_between(began, timeline.now);
+    assert!(answered > 0 && failed > 0, "{answered} answered, {failed} failed");
+    assert_eq!(timeline.visits_between(began, timeline.now), (answered, 0));
+}

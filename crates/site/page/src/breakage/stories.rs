@@ -314,7 +314,7 @@ impl<T: Theater> Director<T> {
     }
 
     pub(super) fn tally(&self) -> (u32, u32) {
-        self.theater.with_report(|report| report.requests_between(self.began.get(), report.now))
+        self.theater.with_report(|report| report.visits_between(self.began.get(), report.now))
     }
 
     /// A further sentence on the requests since the story has begun; empty if there were none.
