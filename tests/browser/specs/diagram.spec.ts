@@ -40,7 +40,7 @@ test('a command is replayed as a story, and the diagram shows each moment', { ta
   await expect(page.locator('.diagram .record .mark.m-starting')).toHaveCount(2);
   await expect(pods).toHaveCount(0);
   await story.press('ArrowRight');
-  await expect(page.getByRole('button', { name: /^pod default\/api-.*, Pending$/ })).toHaveCount(2);
+  await expect(page.getByRole('button', { name: /^pod default\/api-.*, (Pending|ContainerCreating)$/ })).toHaveCount(2);
   expect(await violations(page, '.cluster, .panel-place')).toEqual([]);
   await page.keyboard.press('Escape');
   await expect(story).toBeHidden();

@@ -52,9 +52,13 @@ pub struct ObjectsQuery {
 pub struct ObjectsView {
     /// Whether no etcd member runs, so that the objects are the last known ones.
     pub is_stale: bool,
+    /// Whether the objects are those of an earlier moment on the timeline.
+    pub is_past: bool,
     pub spaces: Vec<Space>,
     /// The number of further namespaces.
     pub more: u32,
+    /// The number of your objects without a card. Pods, ReplicaSets and Jobs count as a part of their owner.
+    pub unlisted: u32,
     pub links: Vec<Link>,
     /// `None` if the cluster has no Service `kube-dns`.
     pub name_server: Option<NameServer>,

@@ -173,7 +173,7 @@ impl Planner {
         let is_early = sight.objects.name_server.as_ref().is_some_and(|server| server.pods.is_empty());
         let mut front = Front::new(sight, &picture, lead, !(is_early && self.ground.assembled.is_some()));
         front.scaler = scaler;
-        let list = list_of(&records, &picture, &front, sight);
+        let list = list_of(&records, sight.objects.unlisted as usize, &picture, &front, sight);
         if let Some(notice) = notice(&rooms, &list, &front, sight) {
             // Whether the visitors are served matters more than a second word on a trouble.
             let shows_trouble = list.is_frozen || list.rows.iter().any(|laid| laid.row.health == Health::Bad);
@@ -193,8 +193,8 @@ impl Planner {
         let mut wants = self.ground.wants(sight);
         if sight.unfolded.contains(&Fold::Objects) {
             let list = self.latest.as_ref().and_then(|(_, picture)| picture.list);
-            wants.rows =
-                records::rows_for(records, list.map_or(records::WIDTH_MIN, |list| list.first.w + 2.0 * records::RIM));
+            let width = list.map_or(records::WIDTH_MIN, |list| list.first.w + 2.0 * records::RIM);
+            wants.rows = records::rows_for(records, sight.objects.unlisted as usize, width);
         }
         let latest = self.latest.take().filter(|(before, _)| *before == wants);
         let mut picture = latest.map_or_else(|| self.ground.map(&wants).labelled(), |(_, picture)| picture);
@@ -224,15 +224,14 @@ impl Planner {
 }
 
 /// The list of a picture, in which an object that is also drawn elsewhere is a twin.
-pub(crate) fn list_of(records: &[Record], picture: &Picture, front: &Front, sight: &Sight) -> List {
+pub(crate) fn list_of(records: &[Record], unlisted: usize, picture: &Picture, front: &Front, sight: &Sight) -> List {
     let is_twin = |part: &Part| match part {
         Part::Pod { namespace, name } => {
             picture.is_excerpt || sight.scene.known.pod(namespace, name).is_some_and(|pod| !pod.node.is_empty())
         }
         _ => front.find(part).is_some(),
     };
-    let mut list = List::new(records, picture.list, &is_twin);
-    list.is_unfolded = sight.unfolded.contains(&Fold::Objects);
+    let mut list = List::new(records, unlisted, sight.unfolded.contains(&Fold::Objects), picture.list, &is_twin);
     list.pods = sight.scene.known.pods.iter().filter(|pod| !is_own(pod) && !pod.is_unstored).count();
     list.is_frozen = sight.objects.is_stale;
     list

@@ -232,7 +232,7 @@ fn group(occupant: &Occupant, look: &str, at: Rect) -> Node {
             let more = alarm.iter().chain(notes).map(|(words, _)| words);
             let about = more.fold(words::describe(pod), |about, words| format!("{about}; {words}"));
             let name = pod.part();
-            part(&class, &name).kid(button(body, &name, &format!("{name}, {}", pod.phase.word()), &about))
+            part(&class, &name).kid(button(body, &name, &format!("{name}, {}", pod.status), &about))
         }
         Kind::Trace => {
             let label = format!("You deleted the pod {}", pod.name);

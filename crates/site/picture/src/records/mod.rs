@@ -79,7 +79,7 @@ pub struct Laid {
 pub struct List {
     place: Option<Place>,
     pub rows: Vec<Laid>,
-    /// The number of records without a row.
+    /// The number of objects and keys without a row.
     pub hidden: usize,
     /// Whether a record lacks any of its rows.
     is_abridged: bool,
@@ -133,20 +133,31 @@ fn lines(records: &[Record], width: f32) -> Vec<(Rank, Line, usize)> {
     all
 }
 
-/// The number of rows in which records say everything, in a list of this width.
-pub fn rows_for(records: &[Record], width: f32) -> usize {
-    lines(records, width - 2.0 * RIM).len().min(ROWS_MAX)
+/// The number of rows in which records say everything, in a list of this width. `unlisted` objects have no record.
+pub fn rows_for(records: &[Record], unlisted: usize, width: f32) -> usize {
+    (lines(records, width - 2.0 * RIM).len() + usize::from(unlisted > 0)).min(ROWS_MAX)
 }
 
 impl List {
-    /// The most important rows, in the order of the records. `is_twin` says whether a part is also drawn elsewhere.
-    pub fn new(records: &[Record], place: Option<Place>, is_twin: &dyn Fn(&Part) -> bool) -> Self {
+    /// The most important rows, in the order of the records. `unlisted` objects have no record, and are only counted.
+    /// `is_twin` says whether a part is also drawn elsewhere.
+    pub fn new(
+        records: &[Record],
+        unlisted: usize,
+        is_unfolded: bool,
+        place: Option<Place>,
+        is_twin: &dyn Fn(&Part) -> bool,
+    ) -> Self {
         let Some(place) = place else { return Self::default() };
         let mut chosen = lines(records, place.first.w);
-        let mut list = Self { place: Some(place), is_abridged: chosen.len() > place.rows, ..Self::default() };
+        let is_abridged = chosen.len() > place.rows || unlisted > 0;
+        let mut list = Self { place: Some(place), is_abridged, is_unfolded, hidden: unlisted, ..Self::default() };
+
+        // The button of an unfolded list has no number, so its last row counts the rest.
+        let has_counting_row = is_unfolded && is_abridged;
         // Among equals, every record gets its first row before any gets a second.
         chosen.sort_by_key(|(rank, line, index)| (*rank, *line != Line::Head, *index, *line));
-        chosen.truncate(place.rows);
+        chosen.truncate(place.rows.saturating_sub(has_counting_row.into()));
 
         for (index, record) in records.iter().enumerate() {
             let has = |line: Line| chosen.iter().any(|(_, own, of)| (*own, *of) == (line, index));
@@ -169,6 +180,11 @@ impl List {
                 let is_twin = row.part().is_some_and(is_twin);
                 list.rows.push(Laid { row, rect: place.row(list.rows.len()), is_twin });
             }
+        }
+
+        if has_counting_row && list.hidden > 0 {
+            let row = Row::note(format!("and {} more", list.hidden), Health::Plain);
+            list.rows.push(Laid { row, rect: place.row(list.rows.len()), is_twin: false });
         }
         list
     }

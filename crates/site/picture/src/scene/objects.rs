@@ -115,14 +115,14 @@ impl Layout<'_> {
 
         let area =
             Rect::new(EDGE, if picture.rooms.is_empty() { EDGE } else { bottom + ABOVE }, self.width - 2.0 * EDGE, 0.0);
-        let rows = records::rows_for(&records, area.w).min(ROWS_MAX);
+        let rows = records::rows_for(&records, 0, area.w).min(ROWS_MAX);
         let service = if lead.is_some() { TWO_LINES } else { 0.0 };
         let below = Below { rows, service, has_foot: has_name_server, tools: 0.0, pitch: TARGET };
         let end = below.place(&mut picture, area);
         picture.height = if end > area.y { end } else { bottom } + EDGE;
 
         let mut front = Front::new(sight, &picture, lead, has_name_server);
-        let list = list_of(&records, &picture, &front, sight);
+        let list = list_of(&records, 0, &picture, &front, sight);
         if let Some(notice) = front.unsaid.clone().filter(|notice| !list.says(&notice.words)) {
             front.add_notice(notice, &picture, false);
         }

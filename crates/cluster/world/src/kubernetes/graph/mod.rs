@@ -147,9 +147,15 @@ impl Viewer {
         }
         let wall = std::mem::take(&mut self.uncounted);
 
-        let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query, rules, unstored));
-        let mut view =
-            ObjectsView { is_stale: store.is_none(), selected: query.selected.clone(), ..graph.view.clone() };
+        // The diagram cannot unfold a namespace. In an exercise, the choice of objects must not point at its fault.
+        let finds_broken = query.is_calm && tells_causes;
+        let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query, rules, unstored, finds_broken));
+        let mut view = ObjectsView {
+            is_stale: store.is_none(),
+            is_past: world.cluster.past.is_some(),
+            selected: query.selected.clone(),
+            ..graph.view.clone()
+        };
         view.details = query.selected.as_ref().and_then(|subject| match self.stock.folder(&subject.kind) {
             Some(_) => details::of(&self.stock, &world.cluster, subject),
             // Other pictures name kinds that this view does not draw.
@@ -183,7 +189,7 @@ impl Viewer {
 
 /// The view of some objects without their traffic, for a step of a story.
 pub(super) fn still(stock: &Stock, rules: &Rules) -> Packed<ObjectsView> {
-    let mut view = space::graph(stock, &ObjectsQuery::default(), rules, &[]).view;
+    let mut view = space::graph(stock, &ObjectsQuery::default(), rules, &[], false).view;
     view.spaces.iter_mut().for_each(|space| chains::arrange(&mut space.apps, &view.links));
     Packed::of(&view)
 }

@@ -174,7 +174,14 @@ impl Stock {
 
     /// The objects of a kind in a namespace, oldest first; the cluster-scoped ones for an empty name.
     pub(super) fn of(&self, kind: &str, namespace: &str) -> Vec<&Stored> {
-        let mut all: Vec<&Stored> = self.all(kind).iter().filter(|one| one.subject.namespace == namespace).collect();
+        let Some(folder) = self.folder(kind) else { return Vec::new() };
+        // The keys of a namespace follow each other.
+        let prefix = format!("{}{namespace}{}", folder.prefix, if namespace.is_empty() { "" } else { "/" });
+        let first = folder.all.partition_point(|stored| stored.key.as_slice() < prefix.as_bytes());
+        let below =
+            folder.all[first..].iter().take_while(|stored| stored.key.as_slice().starts_with(prefix.as_bytes()));
+
+        let mut all: Vec<&Stored> = below.filter(|one| one.subject.namespace == namespace).collect();
         all.sort_by_key(|stored| stored.created);
         all
     }

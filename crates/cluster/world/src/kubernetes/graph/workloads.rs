@@ -23,6 +23,8 @@ const OWNERS: [(&str, &str); 7] = [
 /// The most pods of a group that all have a card. Of more, only the oldest and some failing ones have.
 const PODS_MAX: usize = 8;
 const FOLDED: (usize, usize) = (3, 2);
+/// The most failing pods without an owner that keep a card in a fold. Unlike siblings, each has a fault of its own.
+const BARE_FAILING_MAX: usize = 24;
 /// With more pods and more workloads than this in a namespace, every group of several pods is folded.
 const CROWD: (usize, usize) = (80, 12);
 /// The most ReplicaSets or Jobs without pods that are shown, and the most with pods.
@@ -52,6 +54,13 @@ impl Made<'_> {
             None => self.pods.iter().any(|pod| fits(pod.object.map("/metadata/labels"))),
         }
     }
+}
+
+/// Whether an object is drawn inside the workload that controls it, as a pod or a Deployment's ReplicaSet is.
+pub(super) fn is_part_of_owner(stored: &Stored) -> bool {
+    let Some(controller) = stored.object.controller() else { return false };
+    let (kind, controller) = (stored.subject.kind.as_str(), controller.at("/kind").text());
+    OWNERS.iter().any(|(owner, inner)| *owner == controller && (kind == "Pod" || kind == *inner))
 }
 
 /// Objects by the UID of their controller.
@@ -142,7 +151,8 @@ impl<'a> Builder<'a> {
     /// The cards of a group's pods. The last one may stand for many.
     fn pods(&self, parent: Option<&Stored>, pods: &[&Stored], is_crowded: bool) -> Vec<Card> {
         let (most, oldest) = if is_crowded { (1, 0) } else { (PODS_MAX, FOLDED.0) };
-        let (mut shown, mut folded, mut failing) = (Vec::new(), Vec::<(Health, u32)>::new(), FOLDED.1);
+        let (mut shown, mut folded) = (Vec::new(), Vec::<(Health, u32)>::new());
+        let mut failing = if parent.is_some() { FOLDED.1 } else { BARE_FAILING_MAX };
         for (at, pod) in pods.iter().enumerate() {
             let mut card = cards::of(pod);
             let is_selected = self.query.selected.as_ref() == Some(&pod.subject);

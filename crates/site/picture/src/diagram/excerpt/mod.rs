@@ -44,7 +44,7 @@ impl Excerpt {
         let width = self.picture.list.map_or(0.0, |list| list.first.w + 2.0 * records::RIM);
         let mut pods = sight.scene.known.pods.iter();
         let needs = Needs {
-            rows: sight.unfolded.contains(&Fold::Objects).then(|| records::rows_for(&records, width)),
+            rows: sight.unfolded.contains(&Fold::Objects).then(|| records::rows_for(&records, 0, width)),
             has_queue: self.needs.has_queue || pods.any(|pod| is_stuck(pod, sight) && is_drawn(pod, sight)),
         };
         if needs != self.needs {
@@ -77,7 +77,7 @@ impl Excerpt {
 
         let mut front =
             Front::new(sight, &picture, lead.filter(|_| self.roster.has_service), self.roster.has_name_server);
-        let list = list_of(&records, &picture, &front, sight);
+        let list = list_of(&records, 0, &picture, &front, sight);
         if let Some(notice) = front.unsaid.clone().filter(|notice| !list.says(&notice.words)) {
             front.add_notice(notice, &picture, false);
         }
