@@ -28,10 +28,13 @@ pub fn use_scaling(world: DiagramFacet) -> Scaling {
 impl Stage {
     /// Changes the number of replicas, as far as the picture can draw them.
     pub fn scale_by(&self, change: i32) {
-        let wanted = self.with_plan(|plan, _| plan.front.scaler?.after(change));
-        if let Some(replicas) = wanted.flatten() {
-            self.scaling.ask(&subject(), replicas);
-        }
+        let Some(scaler) = self.with_plan(|plan, _| plan.front.scaler).flatten() else { return };
+        let scaling = self.scaling;
+        scaling.press(move |replicas| {
+            if let Some(wanted) = scaler.with_replicas(replicas).after(change) {
+                scaling.ask(&subject(), wanted);
+            }
+        });
     }
 
     /// Runs the presses on the poster once the diagram is drawn, so that you see the request cross it.

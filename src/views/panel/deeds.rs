@@ -70,9 +70,11 @@ pub fn Deeds(
     let step = move |change: i32, label: &'static str| {
         let wanted = move || scaling.replicas.get()?.checked_add_signed(change);
         let press = move |_| {
-            if let Some(replicas) = untrack(wanted) {
-                show_change(scaling.ask(&subject.read_value(), replicas));
-            }
+            scaling.press(move |replicas| {
+                if let Some(wanted) = replicas.checked_add_signed(change) {
+                    show_change(scaling.ask(&subject.read_value(), wanted));
+                }
+            });
         };
         view! {
             <button

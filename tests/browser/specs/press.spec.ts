@@ -6,7 +6,7 @@ const SLOW = { timeout: 120_000 };
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 const WITH_KEYBOARD = { width: 390, height: 360 };
 
-const scale = (replicas: number) => `kubectl scale deployment web --replicas=${replicas}`;
+const scale = (replicas: number) => `kubectl scale deployment web --replicas=${replicas} -n default`;
 const runningPods = (page: Page) => page.getByRole('button', { name: /^pod default\/web-[\w-]+, Running$/ });
 const chips = (page: Page) => page.getByRole('group', { name: 'Next words' });
 const chip = (page: Page, word: string) => chips(page).getByRole('button', { name: word, exact: true });
@@ -43,6 +43,19 @@ test('one click scales web, each component lights up in its turn, and Follow exp
 
   await button(page, `Follow: ${scale(4)}`).click();
   await expect(page.getByRole('region', { name: /^Follow kubectl scale/ })).toBeVisible();
+});
+
+test('+ adds to the present number of the shown Deployment, in any namespace and at any time', async ({ site, page }) => {
+  await openFront(page);
+  await site.answers();
+  await site.outputOf('kubectl create namespace shop; kubectl create deployment web --image=nginx -n shop');
+  await site.outputOf('sleep 3; kubectl scale deployment web --replicas=5; kubectl config set-context --current --namespace=shop');
+
+  await page.getByRole('slider').first().press('Home');
+  await expect(page.locator('.diagram .scaler-number')).toHaveText('3');
+  await button(page, 'Scale web up').click();
+  await expect(site.log).toContainText(scale(6));
+  expect(await site.outputOf('kubectl get deployment web -o jsonpath={.spec.replicas}; echo')).toEqual(['1']);
 });
 
 test('the keyboard scales web, up to what the picture can draw, for as long as web exists', async ({ site, page }) => {
@@ -144,8 +157,8 @@ test('the command of a cause, and a block of a note, go to the prompt', async ({
   await expect(site.panel.locator('.panel-trouble')).toBeVisible(SLOW);
   await site.panel.getByRole('button', { name: 'Why?' }).click();
   await expect(site.panel).toContainText('with kubectl run bad', SLOW);
-  await site.panel.getByRole('button', { name: 'kubectl describe pod bad' }).click();
-  await expect(site.input).toHaveValue('kubectl describe pod bad');
+  await site.panel.getByRole('button', { name: 'kubectl describe pod bad -n default' }).click();
+  await expect(site.input).toHaveValue('kubectl describe pod bad -n default');
 
   await site.ready('notes/node-not-ready');
   await page.locator('.commands > pre', { hasText: 'kubectl delete node worker2' }).click();

@@ -76,7 +76,7 @@ test.describe("from the top of the front page, each of the README's three things
 
   test('add a pod', async ({ site, page }) => {
     const typist = new Typist(page);
-    const follow = button(page, 'Follow: kubectl scale deployment web --replicas=4');
+    const follow = button(page, 'Follow: kubectl scale deployment web --replicas=4 -n default');
     await typist.reach(page.getByRole('link', { name: 'Skip to the content' }), 'Tab');
     await typist.press('Enter');
     await typist.reach(site.component('your machine'), 'Tab');

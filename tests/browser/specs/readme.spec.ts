@@ -8,7 +8,7 @@ test("the README's three things work, and a command confirms each", { tag: '@gat
   await button(page, 'Scale web up').click();
   await expect(site.log).toContainText('deployment.apps/web scaled', { timeout: 120_000 });
   expect((await site.outputOf('kubectl rollout status deployment web', 60_000)).at(-1)).toContain('successfully rolled out');
-  await button(page, 'Follow: kubectl scale deployment web --replicas=4').click();
+  await button(page, 'Follow: kubectl scale deployment web --replicas=4 -n default').click();
   expect(await playToEnd(player(page, /^Follow kubectl scale/))).toMatch(/etcd.*scheduler.*kubelet/s);
   await page.keyboard.press('Escape');
 

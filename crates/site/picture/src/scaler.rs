@@ -68,6 +68,12 @@ impl Scaler {
         Some(Self { rect, replicas, most: free_seats(picture, known).max(MOST_MIN) })
     }
 
+    /// The same buttons beside another number.
+    #[must_use]
+    pub fn with_replicas(self, replicas: u32) -> Self {
+        Self { replicas, ..self }
+    }
+
     /// The number of replicas after a change; `None` if it stays. You may have typed more than the picture can draw.
     pub fn after(self, change: i32) -> Option<u32> {
         let wanted = self.replicas.saturating_add_signed(change).min(self.most.max(self.replicas));

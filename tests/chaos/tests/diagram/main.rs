@@ -2,8 +2,10 @@
 //! `iptables-save` prints.
 
 mod applications;
+mod buttons;
 mod causes;
 mod checks;
+mod counts;
 mod drawing;
 mod follow;
 mod session;

@@ -124,6 +124,16 @@ impl Session {
         }
     }
 
+    /// The standard output of a line, which runs in a fork.
+    pub fn output_of(&self, line: &str) -> String {
+        let mut fork = self.driver.world().fork();
+        let shell = fork.log_in();
+        let job = fork.exec(line, shell);
+        fork.run_while(fork.now() + 60 * SECOND, &mut || job.code().is_none());
+        assert_eq!(job.code(), Some(0), "{line}");
+        String::from_utf8_lossy(&job.stdout()).into_owned()
+    }
+
     pub fn fault(&mut self, component: &str, fault: Fault) {
         self.diary.push(format!("{fault:?} {component}"));
         self.paused.retain(|other| other != component);

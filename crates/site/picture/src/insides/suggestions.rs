@@ -9,8 +9,8 @@ use protocol::{Nodes, Program};
 /// The label of a button, and its command.
 pub type Suggestion = (&'static str, String);
 
-const CREATE_WEB: &str = "kubectl create deployment web --image=nginx --replicas=3";
-const EXPOSE_WEB: &str = "kubectl expose deployment web --name=website --port=80";
+const CREATE_WEB: &str = "kubectl create deployment web --image=nginx --replicas=3 -n default";
+const EXPOSE_WEB: &str = "kubectl expose deployment web --name=website --port=80 -n default";
 
 /// The label of what the commands create, and the beginning of its name.
 const LABEL: &str = "demo=inside";
@@ -61,13 +61,14 @@ pub fn commands(report: &Report, controller: Option<&str>, situation: Situation)
     };
     // What you try with these two leaves no pods.
     if situation.has_leftovers || matches!(controller, Some(ACCOUNTS | TOKENS)) {
-        commands.push(("Clean up", format!("kubectl delete rc,jobs,pods,secrets,namespaces -l {LABEL} --wait=false")));
+        commands
+            .push(("Clean up", format!("kubectl delete rc,jobs,pods,secrets,namespaces -l {LABEL} -A --wait=false")));
     }
     commands
 }
 
 fn scale(replicas: u32) -> String {
-    format!("kubectl scale deployment web --replicas={replicas}")
+    crate::panel::actions::scale(&crate::scaler::subject(), replicas)
 }
 
 fn deploy_website() -> Suggestion {
@@ -93,16 +94,21 @@ fn for_controller(controller: &str, second: u64, situation: Situation) -> Vec<Su
         {
             vec![deploy_website()]
         }
-        "deployment-controller" => vec![("Start a rollout", "kubectl rollout restart deployment web".into())],
+        "deployment-controller" => {
+            vec![("Start a rollout", "kubectl rollout restart deployment web -n default".into())]
+        }
         "replicaset-controller" => vec![
-            ("Delete a pod", "kubectl delete $(kubectl get pods -l app=web -o name | head -n 1)".into()),
+            (
+                "Delete a pod",
+                "kubectl delete $(kubectl get pods -l app=web -n default -o name | head -n 1) -n default".into(),
+            ),
             ("Scale to 5", scale(5)),
         ],
         "endpointslice-controller" => {
-            vec![("Scale to 4", scale(4)), ("List the endpoints", "kubectl get endpointslices".into())]
+            vec![("Scale to 4", scale(4)), ("List the endpoints", "kubectl get endpointslices -n default".into())]
         }
         "endpoints-controller" => {
-            vec![("Scale to 4", scale(4)), ("List the endpoints", "kubectl get endpoints".into())]
+            vec![("Scale to 4", scale(4)), ("List the endpoints", "kubectl get endpoints -n default".into())]
         }
         "job-controller" => vec![run_job(second)],
         "node-lifecycle-controller" if situation.allows_stories => vec![
@@ -176,7 +182,7 @@ fn for_kubernetes(report: &Report, has_web: bool) -> Vec<Suggestion> {
         |name: &str, fields: &str| format!(r#""containers":[{{"name":"{name}","image":"nginx",{fields}}}]"#);
     let here = format!(r#""nodeName":"{}""#, report.process.as_ref().map_or("", |process| &process.instance));
     let crash = || ("Crash a pod", run("crash", "busybox") + &spec(&here) + " -- sh -c 'sleep 2; exit 1'");
-    let look_up = |name: &str| format!("kubectl exec deploy/web -- getent hosts {name}");
+    let look_up = |name: &str| format!("kubectl exec deploy/web -n default -- getent hosts {name}");
 
     match report.target.component {
         Component::Program(Program::ApiServer) => vec![

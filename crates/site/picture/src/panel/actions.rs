@@ -43,7 +43,8 @@ fn arguments(subject: &Subject) -> String {
 }
 
 pub fn scale(subject: &Subject, replicas: u32) -> String {
-    format!("kubectl scale {} --replicas={replicas}", arguments(subject))
+    let Subject { kind, namespace, name } = subject;
+    format!("kubectl scale {} {} --replicas={replicas}{}", kind.to_lowercase(), quoted(name), place(namespace))
 }
 
 /// All but scaling, for an object that exists.
@@ -97,14 +98,17 @@ mod tests {
                 "kubectl exec -it cart -n shop -- sh"
             ]
         );
-        assert_eq!(commands(&subject("Deployment", "default", "web")), ["kubectl rollout restart deployment web"]);
+        assert_eq!(
+            commands(&subject("Deployment", "default", "web")),
+            ["kubectl rollout restart deployment web -n default"]
+        );
         assert_eq!(
             commands(&subject("Service", "default", "website")),
             ["for i in {1..120}; do curl -sSI -m 1 10.96.123.123:80 | grep HTTP; sleep 0.5; done"]
         );
         assert_eq!(
             scale(&subject("StatefulSet", "shop", "db"), 2),
-            "kubectl scale statefulset db -n shop --replicas=2"
+            "kubectl scale statefulset db --replicas=2 -n shop"
         );
     }
 

@@ -43,9 +43,9 @@ impl Section {
     }
 }
 
-/// The flag for a namespace, unless `kubectl` needs none.
+/// The flag for an object's namespace, if it has one. Even `default` needs it, because you can make another one current.
 pub fn place(namespace: &str) -> String {
-    if matches!(namespace, "" | "default") { String::new() } else { format!(" -n {namespace}") }
+    if namespace.is_empty() { String::new() } else { format!(" -n {namespace}") }
 }
 
 /// The commands that show more about a pod, a Service or a node; none for anything else.
@@ -74,8 +74,8 @@ mod tests {
     use protocol::Subject;
 
     #[test]
-    fn commands_contain_the_namespace_unless_it_is_the_default() {
-        assert_eq!(commands(&"pod default/web-1".into())[1], "kubectl logs web-1");
+    fn commands_contain_the_namespace() {
+        assert_eq!(commands(&"pod default/web-1".into())[1], "kubectl logs web-1 -n default");
         assert_eq!(commands(&"pod kube-system/dns".into())[0], "kubectl describe pod dns -n kube-system");
         assert_eq!(commands(&"service shop/cart".into())[0], "kubectl describe service cart -n shop");
         assert_eq!(commands(&"kubelet worker1".into()), Vec::<String>::new());

@@ -1,7 +1,7 @@
 //! What the panel says of a part in the cluster of a scene, at the moment that the picture shows.
 
 use crate::objects::look;
-use crate::panel::summary;
+use crate::panel::{commands::place, summary};
 use page::cluster::Known;
 use page::scene::Stage;
 use page::words::count;
@@ -37,8 +37,7 @@ impl Status {
 }
 
 fn describe(Subject { kind, namespace, name }: Subject) -> String {
-    let place = if matches!(&*namespace, "" | "default") { String::new() } else { format!(" -n {namespace}") };
-    format!("kubectl describe {} {name}{place}", kind.to_lowercase())
+    format!("kubectl describe {} {name}{}", kind.to_lowercase(), place(&namespace))
 }
 
 fn of_object(part: &Part, known: &Known) -> Option<String> {
