@@ -104,7 +104,8 @@ impl Preparation {
                 | Step::Goal { .. }
                 | Step::Stock(_)
                 | Step::Etcd(_)
-                | Step::SwitchedOff => {}
+                | Step::SwitchedOff
+                | Step::EtcdVariables => {}
             }
         }
         Ok(Self { is_incident: lab.is_incident(), ..Self::with_tasks(remaining, true) })

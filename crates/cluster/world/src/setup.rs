@@ -101,7 +101,7 @@ impl WorldSetup {
             serves_outside: epoch.is_some(),
             has_alias_k: session.has_alias_k(),
             has_alias_etcdctl: session.has_alias_etcdctl(),
-            has_etcd_variables: session.has_etcd_variables(),
+            has_etcd_variables: session.has_etcd_variables() || setup.has_etcd_variables,
             reads_objects_as_json: session.reads_objects_as_json(),
             ..setup.with_etcd(session.etcd_release()).with_revision(session.revision())
         }
@@ -119,7 +119,8 @@ impl WorldSetup {
             let has_base = lab.steps.iter().any(|step| matches!(step, Preparation::Base));
             return Self { bare: nodes.is_plain(), has_base, ..Self::of_nodes(nodes) }.with_etcd(lab.etcd_release());
         }
-        Self { tls: *tls, extra: *mirror, flags: flags.clone(), ..Self::of_members(*members) }
+        let has_etcd_variables = lab.steps.contains(&Preparation::EtcdVariables);
+        Self { tls: *tls, extra: *mirror, flags: flags.clone(), has_etcd_variables, ..Self::of_members(*members) }
             .with_etcd(lab.etcd_release())
     }
 

@@ -50,6 +50,8 @@ pub enum Preparation {
     /// Before all other steps, Kubernetes is installed without its add-ons and switched off. The manifests of its control
     /// plane and its add-ons are in `/etc/kubernetes`.
     SwitchedOff,
+    /// From the beginning, the world is like that of a session with [`crate::Session::has_etcd_variables`].
+    EtcdVariables,
 }
 
 impl LabSetup {
@@ -93,7 +95,7 @@ impl LabSetup {
             Preparation::Script(text) | Preparation::Servers(text) | Preparation::Stock(text) => text.len(),
             Preparation::Goal { items, check } => items.iter().fold(check.len(), |sum, item| sum + item.len() + 1),
             Preparation::Values(values) => values.iter().map(|(name, value)| name.len() + value.len() + 1).sum(),
-            Preparation::Base | Preparation::Etcd(_) | Preparation::SwitchedOff => 0,
+            Preparation::Base | Preparation::Etcd(_) | Preparation::SwitchedOff | Preparation::EtcdVariables => 0,
         };
         let scripts: usize = self.steps.iter().map(text).sum();
         if self.steps.len() + self.flags.len() > PARTS_MAX || scripts > SCRIPTS_MAX {

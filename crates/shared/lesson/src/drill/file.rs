@@ -43,7 +43,12 @@ pub fn parse_deck(path: &str, text: &str) -> Result<Deck, ParseError> {
         None => Ok(drill),
     };
     let drills = drills.into_iter().map(complete).collect::<Result<_, _>>()?;
-    Ok(Deck { slug, title: front.require("title")?, tool, world: lab::lab_setup("drills", &front)?, drills })
+    let mut world = lab::lab_setup("drills", &front)?;
+    if world.kubernetes.is_none() {
+        // An answer that works in the playground has to work here.
+        world.steps.push(protocol::Preparation::EtcdVariables);
+    }
+    Ok(Deck { slug, title: front.require("title")?, tool, world, drills })
 }
 
 /// Adds a line of the file to its drill.

@@ -15,6 +15,8 @@ pub(super) struct Flags {
     rows: Vec<&'static str>,
     /// The number of arguments up to and including its last subcommand.
     command_words: usize,
+    /// Whether the table has commands below it.
+    has_subcommands: bool,
 }
 
 pub(super) struct Flag {
@@ -28,7 +30,7 @@ impl Flags {
     pub fn of(program: &str, arguments: &[String]) -> Option<Self> {
         let mut below = TABLE.lines();
         let root = below.find(|row| is_command(row, 0, program))?;
-        let mut flags = Self { rows: vec![root], command_words: 0 };
+        let mut flags = Self { rows: vec![root], command_words: 0, has_subcommands: false };
 
         let mut words = arguments.iter().take_while(|word| *word != "--").enumerate();
         while let Some((index, word)) = words.next() {
@@ -46,6 +48,7 @@ impl Flags {
                 below = rest;
             }
         }
+        flags.has_subcommands = below.next().is_some_and(|row| depth_of(row) == flags.rows.len());
         Some(flags)
     }
 
@@ -57,6 +60,20 @@ impl Flags {
 
         let name = names(flag).find(|name| name.starts_with("--")).or_else(|| names(flag).next())?;
         Some(Flag { name: name.trim_start_matches('-'), takes_value: flag.ends_with('=') })
+    }
+
+    /// The first of the arguments that has the place of a subcommand, but is none; `None` if they select a command.
+    pub fn unknown_subcommand<'a>(&self, arguments: &'a [String]) -> Option<&'a str> {
+        let mut words = arguments.iter().skip(self.command_words).filter(|_| self.has_subcommands);
+        while let Some(word) = words.next() {
+            if !word.starts_with('-') {
+                return Some(word);
+            }
+            if self.find(word).is_some_and(|flag| flag.takes_value) {
+                words.next();
+            }
+        }
+        None
     }
 
     /// Whether no flag can follow an operand with this index among the arguments.

@@ -2,10 +2,12 @@
 //! in forks of its stage, while a step builds on the reader's own cluster.
 
 use super::State;
+use super::flags::Flags;
 use super::outcome::{describe_difference, is_try};
 use crate::drill::TOOLS;
 use crate::exam::Values;
 use crate::search::is_slip;
+use protocol::record::RunRecord;
 use protocol::trial::{End, Outcome};
 use protocol::{Stream, Verdict};
 
@@ -52,7 +54,7 @@ pub enum AnswerKind {
     Look,
     /// It has asked a program for its help.
     Help,
-    /// A typo, an open quote or a missing program name, which has changed nothing.
+    /// A typo, an unknown subcommand, an open quote or a missing program name, which has changed nothing.
     Slip,
     /// One of the drill's typical mistakes.
     Typical,
@@ -96,6 +98,9 @@ impl Rehearsed<'_> {
                 Some("The command keeps waiting. If it waits for input, put that into the line.".to_owned())
             }
             _ if is_unchanged && deviation.is_some() => deviation.map(|what| format!("Nothing changed here. {what}")),
+            _ if is_unchanged && check.reached && only_prints(outcome) => {
+                Some("That only prints your own words. Ask the cluster instead.".to_owned())
+            }
             _ => deviation.or_else(|| (!check.reached).then(|| check.says.clone())),
         })
     }
@@ -130,6 +135,9 @@ impl Rehearsed<'_> {
         if let Some(slip) = slip {
             return (AnswerKind::Slip, slip);
         }
+        if let Some(sentence) = describe_unknown_subcommand(outcome) {
+            return (AnswerKind::Slip, sentence);
+        }
 
         let uses_tool = typed.iter().any(|word| is_tool(word));
         let kind = match outcome.end {
@@ -149,6 +157,26 @@ impl Rehearsed<'_> {
             None => (kind, shortfall),
         }
     }
+}
+
+/// The commands that a line has run.
+fn runs(outcome: &Outcome) -> Vec<RunRecord> {
+    outcome.lines.open().unwrap_or_default().into_iter().flat_map(|line| line.runs).collect()
+}
+
+/// Whether a line has run nothing but `echo` and `printf`.
+fn only_prints(outcome: &Outcome) -> bool {
+    let runs = runs(outcome);
+    !runs.is_empty() && runs.iter().all(|run| run.words.first().is_some_and(|name| name == "echo" || name == "printf"))
+}
+
+/// A sentence about the first subcommand in a line that its tool does not have.
+fn describe_unknown_subcommand(outcome: &Outcome) -> Option<String> {
+    runs(outcome).iter().find_map(|run| {
+        let (program, arguments) = run.words.split_first().filter(|(program, _)| is_tool(program))?;
+        let word = Flags::of(program, arguments)?.unknown_subcommand(arguments)?;
+        Some(format!("`{program}` has no command `{word}` there."))
+    })
 }
 
 /// The state that the first script of a trial has printed.

@@ -180,7 +180,8 @@ impl Round {
     pub fn bookmark(&self, today: u32) -> String {
         let is_solved = self.current().is_some_and(|turn| turn.solution().is_some());
         let position = self.position + usize::from(is_solved);
-        if position == 0 || position >= self.turns.len() {
+        let has_begun = position > 0 || self.current().is_some_and(|turn| turn.grade.is_some());
+        if !has_begun || position >= self.turns.len() {
             return String::new();
         }
 

@@ -122,6 +122,9 @@ fn looking_around_and_typos_are_no_miss() {
     for (line, expected) in [
         ("get /{{app}}/port", "here `etcdctl`"),
         ("etcdctl gte /{{app}}/port", "spelling of `gte`"),
+        ("etcdctl gt /{{app}}/port", "no command `gt`"),
+        ("etcdctl get/{{app}}/port", "no command `get/"),
+        ("etcdctl memberlist", "`memberlist`"),
         ("etcdctl get /{{app}}/prot", "spelling"),
         ("etcdctl get /{{app}}/host", "something other than"),
         ("etcdctl get '/{{app}}/port", "incomplete"),
@@ -436,4 +439,34 @@ fn a_round_resumes_after_the_last_right_answer_on_the_same_day() {
     assert_eq!((round.position(), round.turns().len()), (2, learner.round.turns().len()));
     assert_eq!((round.turns()[1].grade, round.turns()[1].recap()), (learner.turn().grade, learner.turn().recap()));
     assert_eq!(resumed(learner.context.today - 1).position(), 0);
+}
+
+#[test]
+fn a_miss_on_the_first_drill_survives_a_reload() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = in_real_world(&store, "keys/get");
+    learner.enter("etcdctl del /{{app}}/port");
+    assert!(learner.round.position() == 0 && learner.turn().is_missed());
+
+    let mut again = Learner::new(&store, "keys/get", Mode::Asking);
+    again.command(Command::Resume(learner.round.bookmark(learner.context.today)));
+    assert_eq!(again.round.turns()[0].grade, learner.turn().grade);
+    assert!(again.turn().is_missed());
+}
+
+#[test]
+fn an_answer_can_use_the_endpoints_of_the_playground_but_has_to_ask_the_cluster() {
+    for (drill, line, is_right) in [
+        ("members/endpoint-status", "etcdctl --endpoints=$ENDPOINTS endpoint status", true),
+        ("members/member-list", "echo etcd-0 etcd-1 etcd-2", false),
+    ] {
+        let profile = Profile::default();
+        let store = Store::new(&profile);
+        let mut learner = in_real_world(&store, drill);
+
+        learner.enter(line);
+        let feedback = learner.turn().feedback();
+        assert_eq!(matches!(feedback, Some(Feedback::Right { .. })), is_right, "{line}: {feedback:?}");
+    }
 }
