@@ -27,6 +27,7 @@ mod vfs;
 
 pub use code::{Code, INTERPRETER, Interpreter, UTILITIES, Utilities};
 pub use grammar::{Awaits, ParseError, Statement, Token, TokenKind, is_complete, is_name, syntax_error, tokens};
+pub use gzip::{gunzip, gzip};
 pub use interp::session::{Session, SessionHandle};
 pub use io::{Aliases, CTRL_C, Capture, IoError, Link, Pty, Reader, Relay, Screen, Stream, Writer, pipe};
 pub use lazy::Lazy;
@@ -38,7 +39,6 @@ pub use os::process::{Child, ExitStatus, Process, Signal, SpawnError, Stdio};
 pub use os::usage::{Busy, Limits, Memory, Used};
 pub use os::{Candidate, Costs, Os, Outside, Program, Progress};
 pub use terminal::{Finished, Host, Running, State, Terminal};
-pub use tools::gzip_format::{gunzip, gzip};
 pub use tools::owners::Account;
 pub use tools::regex::Regex;
 pub use tools::tar::archive;

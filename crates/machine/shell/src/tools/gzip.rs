@@ -3,13 +3,13 @@
 
 use std::cell::Cell;
 
-use super::gzip_format::{DEFAULT_LEVEL, compress, decompress};
 use super::input::WHOLE_LIMIT;
 use crate::options::{Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use crate::read_options;
 use crate::vfs::Kind;
+use gzip::{DEFAULT_LEVEL, compress, decompress};
 
 const OPTIONS: Spec = Spec::new(
     "-c --stdout --to-stdout, -d --decompress --uncompress, -f --force, -k --keep, -t --test, -1 --fast, \

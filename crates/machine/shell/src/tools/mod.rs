@@ -24,7 +24,6 @@ mod find;
 mod fold;
 mod grep;
 mod gzip;
-pub(crate) mod gzip_format;
 mod head;
 mod input;
 mod join;

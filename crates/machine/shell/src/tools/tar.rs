@@ -1,11 +1,11 @@
 //! `tar`: archives in the ustar format, plain or compressed with gzip.
 
 use super::Body;
-use super::gzip_format::{MAGIC, decompress, gzip};
 use crate::interp::pattern::Pattern;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use crate::vfs::{FsError, Kind, mode, path};
+use gzip::{MAGIC, decompress, gzip};
 
 use tar::{Entry, pack, unpack};
 

@@ -1,5 +1,7 @@
 //! The gzip file format (RFC 1952) around the deflate streams of `miniz_oxide`.
 
+#![forbid(unsafe_code)]
+
 use std::fmt;
 
 use miniz_oxide::deflate::compress_to_vec;
@@ -7,8 +9,8 @@ use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
 use miniz_oxide::inflate::core::{self, DecompressorOxide};
 
-use super::input::WHOLE_LIMIT;
-
+/// The most bytes of a file's content.
+pub const CONTENT_MAX: usize = 64 << 20;
 /// The first bytes of a gzip file.
 pub const MAGIC: [u8; 2] = [0x1f, 0x8b];
 /// The level of compression without an option. The levels go from 1 (fastest) to 9 (smallest).
@@ -53,7 +55,7 @@ impl fmt::Display for Unreadable {
             Self::Deflate => f.write_str("invalid compressed data--format violated"),
             Self::Crc => f.write_str("invalid compressed data--crc error"),
             Self::Length => f.write_str("invalid compressed data--length error"),
-            Self::TooLarge => write!(f, "decompressed data exceeds the simulator's limit of {} MiB", WHOLE_LIMIT >> 20),
+            Self::TooLarge => write!(f, "decompressed data exceeds the simulator's limit of {} MiB", CONTENT_MAX >> 20),
         }
     }
 }
@@ -89,13 +91,16 @@ pub fn compress(plain: &[u8], level: u8) -> Vec<u8> {
     [&MAGIC[..], &header, &compress_to_vec(plain, level), &crc, &length].concat()
 }
 
-/// Decompresses and joins all members of a gzip file, up to [`WHOLE_LIMIT`] bytes in total.
+/// Decompresses and joins all members of a gzip file, up to [`CONTENT_MAX`] bytes in total.
+///
+/// # Errors
+/// If the file is damaged, or its content is larger.
 pub fn decompress(mut rest: &[u8]) -> Result<Content, Unreadable> {
     let mut decompressor = Box::<DecompressorOxide>::default();
     let mut data = Vec::new();
     loop {
         skip_header(&mut rest)?;
-        let member = inflate(&mut decompressor, &mut rest, WHOLE_LIMIT - data.len())?;
+        let member = inflate(&mut decompressor, &mut rest, CONTENT_MAX - data.len())?;
         let (crc, length) = take(&mut rest, 8)?.split_at(4);
         if crc != crc32(&member).to_le_bytes() {
             return Err(Unreadable::Crc);
