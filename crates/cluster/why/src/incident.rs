@@ -46,9 +46,7 @@ pub fn postmortem(scene: &dyn Scene) -> Option<Postmortem> {
         let (_, change) = deed
             .change()
             .filter(|(topic, _)| !matches!(topic, Topic::Written(_) | Topic::RevokedLease(_) | Topic::Unit(..)))?;
-        // The calls of a unit belong to the command that once started it.
-        let command =
-            deed.command(&commands).filter(|command| deed.is_during(command) && command.text.contains("etcdctl"))?;
+        let command = deed.command(&commands)?;
         // Only the goal knows which keys and users matter.
         Some(SideEffect { finding: wording::side_effects::of_etcd(change, command), is_reckless: false })
     };

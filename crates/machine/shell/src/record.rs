@@ -310,6 +310,11 @@ impl Kernel {
 }
 
 impl Child {
+    /// Separates a process that has not run yet from the command that has started it, so that its requests are not yours.
+    pub fn leave_command(&self) {
+        self.record.command.set(0);
+    }
+
     /// Counts its effects for the running line of a command that has started it through the cluster.
     pub fn work_for(&self, recorder: &Recorder, command: u64) {
         if let Some(line) = recorder.running_line(command) {

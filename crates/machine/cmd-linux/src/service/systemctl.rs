@@ -342,9 +342,8 @@ async fn start(process: &Process, unit: &Unit) -> i32 {
     // A service does not inherit the environment of the shell that starts it.
     let env = [("PATH".to_owned(), machine_api::by_hand::SERVICE_PATH.to_owned())].into();
     shell::effects::note(shell::effects::ChangedProcess);
-    if process.spawn_daemon(argv, env, shell::Writer::null(), shell::Writer::null()).is_err() {
-        return 1;
-    }
+    let Ok(executor) = process.spawn_daemon(argv, env, shell::Writer::null(), shell::Writer::null()) else { return 1 };
+    executor.leave_command();
     let began = process.now();
     let is_starting = |state: State| state.active == "activating" && !state.waits;
     while is_starting(State::read(process, &unit.name)) && process.now() - began < PATIENCE {
