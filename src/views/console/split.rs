@@ -8,7 +8,7 @@ use crate::base::{
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::{html, prelude::*};
-use page::console::split::invitation;
+use page::console::split::reason;
 use protocol::{PromptState, TERMINALS_MAX, TerminalId};
 
 #[wasm_split(views, fallible)]
@@ -43,11 +43,10 @@ fn SplitView() -> impl IntoView {
         dom::focus(PROMPT);
     };
     let offer = Memo::new(move |_| {
-        let is_running =
-            world.prompt.with(|prompt| prompt.as_ref().is_some_and(|own| own.state == PromptState::Running));
+        let prompt = world.prompt.get().filter(|prompt| prompt.state == PromptState::Running)?;
         let has_room = terminals.open.with(Vec::len) < TERMINALS_MAX as usize;
-        let is_wanted = is_running && has_room && beside.get().is_none() && world.phase.get() == Phase::Ready;
-        invitation(&output.of(terminals.active.get()).filter(|_| is_wanted)?.latest_command()?)
+        let is_wanted = has_room && beside.get().is_none() && world.phase.get() == Phase::Ready;
+        reason(&prompt, &output.of(terminals.active.get()).filter(|_| is_wanted)?.latest_command()?)
     });
 
     view! {

@@ -97,8 +97,8 @@ impl Screen {
             Stream::Echo => {
                 for line in text.split_inclusive('\n') {
                     let mut state = self.state();
-                    if state.typed.as_deref() == Some(line) {
-                        state.typed = None;
+                    if let Some(rest) = state.typed.as_deref().and_then(|typed| typed.strip_prefix(line)) {
+                        state.typed = Some(rest.to_owned());
                         continue;
                     }
                     if state.echoes > 0 {

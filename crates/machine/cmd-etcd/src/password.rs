@@ -15,7 +15,7 @@ pub async fn ask(process: &Process, prompt: &str) -> String {
         let complaint = "stty: 'standard input': Inappropriate ioctl for device\n";
         process.eprint(complaint.repeat(2));
     }
-    let line = process.stdin.read_line(LIMIT).await.ok().flatten().unwrap_or_default();
+    let line = process.stdin.without_echo().read_line(LIMIT).await.ok().flatten().unwrap_or_default();
     process.print("\n").await;
     let line = line.strip_suffix(b"\n").unwrap_or(&line);
     String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(line)).into_owned()

@@ -160,6 +160,7 @@ impl ConsoleTerminal {
             stored_ends,
             takes_keys,
             is_read,
+            has_unread_line: self.terminal.has_unread_line(),
         }
     }
 

@@ -199,6 +199,8 @@ pub struct PromptView {
     pub takes_keys: bool,
     /// Whether the running program waits for input.
     pub is_read: bool,
+    /// Whether you have entered a line while a program runs, and nothing has read it yet.
+    pub has_unread_line: bool,
 }
 
 /// The place of a shell, by its host name.

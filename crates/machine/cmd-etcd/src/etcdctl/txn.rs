@@ -43,7 +43,6 @@ fn prompt(invocation: &Invocation, text: &str) {
 /// The next line without surrounding blanks; `None` for the empty line that ends a section.
 async fn next_line(invocation: &Invocation) -> Result<Option<String>, Exit> {
     let line = invocation.process.stdin.read_line(MAX_LINE).await.ok().flatten().unwrap_or_default();
-    invocation.process.stdin.echo(&line);
     let Some(line) = line.strip_suffix(b"\n") else {
         invocation.process.record_fact(|| InvalidTransaction::Unfinished);
         // Go's reader returns EOF for a last line without a newline.

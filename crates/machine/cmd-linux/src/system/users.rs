@@ -255,7 +255,7 @@ pub fn change(process: &Process) -> i32 {
 }
 
 async fn read_line(process: &Process) -> Option<String> {
-    let line = process.stdin.read_line(4_096).await.ok()??;
+    let line = process.stdin.without_echo().read_line(4_096).await.ok()??;
     Some(String::from_utf8_lossy(&line).trim_end_matches('\n').to_owned())
 }
 

@@ -195,7 +195,7 @@ pub(super) async fn run(process: Process, net: PodNet) -> i32 {
     let lacks_password = greeting.as_ref().is_err_and(|why| why.contains("fe_sendauth"));
     if (lacks_password || options.has("-W --password")) && !options.has("-w --no-password") {
         process.stderr.put(format!("Password for user {}: ", connection.user));
-        let line = process.stdin.read_line(1 << 10).await.ok().flatten().unwrap_or_default();
+        let line = process.stdin.without_echo().read_line(1 << 10).await.ok().flatten().unwrap_or_default();
         String::from_utf8_lossy(&line).trim_end().clone_into(&mut connection.password);
         process.stderr.put("\n");
         greeting = connection.send("").await;
@@ -244,10 +244,13 @@ async fn read_statements(connection: &mut Connection<'_>, options: &Options, scr
         }
         let line = match &mut lines {
             Some(lines) => lines.next().map(str::to_owned),
-            None => process.stdin.read_line(1 << 16).await.ok().flatten().map(|line| {
-                process.stdin.echo(&line);
-                String::from_utf8_lossy(&line).into_owned()
-            }),
+            None => process
+                .stdin
+                .read_line(1 << 16)
+                .await
+                .ok()
+                .flatten()
+                .map(|line| String::from_utf8_lossy(&line).into_owned()),
         };
         let line = line.map(|line| rows.read(&line));
         let (all, rest) = match line.as_deref().map(str::trim) {

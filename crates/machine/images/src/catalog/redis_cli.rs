@@ -73,7 +73,6 @@ pub(super) async fn cli(process: Process, net: PodNet) -> i32 {
             process.print(format!("{}:{}> ", client.host, client.port)).await;
         }
         let Ok(Some(line)) = process.stdin.read_line(1 << 16).await else { return 0 };
-        process.stdin.echo(&line);
         let words = split(&String::from_utf8_lossy(&line));
         match words.first().map(|word| word.to_lowercase()).as_deref() {
             None => {}

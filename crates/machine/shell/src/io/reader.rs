@@ -1,7 +1,7 @@
 //! The input streams of processes.
 
 use super::pipe::PipeReader;
-use super::{IoError, Stream, Tty};
+use super::{IoError, Tty};
 use crate::limits::Limit;
 use crate::os::kernel::Kernel;
 use crate::os::meter::{self, Work};
@@ -23,7 +23,11 @@ const FILE_COST: u64 = 200;
 
 /// An input stream. Clones share one position, like duplicated file descriptors.
 #[derive(Clone)]
-pub struct Reader(Rc<Source>);
+pub struct Reader {
+    source: Rc<Source>,
+    /// Whether a terminal shows what is read from it.
+    has_echo: bool,
+}
 
 pub(crate) enum Source {
     Null,
@@ -46,7 +50,7 @@ pub(crate) enum Source {
 
 impl Reader {
     pub(crate) fn of(source: Source) -> Self {
-        Self(Rc::new(source))
+        Self { source: Rc::new(source), has_echo: true }
     }
 
     /// A stream that is always at its end, like `/dev/null`.
@@ -66,7 +70,9 @@ impl Reader {
 
     /// Whether it is the file to which `output` writes, and has something left to read.
     pub(crate) fn is_output(&self, output: &super::Writer) -> bool {
-        let (Source::File { kernel, path, id, at }, Some(written)) = (&*self.0, output.file()) else { return false };
+        let (Source::File { kernel, path, id, at }, Some(written)) = (&*self.source, output.file()) else {
+            return false;
+        };
         let length = kernel.files.borrow().content_of(path, *id).map_or(0, |data| data.len() as u64);
         written.id == *id && written.path == *path && at.get() < length
     }
@@ -74,30 +80,31 @@ impl Reader {
     /// The same stream, which ends at its current size if it is the file to which `output` writes. Real tools buffer
     /// their output, so they reach the end of a small file before it grows.
     pub(crate) fn before_output(self, output: &super::Writer) -> Self {
-        let (Source::File { kernel, path, id, at }, true) = (&*self.0, self.is_output(output)) else { return self };
+        let (Source::File { kernel, path, id, at }, true) = (&*self.source, self.is_output(output)) else {
+            return self;
+        };
         let data = kernel.files.borrow().content_of(path, *id).unwrap_or_default();
         let start = usize::try_from(at.replace(data.len() as u64)).unwrap_or(usize::MAX);
         Self::of(Source::Bytes { data, at: Cell::new(start) })
     }
 
     pub(super) fn tty(&self) -> Option<&Tty> {
-        if let Source::Tty(tty) = &*self.0 { Some(tty) } else { None }
+        if let Source::Tty(tty) = &*self.source { Some(tty) } else { None }
     }
 
     /// The terminal behind the stream, if any.
     pub(crate) fn terminal(&self) -> Option<Tty> {
-        match &*self.0 {
+        match &*self.source {
             Source::Tty(tty) => Some(tty.clone()),
             _ => None,
         }
     }
 
-    /// Echoes what was typed, as the terminal at the other end of a connection does. Without a terminal, this has no
-    /// effect.
-    pub fn echo(&self, typed: &[u8]) {
-        if let Source::Tty(tty) = &*self.0 {
-            tty.show(Stream::Echo, typed);
-        }
+    /// The same stream, whose terminal does not show what is read: for a password, and for a program that shows its
+    /// input itself.
+    #[must_use]
+    pub fn without_echo(&self) -> Self {
+        Self { has_echo: false, ..self.clone() }
     }
 
     /// Reads at most `max` bytes, and waits until there is at least one. Returns nothing at the end of the stream.
@@ -167,7 +174,7 @@ impl Reader {
     }
 
     async fn take(&self, max: usize, stop: Option<u8>) -> Result<Vec<u8>, IoError> {
-        match &*self.0 {
+        match &*self.source {
             Source::Null => Ok(Vec::new()),
             Source::Zero(kernel, reads) => {
                 kernel.work(device_cost(reads)).await;
@@ -205,6 +212,7 @@ impl Reader {
                 Ok(part)
             }
             Source::Pipe(pipe) => Ok(pipe.read(max, stop).await),
+            Source::Tty(tty) if self.has_echo => Ok(tty.read_with_echo(max, stop).await),
             Source::Tty(tty) => Ok(tty.read(max, stop).await),
         }
     }

@@ -37,6 +37,8 @@ struct Shared {
     input: RefCell<VecDeque<u8>>,
     /// The number of bytes that have ever been typed.
     typed: Cell<u64>,
+    /// How many of them there were after the latest [`Tty::echo_unread`].
+    echoed: Cell<u64>,
     /// The numbers of the submissions from the last one that was read on, each with the bytes that were typed before.
     submissions: RefCell<VecDeque<(usize, u64)>>,
     /// Whether Ctrl-D was typed, which ends the next read from an empty queue.
@@ -244,8 +246,31 @@ impl Tty {
 
     /// The number of the submission with the last byte that was read.
     pub fn read_submission(&self) -> Option<usize> {
-        let read = self.0.typed.get().saturating_sub(self.0.input.borrow().len() as u64);
+        let read = self.bytes_read();
         self.0.submissions.borrow().iter().take_while(|(_, start)| *start < read).last().map(|(number, _)| *number)
+    }
+
+    /// The number of bytes that have ever left the input queue.
+    fn bytes_read(&self) -> u64 {
+        self.0.typed.get().saturating_sub(self.0.input.borrow().len() as u64)
+    }
+
+    /// Shows the latest input now, because no program is about to read it. A real terminal echoes every key at once;
+    /// this one usually waits for the read, so that a pasted script appears behind its prompts.
+    pub fn echo_unread(&self, typed: &[u8]) {
+        self.0.echoed.set(self.0.typed.get());
+        self.display(Stream::Echo, typed);
+    }
+
+    /// Whether input that [`Self::echo_unread`] has shown is still in the queue.
+    pub fn has_unread_echo(&self) -> bool {
+        self.bytes_read() < self.0.echoed.get()
+    }
+
+    /// Whether a program waits for input, here and in any container to which this terminal leads.
+    pub fn is_read_throughout(&self) -> bool {
+        let far = self.outbound().and_then(|link| link.far());
+        self.is_read() && far.is_none_or(|far| far.is_read_throughout())
     }
 
     pub fn type_end(&self) {
@@ -363,6 +388,15 @@ impl Tty {
             Poll::Ready(typed)
         })
         .await
+    }
+
+    /// Like [`Self::read`], and shows the input unless it was shown before. A remote terminal always passes it on.
+    pub async fn read_with_echo(&self, max: usize, stop: Option<u8>) -> Vec<u8> {
+        let typed = self.read(max, stop).await;
+        if !self.0.is_remote && !self.is_raw() && !typed.is_empty() && self.bytes_read() > self.0.echoed.get() {
+            self.display(Stream::Echo, &typed);
+        }
+        typed
     }
 
     /// Waits until there is input, or its end.

@@ -128,7 +128,19 @@ impl Terminal {
     pub fn submit(&mut self, text: &str) -> bool {
         let newline = if text.ends_with('\n') { "" } else { "\n" };
         self.tty.begin_submission(self.os.kernel().notices.borrow().recorder().latest_submission());
-        self.tty.type_in(format!("{text}{newline}").as_bytes())
+        let typed = format!("{text}{newline}");
+
+        let is_ignored = self.state() == State::Running && !self.tty.is_raw() && !self.tty.is_read_throughout();
+        let is_taken = self.tty.type_in(typed.as_bytes());
+        if is_taken && is_ignored {
+            self.tty.echo_unread(typed.as_bytes());
+        }
+        is_taken
+    }
+
+    /// Whether a line that was typed during the running command waits for its end.
+    pub fn has_unread_line(&self) -> bool {
+        self.state() == State::Running && self.tty.has_unread_echo()
     }
 
     /// Sends keys to a full-screen program. At a prompt they are ignored, because the program has already ended.

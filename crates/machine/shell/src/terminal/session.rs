@@ -47,13 +47,13 @@ pub(crate) async fn run_nested(process: Process, tty: Tty, session: Session) -> 
     prompt::sit_down(&process, &tty, &view);
     let nested = Rc::new(Nested { kernel: process.kernel.clone(), view: view.clone() });
     tty.nest(&nested);
-    let stdin = process.stdin.clone();
+    let stdin = process.stdin.without_echo();
     let shell = Shell::new(process, view.session.clone());
     Console { shell, stdin, tty, view, is_nested: true, submission: Cell::default() }.serve().await
 }
 
 pub(crate) async fn run(process: Process, tty: Tty, view: Rc<View>) -> i32 {
-    let stdin = process.stdin.clone();
+    let stdin = process.stdin.without_echo();
     let shell = Shell::new(process, view.session.clone());
     let console = Console { shell, stdin, tty, view, is_nested: false, submission: Cell::default() };
     let code = console.serve().await;

@@ -422,3 +422,26 @@ fn without_a_terminal_editors_run_scripts_and_pagers_print() {
         State::Prompt,
     );
 }
+
+#[test]
+fn a_line_that_no_program_reads_is_echoed_at_once_and_runs_later() {
+    let mut driver = Driver::new();
+    driver.type_line("sleep 5");
+    driver.terminal.submit("echo later");
+    driver.pass(500_000);
+    assert_eq!(driver.text(&[Stream::Echo, Stream::Stdout]), "echo later\n");
+
+    driver.pass(5_000_000);
+    assert_eq!(driver.text(&[Stream::Stdout]), "later\n");
+}
+
+#[test]
+fn what_a_program_reads_is_echoed_once_unless_it_is_secret() {
+    for (command, expected) in [("cat > /dev/null", "typed\n"), ("read line", "typed\n"), ("read -s line", "")] {
+        let mut driver = Driver::new();
+        driver.type_line(command);
+        driver.terminal.submit("typed");
+        driver.pass(500_000);
+        assert_eq!(driver.text(&[Stream::Echo]), expected, "{command}");
+    }
+}

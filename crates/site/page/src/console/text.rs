@@ -78,6 +78,8 @@ pub fn name_at(text: &str, at: usize) -> Option<Range<usize>> {
 pub fn is_echo_of(echoed: &str, command: &str) -> bool {
     let first = command.lines().next().unwrap_or("").trim();
     match first.strip_suffix('…') {
+        // Without a prompt, you have typed it while an earlier command ran.
+        _ if echoed.trim() == first => false,
         Some(part) => echoed.contains(part),
         None => echoed.trim_end().ends_with(first),
     }

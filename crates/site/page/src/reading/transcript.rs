@@ -176,7 +176,10 @@ impl Transcript {
     }
 
     fn take_echo(&mut self, terminal: TerminalId, echo: &str, now: u64) {
-        let is_echoed = |script: &str| script.lines().next().is_some_and(|line| echo.contains(line));
+        let is_echoed = |script: &str| {
+            // Without a prompt, the shell has yet to read it.
+            echo.trim() != script.trim() && script.lines().next().is_some_and(|line| echo.contains(line))
+        };
         let next = self.typed_ahead.iter().position(|(other, _)| *other == terminal);
         let Some(position) = next.filter(|position| is_echoed(&self.typed_ahead[*position].1)) else { return };
 

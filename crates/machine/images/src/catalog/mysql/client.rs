@@ -239,7 +239,7 @@ pub(crate) fn statements(text: &str) -> Vec<String> {
 async fn connect(process: &Process, net: PodNet, mut options: Options) -> Result<Connection<'_>, i32> {
     if options.asks_password {
         process.print("Enter password: ").await;
-        let line = process.stdin.read_line(1 << 10).await.ok().flatten().unwrap_or_default();
+        let line = process.stdin.without_echo().read_line(1 << 10).await.ok().flatten().unwrap_or_default();
         options.password = Some(String::from_utf8_lossy(&line).trim_end().to_owned());
         process.print("\n").await;
     } else if options.password.is_some() && process.var("MYSQL_PWD").is_none() && !process.args[0].contains("maria") {
@@ -303,7 +303,6 @@ async fn shell(process: &Process, connection: &mut Connection<'_>, prompt: &str)
             process.print(shown).await;
         }
         let Ok(Some(line)) = process.stdin.read_line(1 << 16).await else { break };
-        process.stdin.echo(&line);
         let line = String::from_utf8_lossy(&line).into_owned();
         if waiting.trim().is_empty() && matches!(line.trim().trim_end_matches(';'), "exit" | "quit" | "\\q") {
             if is_shell {

@@ -213,14 +213,17 @@ pub(super) async fn login(process: &Process, options: Options) -> Result<(), Fai
         .unwrap_or_default()
         .replace("index.docker.io", "docker.io");
     let mut asked = Vec::new();
-    for (names, prompt) in [("-u --username", "Username: "), ("-p --password", "Password: ")] {
+    let unseen = process.stdin.without_echo();
+    for (names, prompt, input) in
+        [("-u --username", "Username: ", &process.stdin), ("-p --password", "Password: ", &unseen)]
+    {
         let value = match options.value(names) {
             Some(value) => value.to_owned(),
             None => {
                 if !options.has("--password-stdin") {
                     process.print(prompt).await;
                 }
-                let line = process.stdin.read_line(4_096).await.ok().flatten().unwrap_or_default();
+                let line = input.read_line(4_096).await.ok().flatten().unwrap_or_default();
                 String::from_utf8_lossy(&line).trim_end().to_owned()
             }
         };

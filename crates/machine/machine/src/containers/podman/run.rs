@@ -242,11 +242,13 @@ async fn talk(
         engine.with(id, |record| record.inner.connect(program, &process.recorder(), process.command_id(), input))
     };
     connect(0);
+    // A link echoes the input when the container reads it.
+    let keyboard = if link.is_some() { process.stdin.without_echo() } else { process.stdin.clone() };
 
     loop {
         let typed = async {
             match typing {
-                true => process.stdin.read_chunk().await.unwrap_or_default(),
+                true => keyboard.read_chunk().await.unwrap_or_default(),
                 false => std::future::pending().await,
             }
         };
@@ -260,10 +262,8 @@ async fn talk(
             Either::First(Piece::Ended(result)) => return result,
             Either::Second(Either::First(text)) => {
                 typing = !text.is_empty() || link.as_ref().is_some_and(|link| link.outlives_end_of_input());
-                match &link {
-                    Some(link) => link.send(&text),
-                    None if terminal => process.stdin.echo(&text),
-                    None => {}
+                if let Some(link) = &link {
+                    link.send(&text);
                 }
                 connect(text.len());
                 let lines = text.split_inclusive(|byte| *byte == b'\n').map(|line| Some(line.into()));

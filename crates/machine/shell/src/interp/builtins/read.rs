@@ -17,6 +17,7 @@ const ALL_LIMIT: usize = 16 << 20;
 #[derive(Default)]
 struct Reading {
     raw: bool,
+    is_silent: bool,
     array: Option<String>,
     prompt: Option<String>,
     timeout: Option<f64>,
@@ -38,6 +39,7 @@ fn options(args: &[String]) -> Result<Reading, String> {
         while let Some((at, c)) = chars.next() {
             if matches!(c, 'r' | 's' | 'e') {
                 found.raw |= c == 'r';
+                found.is_silent |= c == 's';
                 continue;
             }
             let tail = &letters[at + c.len_utf8()..];
@@ -77,6 +79,7 @@ pub fn read<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
             }
         }
         let input = io.reader(options.fd);
+        let input = if options.is_silent { input.without_echo() } else { input };
         if let Some(prompt) = options.prompt.as_ref().filter(|_| input.is_terminal()) {
             io.stderr().put(prompt);
         }
