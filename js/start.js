@@ -54,6 +54,23 @@ for (const [index, command] of shell.querySelectorAll('[data-put]').entries()) {
   });
 }
 
+// So does what you type, which the site's code takes to the prompt (src/views/console/anywhere.rs).
+addEventListener('keydown', (event) => {
+  const isShortcut = (event.ctrlKey || event.metaKey) && !event.getModifierState('AltGraph');
+  const awaitsConsole = shell.isConnected && shell.querySelector('[data-arrangement="front"], [data-arrangement="split"]');
+  if (!awaitsConsole || isShortcut || event.target.matches('input, textarea')) return;
+
+  const { dataset } = document.documentElement;
+  const before = dataset.earlyTyping ?? '';
+  // Until you have begun a line, Space scrolls and Enter presses.
+  const hasBegun = before !== '' && !before.endsWith('\n');
+  if (event.key === 'Enter' && hasBegun) dataset.earlyTyping = `${before}\n`;
+  else if (event.key === 'Backspace' && hasBegun) dataset.earlyTyping = [...before].slice(0, -1).join('');
+  else if ([...event.key].length === 1 && (hasBegun || event.key !== ' ')) dataset.earlyTyping = before + event.key;
+  else return;
+  event.preventDefault();
+});
+
 // The poster's − and + only count. The live diagram then runs the command (src/views/diagram/scaler.rs).
 addEventListener('click', ({ target }) => {
   const change = Number(target.closest?.('.poster [data-scale]')?.dataset.scale);

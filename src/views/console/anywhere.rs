@@ -3,7 +3,7 @@
 use super::{PROMPT, field, keys::Keys};
 use crate::base::{
     dom,
-    layout::{Layout, Pane},
+    layout::{Layout, Pane, Stage},
 };
 use crate::link::store::{Kind, use_setting};
 use leptos::{ev, prelude::*, task};
@@ -19,6 +19,9 @@ const FIGURES: &str = ".scene-box, .question";
 /// The prompts that come before the console's: that of a scene or a question in its pane, and that of a drill.
 const OTHER_PROMPTS: [&str; 2] = [".lent-slot textarea", "#drill-input"];
 
+/// The attribute of the root element in which `js/start.js` collects what you type while the page loads.
+const EARLY: &str = "data-early-typing";
+
 /// The off switch, which WCAG asks of keys without a modifier: speech input can press them by accident.
 pub fn use_is_on() -> (Signal<bool>, SignalSetter<bool>) {
     use_setting(Kind::TypingAnywhere, true)
@@ -27,6 +30,17 @@ pub fn use_is_on() -> (Signal<bool>, SignalSetter<bool>) {
 /// Listens until the current owner ends. It only moves the focus, and the browser then types the character there.
 pub fn listen(keys: Keys, layout: Layout) {
     let (is_on, _) = use_is_on();
+
+    let stage: Stage = expect_context();
+    Effect::new(move || {
+        if stage.is_built()
+            && keys.area.get().is_some()
+            && let Some(text) = take_early_typing().filter(|_| is_on.get_untracked())
+        {
+            layout.reveal(Pane::Console);
+            untrack(|| keys.type_early(&text));
+        }
+    });
 
     dom::listen(window(), ev::keydown, move |event| {
         let Some(source) = source_of_typing(&event).filter(|_| is_on.get_untracked()) else { return };
@@ -54,9 +68,18 @@ pub fn listen(keys: Keys, layout: Layout) {
     });
 }
 
+fn take_early_typing() -> Option<String> {
+    let root = document().document_element()?;
+    let text = root.get_attribute(EARLY)?;
+    root.remove_attribute(EARLY).ok()?;
+    Some(text).filter(|text| !text.is_empty())
+}
+
 /// The element on which a character was typed for which nothing has a use. Space presses buttons and scrolls.
 fn source_of_typing(event: &KeyboardEvent) -> Option<Element> {
-    let is_text = matches!(field::key_event(event).chord(), Chord::Text(typed) if typed != ' ');
+    let key = field::key_event(event);
+    // A dead key, such as ~ on a French keyboard, begins a character.
+    let is_text = key.key == "Dead" || matches!(key.chord(), Chord::Text(typed) if typed != ' ');
     if !is_text || event.default_prevented() || matches!(document().query_selector("dialog[open]"), Ok(Some(_))) {
         return None;
     }

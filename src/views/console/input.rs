@@ -54,7 +54,7 @@ pub fn InputLine() -> impl IntoView {
         (true, Some(_)) => "",
     };
     let key_down = move |event: web_sys::KeyboardEvent| {
-        if event.key().chars().count() == 1 {
+        if event.key().chars().count() == 1 || event.key() == "Dead" {
             keys.open_early();
         }
         keys.down(&event);

@@ -428,6 +428,17 @@ impl Keys {
         }
     }
 
+    /// Takes what you have typed before the field existed. Each line that has ended is entered.
+    pub fn type_early(self, text: &str) {
+        self.open_early();
+        let (ended, begun) = text.rsplit_once('\n').unwrap_or(("", text));
+        for line in ended.lines() {
+            self.enter(line.to_owned());
+        }
+        self.show(&Line::at_end(begun.to_owned()));
+        dom::focus(PROMPT);
+    }
+
     fn enter(self, text: String) {
         if !text.trim().is_empty() {
             self.task.note_command();

@@ -1,6 +1,6 @@
 //! The console: a log and an input line, as accessible as a page and as familiar as a terminal.
 
-mod anywhere;
+pub mod anywhere;
 mod evidence;
 pub mod field;
 mod full_screen;

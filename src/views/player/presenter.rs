@@ -9,7 +9,8 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{embed, world_link::PlayerFacet};
-use crate::views::{console::PROMPT, hooks::closest};
+use crate::views::console::{PROMPT, anywhere};
+use crate::views::hooks::closest;
 use leptos::{ev, prelude::*};
 use page::player::remote::{self, Command, Focus, Setting};
 use page::player::{Direction, Event};
@@ -32,7 +33,8 @@ fn Presenter() -> impl IntoView {
     let router: Router = expect_context();
     let layout: Layout = expect_context();
     let is_presented = world.playback.is_presented;
-    let remote = Remote { world, players, router, layout };
+    let (types_anywhere, _) = anywhere::use_is_on();
+    let remote = Remote { world, players, router, layout, types_anywhere };
 
     viewpoint::follow_address();
     // On the document, it gets a letter before the prompt does.
@@ -78,6 +80,7 @@ struct Remote {
     players: Players,
     router: Router,
     layout: Layout,
+    types_anywhere: Signal<bool>,
 }
 
 impl Remote {
@@ -97,7 +100,9 @@ impl Remote {
         let is_on_slide = self.router.embedded && !self.layout.shows(Pane::Notes) && !self.layout.is_front();
         let setting = match () {
             () if self.world.playback.is_presented.get() => Setting::Presentation,
-            () if is_on_slide || self.layout.purpose.get() == Purpose::Teach => Setting::Classroom,
+            () if is_on_slide || self.layout.purpose.get() == Purpose::Teach => {
+                Setting::Classroom { has_prompt: self.types_anywhere.get() && self.layout.shows(Pane::Console) }
+            }
             () if is_in(".player, .insides") => Setting::InPlayer,
             () => Setting::Elsewhere,
         };

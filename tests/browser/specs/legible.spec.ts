@@ -130,8 +130,9 @@ test('pointing shows the partners, the diagram is saved, and a remote steps thro
   await expect(story).toContainText('etcd stores');
   await page.keyboard.press(' ');
   await expect(story.locator('[aria-current=step]')).toHaveAccessibleName(/^Step 3:/);
-  await page.keyboard.press('.');
-  await expect(button(page, 'Play')).toBeVisible();
+  // A remote sends this key to pause, but beside a prompt, it begins a command.
+  await page.keyboard.type('./find');
+  await expect(site.input).toHaveValue('./find');
 });
 
 /** Texts in etcd's pictures and in the player that are too small, cut off at a side, or on each other. Runs in the page. */

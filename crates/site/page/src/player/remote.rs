@@ -17,7 +17,10 @@ pub enum Focus {
 pub enum Setting {
     Presentation,
     /// The layout for teaching, or a frame without text, which may be on a slide.
-    Classroom,
+    Classroom {
+        /// Whether what you type anywhere goes to a prompt that you can see.
+        has_prompt: bool,
+    },
     /// Any other page, with the focus in the player or beside it.
     InPlayer,
     Elsewhere,
@@ -51,11 +54,11 @@ pub fn command(key: &str, focus: Focus, setting: Setting) -> Option<Command> {
         "End" => Command::Play(Event::GoToLatest),
 
         " " if focus == Focus::Button => return None,
-        " " if setting == Setting::Classroom => Command::ToggleClock,
+        " " if matches!(setting, Setting::Classroom { .. }) => Command::ToggleClock,
         " " => go(Direction::Next),
 
-        // Without an audience, letters go to the prompt.
-        _ if setting == Setting::InPlayer => return None,
+        // A letter may begin a command, such as `find` or `bash`.
+        _ if matches!(setting, Setting::InPlayer | Setting::Classroom { has_prompt: true }) => return None,
         "f" => Command::TogglePresentation,
         // A remote's button for a blank screen sends one of these.
         "b" | "." => Command::ToggleClock,
@@ -68,19 +71,22 @@ mod tests {
     use super::*;
 
     const NEXT: Option<Command> = Some(Command::Play(Event::Move(Direction::Next)));
+    const CLASSROOM: Setting = Setting::Classroom { has_prompt: true };
 
     #[test]
     fn only_the_page_keys_work_while_you_type() {
-        assert_eq!(command("PageDown", Focus::Field, Setting::Classroom), NEXT);
+        assert_eq!(command("PageDown", Focus::Field, CLASSROOM), NEXT);
         for key in ["ArrowRight", " ", "f", "b", "Home", "Escape"] {
-            assert_eq!(command(key, Focus::Field, Setting::Classroom), None, "{key}");
+            assert_eq!(command(key, Focus::Field, CLASSROOM), None, "{key}");
         }
     }
 
     #[test]
-    fn letters_only_work_before_an_audience() {
+    fn letters_only_work_where_no_prompt_would_take_them() {
         for key in ["f", "b", "."] {
-            assert!(command(key, Focus::Button, Setting::Classroom).is_some(), "{key}");
+            assert!(command(key, Focus::Button, Setting::Presentation).is_some(), "{key}");
+            assert!(command(key, Focus::Button, Setting::Classroom { has_prompt: false }).is_some(), "{key}");
+            assert_eq!(command(key, Focus::Button, CLASSROOM), None, "{key}");
             assert_eq!(command(key, Focus::Button, Setting::InPlayer), None, "{key}");
         }
     }
@@ -94,7 +100,7 @@ mod tests {
     #[test]
     fn space_goes_on_in_a_presentation_and_pauses_in_a_classroom() {
         assert_eq!(command(" ", Focus::Other, Setting::Presentation), NEXT);
-        assert_eq!(command(" ", Focus::Other, Setting::Classroom), Some(Command::ToggleClock));
+        assert_eq!(command(" ", Focus::Other, CLASSROOM), Some(Command::ToggleClock));
         assert_eq!(command(" ", Focus::Button, Setting::Presentation), None);
     }
 
