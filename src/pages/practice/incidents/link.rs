@@ -117,6 +117,7 @@ impl FlowLink for CaseLink {
                 world.run(command);
             }
             Effect::Record(outcome) => Record::add(store::get(), outcome, js_sys::Date::now() as u64),
+            Effect::Keep(resolution) => world.keep_resolution(resolution),
             Effect::FocusReport => {
                 self.layout.reveal(Pane::Notes);
                 request_animation_frame(move || {

@@ -9,6 +9,7 @@ pub(crate) use hints::help_button;
 pub use hints::{HintOffer, Hints, Ladder};
 
 use crate::cluster::{Deed, Phase};
+use crate::incident::Resolution;
 use crate::task_bar::{Bar, Button, TaskState};
 
 /// What an exercise knows about the open cluster.
@@ -35,6 +36,8 @@ pub struct Snapshot {
     pub is_in_exam: bool,
     /// What Undo takes back.
     pub latest_change: Option<Deed>,
+    /// How its incident has ended.
+    pub resolution: Option<Resolution>,
 }
 
 /// The state of an exercise's cluster.

@@ -2,8 +2,10 @@
 
 mod bar;
 mod record;
+mod resolution;
 
 pub use record::{Record, Repair};
+pub use resolution::Resolution;
 
 use crate::cluster::Deed;
 use crate::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
@@ -62,6 +64,8 @@ pub enum Effect {
     Run(String),
     /// See [`Record::add`].
     Record(Outcome),
+    /// See [`crate::cluster::Cluster::keep_resolution`].
+    Keep(Resolution),
     FocusReport,
     /// Go to the page that comes next.
     GoOn,
@@ -204,6 +208,7 @@ impl Case {
             self.attempt.latest_change.clone_from(&cluster.latest_change);
             // The first verdict is the symptom.
             if self.attempt.verdict.is_none() {
+                self.restore(cluster.resolution.as_ref());
                 self.request(Request::Goal, cluster, &mut effects);
             }
         }
@@ -252,11 +257,30 @@ impl Case {
                 self.attempt.has_wrong_count = !self.attempt.is_named;
                 if let Stage::Named { right, .. } = self.stage() {
                     effects.extend(self.outcome(Some(right), cluster, log));
+                    effects.extend(self.resolution().map(Effect::Keep));
                     effects.push(Effect::FocusReport);
                 }
             }
         }
         effects
+    }
+
+    fn resolution(&self) -> Option<Resolution> {
+        let selected = self.attempt.selected.iter().filter_map(|at| self.incident.choices.get(*at));
+        let named_causes = self.attempt.is_named.then(|| selected.map(|(title, _)| title.clone()).collect());
+        Some(Resolution { repaired_at: self.attempt.repaired_at?, named_causes })
+    }
+
+    /// Continues from the resolution of an earlier visit.
+    fn restore(&mut self, resolution: Option<&Resolution>) {
+        let Some(Resolution { repaired_at, named_causes }) = resolution else { return };
+        self.attempt.repaired_at = Some(*repaired_at);
+
+        if let Some(titles) = named_causes {
+            let position = |title: &String| self.incident.choices.iter().position(|(choice, _)| choice == title);
+            self.attempt.selected = titles.iter().filter_map(position).collect();
+            self.attempt.is_named = true;
+        }
     }
 
     fn request(&mut self, request: Request, cluster: &Snapshot, effects: &mut Vec<Effect>) {
@@ -282,12 +306,13 @@ impl Case {
         let Some(request) = self.attempt.requests.pop_front() else { return };
         match request {
             Request::Goal => {
-                if verdict.reached {
-                    self.attempt.repaired_at.get_or_insert(self.attempt.asked_at);
-                } else {
+                if verdict.reached && !self.is_repaired() {
+                    self.attempt.repaired_at = Some(self.attempt.asked_at);
+                    effects.extend(self.resolution().map(Effect::Keep));
+                } else if !verdict.reached && !self.attempt.is_named {
+                    // Once you have named the causes, you can play with the cluster.
                     self.attempt.repaired_at = None;
                     self.attempt.selected.clear();
-                    self.attempt.is_named = false;
                 }
                 self.attempt.verdict = Some(verdict);
             }

@@ -69,7 +69,13 @@ impl Page {
         for choice in choices {
             self.send(Event::Select { choice: *choice, is_selected: true });
         }
-        self.send(Event::NameCauses)
+        let mut effects = self.send(Event::NameCauses);
+        if let Some(Effect::Keep(resolution)) =
+            effects.extract_if(.., |effect| matches!(effect, Effect::Keep(_))).next()
+        {
+            self.cluster.resolution = Some(resolution);
+        }
+        effects
     }
 
     fn record(&self, named: Option<usize>, unnamed: Vec<String>) -> Effect {
@@ -295,4 +301,42 @@ fn a_change_can_be_undone_while_you_repair() {
     page.send(Event::ClusterChanged);
     assert_eq!(buttons(&page.case.bar()), ["Hint", "Undo", "Check"]);
     assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(4, "kubectl delete service web"))]);
+}
+
+#[test]
+fn a_resolved_incident_stays_resolved_after_a_reload() {
+    let mut page = Page::running(0);
+    page.ask(Event::Check, reached());
+    page.name(&page.choices(true));
+
+    // You may have gone on to break the cluster.
+    for verdict in [reached(), missing("1")] {
+        let mut later = Page::closed(0);
+        let cluster = ready(&later.case.incident().ticket.address());
+        later.cluster = Snapshot { now: 900 * SECOND, resolution: page.cluster.resolution.clone(), ..cluster };
+        later.send(Event::ClusterChanged);
+        later.send(Event::OutageBegan(100 * SECOND));
+
+        assert_eq!(later.send(Event::Judged(verdict)), []);
+        assert_eq!(later.case.stage(), page.case.stage());
+        assert_eq!(later.case.outage_seconds(900 * SECOND), Some(30));
+    }
+}
+
+#[test]
+fn a_resolution_is_stored_until_you_go_back_to_before_it() {
+    let browser = crate::tab::Browser::start();
+    let tab = browser.ready_tab();
+    tab.enter("touch repaired");
+    let resolution = page::incident::Resolution { repaired_at: tab.core().session().now, named_causes: None };
+    tab.act(|core| core.keep_resolution(resolution.clone()));
+    tab.close();
+
+    let tab = browser.ready_tab();
+    assert_eq!(tab.core().resolution(), Some(resolution));
+    let deed = tab.core().latest_deed().unwrap();
+    tab.act(|core| core.take_back(&deed));
+    tab.settle();
+    tab.enter("sleep 10");
+    assert_eq!(tab.core().resolution(), None);
 }
