@@ -4,7 +4,7 @@
 
 use super::{Cluster, is_automatic};
 use crate::session::Record;
-use crate::store::Browser;
+use crate::store::{Browser, Remark};
 use protocol::record::Author;
 use protocol::{Input, PromptState, TerminalId};
 
@@ -107,9 +107,11 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    /// Makes the copy your cluster, if one is open.
+    /// Makes the copy your cluster, if one is open. The cluster from before the story stays in Your clusters.
     pub(super) fn keep_copy(&mut self) {
-        if self.keeper.before_story.take().is_some() {
+        if self.is_watching() {
+            self.put_copy_aside(Remark::BeforeStory);
+            self.keeper.before_story = None;
             self.write_heads();
             self.store_soon();
         }

@@ -9,16 +9,18 @@ pub enum Remark {
     BeforeRecovery,
     BeforeUpdate,
     BeforeBoot,
+    BeforeStory,
 }
 
 impl Remark {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 7] = [
         Self::Copy,
         Self::EarlierAttempt,
         Self::BeforeGoingBack,
         Self::BeforeRecovery,
         Self::BeforeUpdate,
         Self::BeforeBoot,
+        Self::BeforeStory,
     ];
 
     /// Stored, as a part of names.
@@ -30,6 +32,7 @@ impl Remark {
             Self::BeforeRecovery => " (as it failed)",
             Self::BeforeUpdate => " (before the update)",
             Self::BeforeBoot => " (before the restart)",
+            Self::BeforeStory => " (before the story)",
         }
     }
 

@@ -111,5 +111,20 @@ fn watching_in_a_second_tab_leaves_the_first_at_work() {
 
     first.enter("echo b");
     second.enter("echo c");
-    assert_eq!(browser.stored_lines(), [["echo a", "echo b", "echo c"]]);
+    assert_eq!(browser.stored_lines(), [&["echo a"][..], &["echo a", "echo b", "echo c"]]);
+}
+
+#[test]
+fn your_cluster_from_before_a_story_stays_stored_when_the_story_takes_its_place() {
+    let browser = Browser::start();
+    let tab = browser.ready_tab();
+    tab.enter("etcdctl put story mine");
+    watch(&tab);
+    tab.enter("ls");
+    tab.close();
+
+    let stored = browser.stored();
+    let copy = stored.iter().find(|draft| draft.entry.name.ends_with("(before the story)")).expect("there is a copy");
+    assert_eq!(crate::tab::lines(copy.session().unwrap()), ["etcdctl put story mine"]);
+    assert_eq!(stored.len(), 2);
 }

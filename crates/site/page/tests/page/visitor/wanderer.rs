@@ -70,7 +70,7 @@ struct Wanderer {
     page: (&'static str, &'static str),
     history: Vec<(&'static str, &'static str)>,
     model: Model,
-    /// The inputs of the clusters that the visitor has replaced.
+    /// The inputs of the clusters that the visitor has replaced, also with the copy of a story.
     replaced: Vec<Vec<Input>>,
     comparisons: usize,
 }
@@ -118,6 +118,9 @@ impl Wanderer {
 
     fn give(&mut self, input: Input) {
         self.compare();
+        if !self.model.story.is_empty() {
+            self.replaced.extend(self.model.clusters.get(self.page.1).cloned());
+        }
         self.model.give(self.page.1, input.clone());
 
         let before = self.tab.core().session().log.len();
