@@ -4,18 +4,25 @@ use crate::{Digest, disks::Work, files::Bytes};
 use serde::{Deserialize, Serialize};
 
 /// Asks for the disks whenever they have changed, until the next world starts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Request {
     Plain,
     /// Also asks for [`Report::ReplayedWork`], unless the replay has already ended.
-    WithReplayedWork,
+    WithReplayedWork {
+        /// The [state](crate::disks::Member::state) of each member on the stored disks.
+        member_states: Vec<Bytes>,
+    },
 }
 
 /// An answer to a [`Request`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Report {
     /// What the replay has made. It comes before the replayed session, and before the world is ready.
-    ReplayedWork(Work),
+    ReplayedWork {
+        work: Work,
+        /// Whether etcd has the users and roles of the stored disks, which are no part of `work`.
+        has_same_accounts: bool,
+    },
     /// A capture follows. If the worker dies before the next report, no input is to blame.
     Began,
     /// The work is unchanged, or code is still loading.

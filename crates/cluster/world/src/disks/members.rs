@@ -17,7 +17,7 @@ pub(super) struct CapturedMember {
     launch: Launch,
     process: MemberProcess,
     cluster_id: Option<u64>,
-    state: Vec<u8>,
+    pub state: Vec<u8>,
     pub store: Store,
 }
 

@@ -1,5 +1,6 @@
 //! Takes a world's disks, and starts a world from them (`docs/internals/disks.md`).
 
+mod accounts;
 mod boot;
 mod faults;
 mod members;

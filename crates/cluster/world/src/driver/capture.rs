@@ -35,7 +35,7 @@ pub(super) struct Captures {
 
 impl Captures {
     pub fn wants_replayed_work(&self) -> bool {
-        self.request == Some(Request::WithReplayedWork)
+        matches!(self.request, Some(Request::WithReplayedWork { .. }))
     }
 
     fn pass(&mut self, wall: u64, activity: (usize, Option<u64>)) {
@@ -60,8 +60,12 @@ impl Driver {
     /// Reports the work of a replay that has ended. Returns `false` while that waits for code.
     #[inline(never)] // It stays out of the first download.
     pub(super) fn report_replayed_work(&self, out: &mut Vec<FromWorld>) -> bool {
+        let Some(Request::WithReplayedWork { member_states }) = &self.captures.request else { return true };
         let Some(result) = self.world.capture_disks(&BTreeSet::new()) else { return false };
-        out.extend(result.map(|capture| FromWorld::Capture(Report::ReplayedWork(capture.disks.work))));
+        if let Ok(capture) = result {
+            let has_same_accounts = self.world.has_accounts_of(member_states);
+            out.push(FromWorld::Capture(Report::ReplayedWork { work: capture.disks.work, has_same_accounts }));
+        }
         true
     }
 

@@ -28,6 +28,11 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
+    /// Its users and roles.
+    pub fn auth(&self) -> &Auth {
+        &self.auth
+    }
+
     /// The largest database whose file has its full size. Unused pages take memory in the browser.
     pub const FILE_MAX: i64 = 32 << 20;
 

@@ -85,8 +85,10 @@ impl<B: Browser> Cluster<'_, B> {
 
         let is_wanted = !self.run.captures.are_requested && !self.keeper.has_capture_failed && self.is_touched();
         if is_wanted && matches!(self.worker, Worker::Started(_)) {
-            let request =
-                if self.disks_of_other_build().is_some() { Request::WithReplayedWork } else { Request::Plain };
+            let request = match self.disks_of_other_build() {
+                Some(disks) => Request::WithReplayedWork { member_states: disks.member_states() },
+                None => Request::Plain,
+            };
             self.run.captures.are_requested = self.send(ToWorld::Capture(request));
         }
     }
@@ -124,9 +126,9 @@ impl<B: Browser> Cluster<'_, B> {
 
     fn take_report(&mut self, report: &Report) -> bool {
         match report {
-            Report::ReplayedWork(work) => {
+            Report::ReplayedWork { work, has_same_accounts } => {
                 let Some(disks) = self.disks_of_other_build() else { return false };
-                self.run.captures.has_same_work = disks.header.work == *work;
+                self.run.captures.has_same_work = disks.header.work == *work && *has_same_accounts;
 
                 let needs_disks = !self.run.captures.has_same_work && self.has_complete_disks();
                 return needs_disks && self.boot_in_new_worker(BootReason::OtherWork);

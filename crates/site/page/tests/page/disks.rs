@@ -40,7 +40,7 @@ fn stored_sessions(browser: &Browser) -> Vec<Session> {
 }
 
 /// Makes the stored session one of an earlier build, in which the changed log has led to the same disks.
-fn deploy(browser: &Browser, change: impl FnOnce(&mut Session)) -> Session {
+pub fn deploy(browser: &Browser, change: impl FnOnce(&mut Session)) -> Session {
     let store = Store::new(&browser.profile);
     run(store.collect());
     run(store.flush(&|_, _| {})).unwrap();
@@ -58,7 +58,7 @@ fn deploy(browser: &Browser, change: impl FnOnce(&mut Session)) -> Session {
 }
 
 /// The command has the same output and exit code, but writes another file.
-fn change_tool(session: &mut Session) {
+pub fn change_tool(session: &mut Session) {
     let Input::Submit { text, .. } = &mut session.log[0].input else { panic!("it begins with a line") };
     *text = text.replace("essay", "wrong");
 }
@@ -75,7 +75,7 @@ fn damage(browser: &Browser, table: Table, text: &str) {
     *value = value[..value.len() / 2].into();
 }
 
-fn load(browser: &'static Browser) -> Rc<Tab> {
+pub fn load(browser: &'static Browser) -> Rc<Tab> {
     let tab = browser.load(note("etcd"), Some(Need::Etcd));
     tab.act(Core::wake);
     tab
@@ -89,7 +89,7 @@ fn replaying(browser: &'static Browser) -> Rc<Tab> {
     tab
 }
 
-fn output_of(tab: &Tab, line: &str) -> String {
+pub fn output_of(tab: &Tab, line: &str) -> String {
     tab.settle();
     let before = tab.output().len();
     tab.enter(line);
@@ -392,4 +392,24 @@ fn reload_at_random(seed: u64) {
 fn a_reload_at_any_moment_of_saving_recovery_or_migration_loses_nothing() {
     let fails = |seed: &u64| std::panic::catch_unwind(|| reload_at_random(*seed)).is_err();
     assert_eq!(sample::seeds(20).filter(fails).collect::<Vec<_>>(), [0; 0], "these seeds fail");
+}
+
+#[test]
+fn a_replay_that_loses_a_user_of_etcd_starts_from_the_disks() {
+    for loses_user in [false, true] {
+        let browser = Browser::start();
+        let tab = browser.ready_tab();
+        tab.enter("etcdctl user add ada:secret > /dev/null");
+        wait(&tab, 3);
+        tab.close();
+        deploy(browser, |session| {
+            if loses_user {
+                session.log[0].input = Input::Submit { terminal: protocol::TerminalId(0), text: "true".into() };
+            }
+        });
+
+        let tab = load(browser);
+        assert!(output_of(&tab, "etcdctl user list").ends_with("ada\n"));
+        assert_eq!(tab.core().session().first_disks().is_some(), loses_user);
+    }
 }
