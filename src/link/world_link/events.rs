@@ -5,7 +5,8 @@ use crate::link::session;
 use crate::link::store::{Draft, Entry};
 use leptos::prelude::*;
 use page::cluster::{Deed, Need};
-use page::{reading, route::Route};
+use page::{incident::Resolution, reading, route::Route};
+use protocol::files::OwnFiles;
 use protocol::{EtcdRelease, Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
 
 impl ReadingFacet {
@@ -307,6 +308,18 @@ impl WorldLink {
     /// Whether the latest inputs are missing in the session, because it has reached its limit.
     pub fn is_cut(self) -> bool {
         self.core().record().is_full()
+    }
+
+    pub fn keep_versions(self, versions: OwnFiles) {
+        self.act(|core| core.keep_versions(versions));
+    }
+
+    pub fn resolution(self) -> Option<Resolution> {
+        self.core().resolution()
+    }
+
+    pub fn keep_resolution(self, resolution: Resolution) {
+        self.act(|core| core.keep_resolution(resolution));
     }
 
     /// Whether the session can store an input.

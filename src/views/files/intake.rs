@@ -120,7 +120,14 @@ impl Hub {
             [path] => format!("{path} ({bytes}) is"),
             _ => format!("{} files ({bytes}) are", paths.len()),
         };
+
+        let paths = paths.into_iter().map(str::to_owned).collect();
+        let replaced = self.ask(FileQuery::Own { submissions: Vec::new(), paths }).await;
         self.store(Input::Files(Parcel { files, gzip: scripts::bytes_of(&packed.gzip()) })).await?;
+        if let FileAnswer::Own(versions) = replaced {
+            self.world.keep_versions(versions);
+        }
+
         let lack = if place == Some(Place::Notes) { "Found no notes. " } else { "" };
         Ok(Some(Report::Done(format!("{lack}{what} in your home directory. {}", packed.remark()), Some(command))))
     }

@@ -60,7 +60,10 @@ impl Hub {
                 supplied.push((path.clone(), bytes.clone()));
             }
 
-            let text = String::from_utf8(bytes).ok()?;
+            let Ok(text) = String::from_utf8(bytes) else {
+                receipt.binaries.push(path);
+                return None;
+            };
             receipt.add(&path, &text);
             Some((path, Content::Text(text)))
         });

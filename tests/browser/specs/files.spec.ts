@@ -50,6 +50,16 @@ test('a dropped manifest is corrected in the editor, applied and downloaded', as
   await expect(view.getByRole('button', { name: /^Line 5 .*cannot unmarshal string/ })).toBeVisible();
 });
 
+test('a drop keeps your file of the same name', async ({ site, page }) => {
+  await site.ready();
+  await site.outputOf('echo mine > app.yaml');
+  await tab(page);
+  await choose(page, 'Add files', 'app.yaml', MAP);
+
+  await expect(page.getByRole('status', { name: 'About your cluster' })).toContainText('Your files are in ~/earlier: app.yaml.');
+  expect(await site.outputOf('head -qn 1 app.yaml earlier/app.yaml')).toEqual(['apiVersion: v1', 'mine']);
+});
+
 test('archives are unpacked, and bad ones change nothing', async ({ site, page }) => {
   await site.ready();
   await tab(page);

@@ -3,6 +3,7 @@
 use crate::World;
 use machine_api::HOME;
 use protocol::files::{Bytes, EARLIER, FileAnswer, FileEntry, OwnFile, OwnFiles, Parcel, ParcelFile, is_executable};
+use std::collections::BTreeSet;
 
 /// The most files that come along, and their most bytes together. They become an input, which every copy stores.
 const FILES_MAX: usize = 1_000;
@@ -13,6 +14,7 @@ const BYTES_MAX: u64 = 4 << 20;
 pub(crate) fn find(world: &World, submissions: &[usize], paths: &[String]) -> FileAnswer {
     let mut found = Vec::new();
     let mut folders = vec![String::new()];
+    let roots: BTreeSet<String> = paths.iter().map(|path| absolute(path)).collect();
 
     while let Some(folder) = folders.pop() {
         for entry in world.machine().list(&absolute(&folder)) {
@@ -21,11 +23,10 @@ pub(crate) fn find(world: &World, submissions: &[usize], paths: &[String]) -> Fi
             }
 
             let path = format!("{folder}{}", entry.name);
-            let whole = absolute(&path);
             let is_written = entry.writer.is_some_and(|writer| submissions.binary_search(&writer).is_ok());
             if entry.is_folder {
                 folders.push(path + "/");
-            } else if is_written || paths.iter().any(|given| is_within(&path, given) || is_within(&whole, given)) {
+            } else if is_written || is_within_any(&absolute(&path), &roots) {
                 found.push((path, entry));
             }
         }
@@ -121,6 +122,10 @@ fn absolute(path: &str) -> String {
 
 fn is_within(path: &str, root: &str) -> bool {
     path.strip_prefix(root).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+fn is_within_any(path: &str, roots: &BTreeSet<String>) -> bool {
+    roots.contains(path) || path.match_indices('/').any(|(end, _)| roots.contains(&path[..end]))
 }
 
 /// A gzip file (RFC 1952) whose blocks are not compressed, so that the world needs no compressor.

@@ -37,9 +37,6 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Sends an input as soon as this tab is the writer of the session.
     pub(super) fn give(&mut self, input: Input) {
-        if !is_automatic(&input) {
-            self.deliver_arrived_files();
-        }
         self.join_story(&input);
         self.pass_on(input);
     }

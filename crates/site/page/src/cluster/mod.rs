@@ -35,7 +35,6 @@ pub(crate) use handover::is_automatic;
 pub use kubernetes::{Known, Scene, diagram_query};
 pub use need::Need;
 pub use note::NoteCluster;
-pub use own_files::has_earlier_files;
 pub use recovery::InterruptWatch;
 pub use state::{Claim, Module, Notice, Offer, Phase, Stage, State};
 pub use terminals::Terminals;
@@ -138,8 +137,6 @@ struct Run {
     sales: protocol::objects::Packed<protocol::sales::Sales>,
     /// Your files as they were before the page's latest command.
     guarded: OwnFiles,
-    /// Your files from another chapter, until your first input in this one.
-    arrived: Option<own_files::Arrived>,
     /// How each terminal's screen is used.
     screens: Vec<(TerminalId, Screen)>,
 }

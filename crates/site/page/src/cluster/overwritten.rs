@@ -1,10 +1,10 @@
-//! When a command of the page changes or removes a file of yours, as for **Do it for me**, your version goes to
-//! `~/earlier`.
+//! When a drop replaces a file of yours, or a command of the page changes or removes one, as for **Do it for me**, your
+//! version goes to `~/earlier`.
 //!
 //! The world hands your files over before the command begins. Its effects then tell which of them need a copy.
 
 use super::{Cluster, wording};
-use crate::files::HOME;
+use crate::files::{HOME, absolute};
 use crate::store::Browser;
 use lesson::spotlight::is_within;
 use protocol::files::{FileAnswer, FileQuery, OwnFiles};
@@ -64,8 +64,13 @@ impl<B: Browser> Cluster<'_, B> {
             left_out: guarded.left_out.extract_if(.., |path| may_change(path)).collect(),
         };
 
-        if overwritten != OwnFiles::default() {
-            self.send(ToWorld::Files { id: QUERY_ID, query: Packed::of(&FileQuery::Earlier(overwritten)) });
+        self.keep_versions(overwritten);
+    }
+
+    /// Puts earlier versions of files into `~/earlier`, unless the files are unchanged.
+    pub fn keep_versions(&mut self, versions: OwnFiles) {
+        if versions != OwnFiles::default() {
+            self.send(ToWorld::Files { id: QUERY_ID, query: Packed::of(&FileQuery::Earlier(versions)) });
         }
     }
 
@@ -98,8 +103,4 @@ fn changed_files(line: &LineRecord) -> impl Iterator<Item = &str> {
 /// Whether a line has changed a file, or a folder above it.
 fn changes(line: &LineRecord, path: &str) -> bool {
     changed_files(line).any(|changed| is_within(path, changed))
-}
-
-fn absolute(path: &str) -> String {
-    if path.starts_with('/') { path.to_owned() } else { format!("{HOME}/{path}") }
 }

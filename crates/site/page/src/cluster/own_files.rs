@@ -2,41 +2,33 @@
 //!
 //! The old world hands them over just before it ends. The new one packs those that it lacks, and gets them as an input.
 
-use super::handover::is_automatic;
 use super::worker::Worker;
 use super::{Cluster, Phase, overwritten, wording};
 use crate::beginning::Beginning;
 use crate::files::HOME;
+use crate::session::encode;
 use crate::store::Browser;
-use protocol::files::{EARLIER, FileAnswer, FileNews, FileQuery, OwnFiles, Parcel};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use protocol::files::{FileAnswer, FileNews, FileQuery, OwnFiles, Parcel};
 use protocol::objects::Packed;
 use protocol::record::Author;
-use protocol::{Input, Session, ToWorld};
+use protocol::{Input, ToWorld};
+use serde::{Deserialize, Serialize};
 
 /// The views count their questions from 1.
 const QUERY_ID: u64 = 0;
+/// The key in `localStorage` for files that have not arrived yet, and their most bytes there.
+const STORED_KEY: &str = "kubarium.earlier";
+const STORED_MAX: usize = 1 << 20;
 
 /// Your files between two worlds.
+#[derive(Serialize, Deserialize)]
 pub(super) struct Transfer {
     /// The IDs of the clusters. They only differ if you turn to another chapter.
     from: String,
     to: String,
     /// `None` until the old world has answered.
     files: Option<OwnFiles>,
-}
-
-/// Those of your files that the new world lacks.
-pub(super) struct Arrived {
-    parcel: Parcel,
-    left_out: Vec<String>,
-}
-
-/// Whether a session stores copies in `~/earlier`, which its link and its file then have too.
-pub fn has_earlier_files(session: &Session) -> bool {
-    session.log.iter().any(|logged| match &logged.input {
-        Input::Files(parcel) => parcel.files.iter().any(|file| file.path.starts_with(EARLIER)),
-        _ => false,
-    })
 }
 
 impl<B: Browser> Cluster<'_, B> {
@@ -46,7 +38,7 @@ impl<B: Browser> Cluster<'_, B> {
         let from = self.entry().id.clone();
         if let Some(undelivered) = self.transfer.as_mut().filter(|transfer| transfer.to == from) {
             undelivered.to = to;
-            return;
+            return self.store_transfer();
         }
 
         let (submissions, paths) = self.your_writes(first);
@@ -85,6 +77,9 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Shows the files to a world that has become ready, if they are for it.
     pub(super) fn offer_files(&mut self) {
+        if self.transfer.is_none() {
+            self.transfer = self.stored_transfer();
+        }
         let Some(Transfer { from, to, files: Some(files) }) = &self.transfer else { return };
         if *to != self.entry().id {
             return;
@@ -92,7 +87,7 @@ impl<B: Browser> Cluster<'_, B> {
 
         // A chapter in which you have worked continues as you left it.
         if from != to && (self.is_touched() || !self.keeper.may_write()) {
-            self.transfer = None;
+            self.end_transfer();
         } else {
             self.ask_about_files(&FileQuery::Earlier(files.clone()));
         }
@@ -107,18 +102,14 @@ impl<B: Browser> Cluster<'_, B> {
         let Some(transfer) = self.transfer.as_mut().filter(|_| id == QUERY_ID) else { return };
 
         match answer {
-            FileAnswer::Own(files) if files != OwnFiles::default() => transfer.files = Some(files),
+            FileAnswer::Own(files) if files != OwnFiles::default() => {
+                transfer.files = Some(files);
+                self.store_transfer();
+            }
             // That world is already being replaced, so the next one is asked again.
             FileAnswer::Earlier { .. } if self.state.phase != Phase::Ready => {}
-            FileAnswer::Earlier { parcel, left_out } => {
-                // A chapter that you only look at stores no copy of them.
-                let is_other_chapter = transfer.from != transfer.to;
-                self.run.arrived = Some(Arrived { parcel, left_out });
-                if !is_other_chapter || self.is_touched() || !self.run.unconfirmed.iter().all(is_automatic) {
-                    self.deliver_arrived_files();
-                }
-            }
-            _ => self.transfer = None,
+            FileAnswer::Earlier { parcel, left_out } => self.deliver_files(parcel, &left_out),
+            _ => _ = self.end_transfer(),
         }
 
         if matches!(self.worker, Worker::Idle(_)) {
@@ -126,10 +117,9 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    /// Gives the world the files that it has packed, if it has.
-    pub(super) fn deliver_arrived_files(&mut self) {
-        let Some(Arrived { parcel, left_out }) = self.run.arrived.take() else { return };
-        let Some(Transfer { from, to, files: Some(own) }) = self.transfer.take() else { return };
+    /// Gives the world the files that it has packed.
+    fn deliver_files(&mut self, parcel: Parcel, left_out: &[String]) {
+        let Some(Transfer { from, to, files: Some(own) }) = self.end_transfer() else { return };
 
         // It is no news that a file stays in `~/earlier` from one chapter to the next.
         let mut paths: Vec<String> = parcel.files.iter().map(|file| file.path.clone()).collect();
@@ -139,13 +129,32 @@ impl<B: Browser> Cluster<'_, B> {
             if from != to && shown.is_none() {
                 shown = Some(wording::began_with_solutions());
             }
-            self.state.notice = Some(wording::kept_files(shown, &paths, &left_out));
+            self.state.notice = Some(wording::kept_files(shown, &paths, left_out));
         }
 
         if !parcel.files.is_empty() {
             self.pin();
             self.make_move(Input::Files(parcel));
         }
+    }
+
+    /// A chapter takes seconds to open, in which you may close the browser.
+    fn store_transfer(&self) {
+        let bytes = self.transfer.as_ref().map(encode).filter(|bytes| bytes.len() <= STORED_MAX);
+        match bytes {
+            Some(bytes) => _ = self.store.browser().set(STORED_KEY, &STANDARD.encode(bytes)),
+            None => self.store.browser().remove(STORED_KEY),
+        }
+    }
+
+    fn stored_transfer(&self) -> Option<Transfer> {
+        let bytes = STANDARD.decode(self.store.browser().get(STORED_KEY)?).ok()?;
+        protocol::decode::<Transfer>(&bytes).ok().filter(|transfer| transfer.files.is_some())
+    }
+
+    fn end_transfer(&mut self) -> Option<Transfer> {
+        self.store.browser().remove(STORED_KEY);
+        self.transfer.take()
     }
 
     fn ask_about_files(&mut self, query: &FileQuery) {

@@ -22,6 +22,11 @@ pub fn path_of(name: &str) -> Option<String> {
     (!matches!(whole.rsplit('/').next(), Some("" | "." | ".."))).then(|| format!("/{}", parts.join("/")))
 }
 
+/// The absolute form of a [path in a parcel](protocol::files::ParcelFile::path).
+pub fn absolute(path: &str) -> String {
+    if path.starts_with('/') { path.to_owned() } else { format!("{HOME}/{path}") }
+}
+
 /// Splits an absolute path into its folder and its name.
 pub fn split(path: &str) -> (&str, &str) {
     match path.rsplit_once('/') {

@@ -197,6 +197,8 @@ pub struct Receipt {
     pub edited: Vec<String>,
     /// The first note with bytes that are not text.
     undecoded: Option<String>,
+    /// The files that are neither text nor a picture, which only the open cluster gets.
+    pub binaries: Vec<String>,
 }
 
 impl Receipt {
@@ -229,7 +231,8 @@ impl Receipt {
     /// Sentences for the learner. `replaced` has the names of the files and folders that were there before.
     /// `None` if the page that opens says it all.
     pub fn words(&self, replaced: &[String]) -> Option<String> {
-        if replaced.is_empty() && self.left_out.is_empty() && self.copied == 0 && self.undecoded.is_none() {
+        let has_gap = !self.left_out.is_empty() || !self.binaries.is_empty() || self.undecoded.is_some();
+        if replaced.is_empty() && self.copied == 0 && !has_gap {
             return None;
         }
         let count = |number: usize, noun: &str| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
@@ -258,6 +261,14 @@ impl Receipt {
                 0 => ".".to_owned(),
                 others => format!(" and {}.", count(others, "other file")),
             };
+        }
+        match &self.binaries[..] {
+            [] => {}
+            [path] => words += &format!(" {path} is not text, so it is not kept with your notes."),
+            [path, rest @ ..] => {
+                words +=
+                    &format!(" {path} and {} more are not text, so they are not kept with your notes.", rest.len());
+            }
         }
         if let Some(path) = &self.undecoded {
             words += &format!(" If letters are missing in {path}, save it as UTF-8 and drop it again.");

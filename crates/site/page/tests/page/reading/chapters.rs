@@ -1,7 +1,7 @@
 //! Each chapter has its own cluster, which begins in its author's state.
 
 use super::*;
-use page::cluster::{Book, has_earlier_files};
+use page::cluster::Book;
 use page::reading::chapters::{Action, bar};
 use page::shelf::{Group, Listing};
 use page::store::{kinds::learning::Level, memory::run};
@@ -342,15 +342,38 @@ fn your_files_follow_you_to_new_chapters_and_to_the_single_page() {
     for chapter in [Some(1), Some(2), None] {
         reader.turn(chapter);
         reader.tab.idle();
-        assert!(!has_earlier_files(reader.tab.core().session()), "a look at a chapter stores no copy");
+        assert!(!reader.tab.core().is_touched());
     }
     reader.enter("cat earlier/one.txt");
-    assert_eq!(reader.tab.notice(), "Each chapter starts from our solutions. Your files are in ~/earlier: one.txt.");
-    assert!(has_earlier_files(reader.tab.core().session()));
     assert!(reader.console.ends_with("mine\n"), "{}", reader.console);
 
     reader.turn(Some(0));
     reader.tab.idle();
     reader.enter("ls earlier");
     assert!(reader.console.ends_with("No such file or directory\n"), "{}", reader.console);
+}
+
+#[test]
+fn your_files_arrive_although_you_close_the_browser_before_your_first_command() {
+    for waits_for_chapter in [false, true] {
+        let mut reader = reader();
+        reader.enter("etcdctl put a1 x");
+        reader.enter("echo mine > one.txt");
+
+        reader.begin_turn(Some(1));
+        // The old world reads the question, and then hands the files over.
+        (0..2).for_each(|_| reader.tab.step_worker());
+        if waits_for_chapter {
+            reader.until(|reader| reader.tab.phase() == Phase::Ready);
+            reader.tab.idle();
+            let notice = "Each chapter starts from our solutions. Your files are in ~/earlier: one.txt.";
+            assert_eq!(reader.tab.notice(), notice);
+        }
+        reader.tab.close();
+
+        let mut reader = Reader::at_chapter(reader.browser, &sample(), 1);
+        reader.tab.idle();
+        reader.enter("cat earlier/one.txt");
+        assert!(reader.console.ends_with("mine\n"), "{}", reader.console);
+    }
 }
