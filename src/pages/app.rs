@@ -25,7 +25,7 @@ use crate::pages::{
     notes, practice, startup,
     workbench::Workbench,
 };
-use crate::views::{player::Players, task_bar::TaskPlace};
+use crate::views::{files::Hub, player::Players, task_bar::TaskPlace};
 use leptos::{html, prelude::*};
 use leptos_meta::{Title, provide_meta_context};
 
@@ -80,6 +80,7 @@ fn Site() -> impl IntoView {
     provide_context(Catalog::fetch(router));
     provide_context(Progress::restore());
     provide_context(notes::LabIslands(|text| view! { <practice::Labs text /> }.into_any()));
+    Hub::provide();
     practice::provide_desk();
     author::provide_typist();
 

@@ -8,11 +8,11 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{session, world_link::ShareFacet};
-use crate::views::share::CopyField;
+use crate::views::share::{CopyField, FileChoice, FileList};
 use leptos::{either::Either, prelude::*};
 use page::report::{Report, issue_address};
 
-#[wasm_split(views, fallible)]
+#[wasm_split(sharing, fallible)]
 pub(crate) fn lazy_report(quote: Option<String>) -> LazyView {
     Ok(ViewFn::from(move || view! { <ReportDialog quote=quote.clone() /> }))
 }
@@ -26,8 +26,15 @@ fn ReportDialog(
     let router: Router = expect_context();
     let dialogs = use_dialogs();
     let description = RwSignal::new(String::new());
-    let session_link = RwSignal::new(None);
     let status = RwSignal::new(String::new());
+
+    let choice = FileChoice::new();
+    let has_session = RwSignal::new(false);
+    let link = Memo::new(move |_| has_session.get().then(|| Some(session::to_link(&choice.session()?))).flatten());
+    Effect::new(move || match link.get() {
+        Some(Err(reason)) => status.set(format!("There is no link: {reason}. Attach the file from Share instead.")),
+        _ => status.set(String::new()),
+    });
 
     let text = Memo::new(move |_| {
         let report = Report {
@@ -36,28 +43,20 @@ fn ReportDialog(
             page: current_page(router),
             quote: quote.clone(),
             panic: world.last_panic.get(),
-            session_link: session_link.get(),
+            session_link: link.get().and_then(Result::ok).map(|link| router.with_fragment("", &link)),
         };
         report.text()
     });
-
-    let choose_session = move |event| {
-        status.set(String::new());
-        match event_target_checked(&event).then(|| session::to_link(&world.session())) {
-            None => session_link.set(None),
-            Some(Ok(link)) => session_link.set(Some(router.with_fragment("", &link))),
-            Some(Err(reason)) => status.set(format!("There is no link: {reason}. Attach the file from Share instead.")),
-        }
-    };
 
     view! {
         <Dialog class="search share report-form" attr:aria-labelledby="report-title" on_close=move || dialogs.close()>
             <h2 id="report-title">"Report a mistake"</h2>
             <label>"What is wrong, and what did you expect?"<textarea rows="3" bind:value=description></textarea></label>
             <label>
-                <input type="checkbox" on:change=choose_session />
-                " Add a link to my cluster, with everything that I typed or uploaded in it"
+                <input type="checkbox" bind:checked=has_session />
+                " Add a link to my cluster, with everything that I typed in it"
             </label>
+            <Show when=move || has_session.get()><FileList choice /></Show>
             <p class="quiet">"This is the whole report. Nothing is sent unless you send it."</p>
             <CopyField text what="report" label="The report" said=status />
             <p role="status">{status}</p>

@@ -30,7 +30,7 @@ use crate::views::{
     breakage::lazy_story_buttons,
     console::{Console, Explanations, PROMPT},
     diagram::Surface,
-    files::{Hub, lazy_transfers},
+    files::lazy_transfers,
     hooks::in_next_frame,
     lending::{LentPanes, LentSlot},
     panel_frame::PanelSlot,
@@ -53,7 +53,6 @@ pub fn Workbench() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     // Views in different panes share these.
     Surface::provide();
-    Hub::provide();
     provide_context(PanelSlot::default());
     provide_context(NoteDiscretion::default());
     provide_context(SuggestedLine::default());

@@ -1,9 +1,11 @@
 //! Shares the session as a link or a file, and restores the saved one.
 
 mod fields;
+mod files;
 pub mod snippet;
 
 pub use fields::{CopyField, FileButton};
+pub use files::{FileChoice, FileList};
 
 use crate::base::{
     dialog::{Dialog, SiteDialog, use_dialogs},
@@ -19,8 +21,8 @@ use crate::link::{
 };
 use crate::views::player::viewpoint;
 use leptos::{either::Either, prelude::*, task::spawn_local};
-use page::cluster::has_earlier_files;
 use page::viewpoint::{Playing, Viewpoint};
+use protocol::Session;
 use snippet::SessionSnippet;
 use web_sys::Event;
 
@@ -51,7 +53,7 @@ pub fn ShareButton() -> impl IntoView {
     }
 }
 
-#[wasm_split(views, fallible)]
+#[wasm_split(sharing, fallible)]
 pub(crate) fn lazy_share() -> LazyView {
     Ok(ViewFn::from(ShareDialog))
 }
@@ -63,14 +65,22 @@ fn ShareDialog() -> impl IntoView {
     let said = RwSignal::new(String::new());
 
     let viewpoint = untrack(viewpoint::reader());
-    let link = match session::to_link(&linked_session(world, &viewpoint)) {
-        Ok(fragment) => Either::Left(view! { <Link viewpoint fragment said /> }),
-        Err(reason) => Either::Right(view! {
-            <p>{format!("There is no link: {reason}. You can still share the cluster as a file.")}</p>
-        }),
+    let is_presented = RwSignal::new(matches!(viewpoint.playing, Some(Playing::Command(_))));
+    let choice = FileChoice::new();
+    let link = move || {
+        let viewpoint = viewpoint.clone();
+        Some(match session::to_link(&linked_session(world, choice.session()?, &viewpoint)) {
+            Ok(fragment) => Either::Left(view! { <Link viewpoint is_presented fragment said /> }),
+            Err(reason) => Either::Right(view! {
+                <p>{format!("There is no link: {reason}. You can still share the cluster as a file.")}</p>
+            }),
+        })
     };
 
-    let download = move |_| paint::download(FILE, &session::to_text(&world.session()));
+    let download = move |_| match untrack(|| choice.session()) {
+        Some(session) => paint::download(FILE, &session::to_text(&session)),
+        None => said.set("The cluster is still starting. Try again in a moment.".to_owned()),
+    };
     let open_file = move |event: Event| {
         let chosen = Chosen::of(&event);
         said.set("Opening the file…".to_owned());
@@ -91,12 +101,7 @@ fn ShareDialog() -> impl IntoView {
                 who opens them replays those inputs. After an update of the site, the results can differ: to \
                 keep your files and objects, export them in Your clusters."
             </p>
-            {has_earlier_files(&world.session()).then(|| view! {
-                <p>
-                    "They also have every copy that has gone to "<code>"~/earlier"</code>
-                    " in this cluster, even if you have undone its command or deleted it since."
-                </p>
-            })}
+            <FileList choice />
             <Show when=move || world.is_cut()>
                 <p role="alert">
                     "This cluster cannot store any more inputs, so your latest ones are missing from the link and the file."
@@ -122,8 +127,7 @@ fn ShareDialog() -> impl IntoView {
 }
 
 /// The session for a link. A link to a story tells it again, so its session ends where the story has begun.
-fn linked_session(world: ShareFacet, viewpoint: &Viewpoint) -> protocol::Session {
-    let mut session = world.session();
+fn linked_session(world: ShareFacet, mut session: Session, viewpoint: &Viewpoint) -> Session {
     if let (Some(Playing::Story(_)), Some(began)) = (viewpoint.playing, world.playback.told_since.get_untracked()) {
         session.cut(session.log.partition_point(|logged| logged.at < began), began);
     }
@@ -132,7 +136,7 @@ fn linked_session(world: ShareFacet, viewpoint: &Viewpoint) -> protocol::Session
 
 /// The link to a session, which is in `fragment`, and the HTML that embeds it.
 #[component]
-fn Link(viewpoint: Viewpoint, fragment: String, said: RwSignal<String>) -> impl IntoView {
+fn Link(viewpoint: Viewpoint, is_presented: RwSignal<bool>, fragment: String, said: RwSignal<String>) -> impl IntoView {
     let router: Router = expect_context();
     let explanation = match viewpoint.playing {
         Some(Playing::Story(_)) => {
@@ -144,7 +148,6 @@ fn Link(viewpoint: Viewpoint, fragment: String, said: RwSignal<String>) -> impl 
         _ => "The link also restores what you see: the layout, the view, the step and a paused clock.",
     };
 
-    let is_presented = RwSignal::new(matches!(viewpoint.playing, Some(Playing::Command(_))));
     let link = Memo::new(move |_| {
         let query = Viewpoint { is_presented: is_presented.get(), ..viewpoint.clone() }.replace_in("");
         router.with_fragment(&if query.is_empty() { query } else { format!("?{query}") }, &fragment)
@@ -184,7 +187,7 @@ fn PutAside(
         <p class="quiet">{size}</p>
         <div class="actions">
             <button type="button" class="button" on:click=bring_back>"Bring it back"</button>
-            <button type="button" class="button" on:click=download>"Download it"</button>
+            <button type="button" class="button" on:click=download>"Download it with all its files"</button>
         </div>
     }
 }

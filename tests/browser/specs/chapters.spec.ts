@@ -57,7 +57,7 @@ test('a file survives when Do it for me takes back an earlier try', async ({ sit
   expect(await site.outputOf('cat earlier/notes.txt')).toEqual(['mine']);
 
   await choose(page, 'Clusters', 'Share');
-  await expect(page.getByRole('dialog')).toContainText('every copy that has gone to ~/earlier');
+  await expect(page.getByRole('dialog').getByRole('checkbox', { name: 'earlier/notes.txt' })).toBeChecked();
 });
 
 test('each action of a row covers all clusters of its note', { tag: '@gate' }, async ({ site, page }) => {

@@ -1,5 +1,5 @@
 // A session as a link and as a file. Opening another session loses nothing: the previous one can be restored.
-import { button, choose, expect, test, violations } from '../support/site';
+import { Site, button, choose, expect, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Share this cluster' });
@@ -33,6 +33,29 @@ test('a link holds the whole session, and is copied', { tag: '@gate' }, async ({
   // Once opened, it is an ordinary session, and the address no longer contains it.
   await expect(elsewhere).not.toHaveURL(/#s=/);
   await elsewhere.context().close();
+});
+
+test('a link leaves out the files that no program has read, unless you tick them', { tag: '@gate' }, async ({ site, page, browser, baseURL }) => {
+  await site.ready();
+  await page.getByRole('tab', { name: 'Files', exact: true }).click();
+  const chooser = page.waitForEvent('filechooser');
+  await button(page, 'Add files').click();
+  const file = (name: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(`text of ${name}`) });
+  await (await chooser).setFiles(['used.txt', 'secret.env', 'wanted.txt'].map(file));
+  await expect(page.getByRole('region', { name: 'Console', exact: true })).toContainText('3 files');
+  await site.outputOf('etcdctl put mine < used.txt');
+
+  await choose(page, 'Clusters', 'Share');
+  const box = (name: string) => dialog(page).getByRole('checkbox', { name });
+  await expect(box('used.txt')).toBeChecked();
+  await expect(box('secret.env')).not.toBeChecked();
+  await box('wanted.txt').check();
+  expect(await violations(page)).toEqual([]);
+
+  const elsewhere = new Site(await (await browser.newContext({ baseURL })).newPage());
+  await elsewhere.ready(await dialog(page).getByRole('textbox', { name: 'Link to this cluster' }).inputValue());
+  expect(await elsewhere.outputOf('ls -1 *.txt *.env 2> /dev/null')).toEqual(['used.txt', 'wanted.txt']);
+  await elsewhere.page.context().close();
 });
 
 test('opening a link puts what was done here aside, from where it is brought back', async ({ site, page }) => {

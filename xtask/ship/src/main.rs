@@ -31,6 +31,7 @@ const SITE_PARTS: &[&str] = &[
     "labs",
     "insides",
     "views",
+    "sharing",
 ];
 
 /// Code that the first commands do not use stays out of the interpreter's part, which every command needs.

@@ -38,6 +38,7 @@ impl Queries {
             Some((world, FileQuery::Read(path))) => content(world, path),
             Some((world, FileQuery::Own { submissions, paths })) => own_files::find(world, submissions, paths),
             Some((world, FileQuery::Earlier(own))) => own_files::pack(world, own),
+            Some((world, FileQuery::Used)) => FileAnswer::Used(world.machine().used_files()),
             Some((world, query)) if self.0.len() < WAITING_MAX => return self.0.push((id, Trial::start(world, query))),
             _ => FileAnswer::Nothing,
         };
@@ -82,9 +83,11 @@ impl Trial {
                 let script = documents.iter().take(DOCUMENTS_MAX).enumerate().map(apply).collect::<String>();
                 (script + "true", Some(documents.len().min(DOCUMENTS_MAX)))
             }
-            FileQuery::List(_) | FileQuery::Read(_) | FileQuery::Own { .. } | FileQuery::Earlier(_) => {
-                ("false".to_owned(), None)
-            }
+            FileQuery::List(_)
+            | FileQuery::Read(_)
+            | FileQuery::Own { .. }
+            | FileQuery::Earlier(_)
+            | FileQuery::Used => ("false".to_owned(), None),
         };
         Self { check: Check::in_fork(fork, &format!("cd {WORK} || exit\n{script}")), documents }
     }

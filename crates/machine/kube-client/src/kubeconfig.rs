@@ -356,9 +356,10 @@ impl Session {
         }
         process.record_fact(|| crate::facts::NoCredentials { user: self.plugin.0.clone() });
         let mut answers = Vec::new();
-        for question in ["Please enter Username: ", "Please enter Password: "] {
+        let unseen = process.stdin.without_echo();
+        for (question, input) in [("Please enter Username: ", &process.stdin), ("Please enter Password: ", &unseen)] {
             process.stdout.put(question);
-            match process.stdin.read_line(4_096).await {
+            match input.read_line(4_096).await {
                 Ok(Some(line)) => answers.push(String::from_utf8_lossy(&line).trim().to_owned()),
                 _ => return Err(Failure::plain("EOF")),
             }

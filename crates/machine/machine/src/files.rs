@@ -3,7 +3,7 @@
 use machine_api::HOME;
 use program::downloads::Downloads;
 use protocol::Input;
-use protocol::files::{BYTES_MAX, FILES_MAX, FileEntry, FileNews, Parcel};
+use protocol::files::{BYTES_MAX, FILES_MAX, FileEntry, FileNews, FileOrigin, Parcel, UnpackedFile};
 use shell::{Files, FsError, Kind, Lazy, path};
 
 /// The most bytes of all fetched files together.
@@ -18,6 +18,10 @@ pub type Receive = fn(&Input, &Files, &Downloads) -> Result<(), String>;
 pub(crate) struct Inbox {
     waiting: Vec<Input>,
     refusals: Vec<Option<String>>,
+    /// The number of parcels that it has carried out or refused.
+    parcels: usize,
+    /// Where files have come from. The index of each is its [tag](shell::Vfs::tag).
+    origins: Vec<FileOrigin>,
 }
 
 impl Inbox {
@@ -31,8 +35,32 @@ impl Inbox {
             return true;
         }
         let Some(receive) = code.get() else { return false };
-        self.refusals.extend(self.waiting.drain(..).map(|input| receive(&input, files, downloads).err()));
+        for input in std::mem::take(&mut self.waiting) {
+            let refusal = receive(&input, files, downloads).err();
+            if let Input::Files(parcel) = input {
+                if refusal.is_none() {
+                    self.tag(files, Some(self.parcels), parcel.files.into_iter().map(|file| file.path).collect());
+                }
+                self.parcels += 1;
+            }
+            self.refusals.push(refusal);
+        }
         true
+    }
+
+    /// Remembers that the files at these paths have come from a parcel, or with `None`, from the disks.
+    pub fn tag(&mut self, files: &Files, parcel: Option<usize>, paths: Vec<String>) {
+        for path in paths {
+            files.with(|vfs| vfs.tag(&path::resolve(HOME, &path), self.origins.len()));
+            self.origins.push(FileOrigin { parcel, path });
+        }
+    }
+
+    /// See [`machine_api::Machine::used_files`].
+    pub fn used(&self, files: &Files) -> Vec<FileOrigin> {
+        let tags = files.with(|vfs| vfs.used_tags());
+        // A fork has the tags of its original, but not their origins.
+        tags.into_iter().filter_map(|tag| self.origins.get(tag).cloned()).collect()
     }
 
     pub fn take_news(&mut self, downloads: &Downloads) -> Vec<FileNews> {
@@ -68,21 +96,17 @@ fn write(parcel: &Parcel, files: &Files) -> Result<(), String> {
         return Err(format!("there are more than {FILES_MAX} files"));
     }
     let all = shell::gunzip(&parcel.gzip.0).filter(|all| all.len() <= BYTES_MAX).ok_or(DAMAGED)?;
-    let mut rest = all.as_slice();
-    for file in &parcel.files {
-        let content = rest.split_off(..file.size as usize).ok_or(DAMAGED)?;
+    for UnpackedFile { file, content, mode } in parcel.unpack(&all).ok_or(DAMAGED)? {
         let path = path::resolve(HOME, &file.path);
         let written: Result<(), FsError> = match file.is_executable {
             true => files.write_executable(&path, content),
             false => files.mkdir_all(path::parent(&path)).and_then(|()| files.write(&path, content)),
         };
         written.map_err(|error| format!("{path}: {error}"))?;
-    }
 
-    for (file, mode) in parcel.files.iter().zip(rest.as_chunks().0) {
-        let path = path::resolve(HOME, &file.path);
-        let changed = files.with(|vfs| vfs.chmod(&path, u16::from_le_bytes(*mode).into()));
-        changed.map_err(|error| format!("{path}: {error}"))?;
+        if let Some(mode) = mode {
+            files.with(|vfs| vfs.chmod(&path, mode.into())).map_err(|error| format!("{path}: {error}"))?;
+        }
     }
     Ok(())
 }

@@ -21,7 +21,7 @@ use machine_api::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use machine_api::{Arrival, Event, Job, Machine, MachineRequest, Maker, Network, SessionId, Setup, Turn};
 use program::{downloads::Downloads, transport::Transport};
 use protocol::disks::{FileRecord, PageCache};
-use protocol::files::{FileEntry, FileNews};
+use protocol::files::{FileEntry, FileNews, FileOrigin};
 use protocol::objects::Packed;
 use protocol::record::{Effect, LineRecord, LineVersion};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, Stream, TERMINALS_MAX, TerminalId};
@@ -462,6 +462,10 @@ impl Machine for Local {
     fn list(&self, folder: &str) -> Vec<FileEntry> {
         let (files, folder) = self.on_node(folder);
         files::list(&files, folder)
+    }
+
+    fn used_files(&self) -> Vec<FileOrigin> {
+        self.inbox.used(&self.os.files())
     }
 
     fn take_file_news(&mut self) -> Vec<FileNews> {

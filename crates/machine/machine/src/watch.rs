@@ -208,11 +208,18 @@ impl Watched {
         let is_installed = !self.others.is_empty() || files.exists("/etc/machine-id");
         let others = if is_installed { of_kubelet(files) } else { Vec::new() };
         if others != self.others {
+            for (path, _) in others.iter().filter(|(_, content)| !content.is_empty()) {
+                files.with(|vfs| vfs.mark_used(path));
+            }
             requests.push(MachineRequest::Disk { node: node.to_owned(), files: sent(&others) });
             self.others = others;
         }
-        let manifests = of_folder(files, &folder_of_manifests(files));
+        let folder = folder_of_manifests(files);
+        let manifests = of_folder(files, &folder);
         if manifests != self.manifests {
+            for (name, _) in &manifests {
+                files.with(|vfs| vfs.mark_used(&format!("{folder}/{name}")));
+            }
             requests.push(MachineRequest::Manifests { node: node.to_owned(), files: sent(&manifests) });
             self.manifests = manifests;
         }

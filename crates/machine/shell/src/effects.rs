@@ -119,6 +119,11 @@ pub(crate) fn current_writer() -> Option<usize> {
     if IS_OWN_ACCESS.get() { current_line().upgrade().map(|line| line.submission) } else { None }
 }
 
+/// Whether a process is running, and not the machine itself.
+pub(crate) fn is_turn_of_process() -> bool {
+    RUNNING.with_borrow(Option::is_some)
+}
+
 pub(crate) fn current_line() -> Weak<Line> {
     RUNNING.with_borrow(|running| running.as_ref().map_or_else(Weak::new, |process| process.origin.borrow().clone()))
 }

@@ -4,7 +4,7 @@ use crate::disks::{CaptureRequest, CaptureResponse, RestoreStep};
 use crate::question::{Answer, Ask, Question, Tell, What};
 use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Job, Machine, Maker, Network, SessionId, Setup, Turn};
-use protocol::files::{FileEntry, FileNews};
+use protocol::files::{FileEntry, FileNews, FileOrigin};
 use protocol::objects::Packed;
 use protocol::record::{Effect, LineRecord, LineVersion};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
@@ -353,6 +353,13 @@ impl Machine for MachineClient {
     fn list(&self, folder: &str) -> Vec<FileEntry> {
         match self.0.ask(Ask::List(folder.to_owned())) {
             Some(Answer::Entries(entries)) => entries,
+            _ => Vec::new(),
+        }
+    }
+
+    fn used_files(&self) -> Vec<FileOrigin> {
+        match self.0.ask(Ask::UsedFiles) {
+            Some(Answer::UsedFiles(origins)) => origins,
             _ => Vec::new(),
         }
     }

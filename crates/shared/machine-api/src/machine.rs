@@ -3,7 +3,7 @@
 use crate::disks::{CaptureRequest, CaptureResponse, RestoreStep};
 use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, MachineRequest, Network, Sending};
-use protocol::files::{FileEntry, FileNews};
+use protocol::files::{FileEntry, FileNews, FileOrigin};
 use protocol::objects::Packed;
 use protocol::record::{Effect, LineRecord, LineVersion};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, Nodes, PromptView, TerminalId};
@@ -168,6 +168,9 @@ pub trait Machine {
 
     /// The files and folders in a folder, by name.
     fn list(&self, folder: &str) -> Vec<FileEntry>;
+
+    /// The files from inputs that a program has read. A read through [`Machine::read`] does not count.
+    fn used_files(&self) -> Vec<FileOrigin>;
 
     /// Takes the results of inputs with files, and the addresses that commands have asked for.
     fn take_file_news(&mut self) -> Vec<FileNews>;

@@ -3,7 +3,7 @@
 use crate::disks::{CaptureRequest, CaptureResponse, RestoreStep};
 use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Network, SessionId, Setup, Turn};
-use protocol::files::{FileEntry, FileNews};
+use protocol::files::{FileEntry, FileNews, FileOrigin};
 use protocol::objects::Packed;
 use protocol::record::{Effect, LineRecord, LineVersion};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
@@ -64,6 +64,7 @@ pub(crate) enum Ask {
     Write { path: String, content: Vec<u8> },
     Paths,
     List(String),
+    UsedFiles,
     FileNews,
     LogIn,
     Copy(SessionId),
@@ -96,6 +97,7 @@ pub(crate) enum Answer {
     Written(bool),
     Paths(Vec<String>),
     Entries(Vec<FileEntry>),
+    UsedFiles(Vec<FileOrigin>),
     FileNews(Vec<FileNews>),
     Session(SessionId),
     Code(Option<i32>),

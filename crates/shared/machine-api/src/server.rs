@@ -106,6 +106,7 @@ impl Hosted {
             Ask::RestoreDisks(step) => Answer::Is(machine.restore_disks(step)),
             Ask::Paths => Answer::Paths(machine.paths()),
             Ask::List(folder) => Answer::Entries(machine.list(&folder)),
+            Ask::UsedFiles => Answer::UsedFiles(machine.used_files()),
             Ask::FileNews => Answer::FileNews(machine.take_file_news()),
             Ask::LogIn => Answer::Session(machine.log_in()),
             Ask::Copy(session) => Answer::Session(machine.copy(session)),

@@ -40,10 +40,49 @@ pub struct Parcel {
 /// A file in a [`Parcel`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ParcelFile {
-    /// Absolute, or relative to the home directory.
+    /// Absolute if the editor has saved the file. The path of any other is relative to the home directory.
     pub path: String,
     pub size: u32,
     pub is_executable: bool,
+}
+
+impl ParcelFile {
+    /// Whether the editor has saved it, and it was not dropped or copied.
+    pub fn is_from_editor(&self) -> bool {
+        self.path.starts_with('/')
+    }
+}
+
+/// A file of a [`Parcel`], with its content.
+#[derive(Clone, Copy, Debug)]
+pub struct UnpackedFile<'a> {
+    pub file: &'a ParcelFile,
+    pub content: &'a [u8],
+    /// Its permission bits, if the parcel has any.
+    pub mode: Option<u16>,
+}
+
+impl Parcel {
+    /// Divides the decompressed [`Self::gzip`] among the files; `None` if it is too short.
+    pub fn unpack<'a>(&'a self, mut plain: &'a [u8]) -> Option<Vec<UnpackedFile<'a>>> {
+        let mut unpacked = Vec::new();
+        for file in &self.files {
+            unpacked.push(UnpackedFile { file, content: plain.split_off(..file.size as usize)?, mode: None });
+        }
+        for (file, mode) in unpacked.iter_mut().zip(plain.as_chunks().0) {
+            file.mode = Some(u16::from_le_bytes(*mode));
+        }
+        Some(unpacked)
+    }
+}
+
+/// The place in a session's log from which a file has come.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileOrigin {
+    /// Which [`crate::Input::Files`] has it, counted from 0; `None` for the disks with which the log begins.
+    pub parcel: Option<usize>,
+    /// Its path in that input.
+    pub path: String,
 }
 
 /// A question about files. The last three are answered by programs in a fork of the world.
@@ -58,6 +97,8 @@ pub enum FileQuery {
     Own { submissions: Vec<usize>, paths: Vec<String> },
     /// The parcel that puts the files of another world into [`EARLIER`], except those that this world already has.
     Earlier(OwnFiles),
+    /// The files from the log that a program has read, wherever they were by then.
+    Used,
     /// A folder as a `.tar.gz`.
     Archive(String),
     /// What `kubectl apply` writes to standard error for each of these documents, one after another.
@@ -75,6 +116,7 @@ pub enum FileAnswer {
     Content(Bytes),
     Messages(Vec<String>),
     Own(OwnFiles),
+    Used(Vec<FileOrigin>),
     Earlier {
         parcel: Parcel,
         left_out: Vec<String>,

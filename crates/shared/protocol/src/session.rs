@@ -21,7 +21,7 @@ const OLDEST_VERSION: u32 = 5;
 const EPOCH: u32 = 1;
 /// The tag of the empty section for [`Session::has_alias_k`].
 const ALIAS_K: u32 = 2;
-// The tags 3 and 4 belong to `page::provenance`, and 20 to `page::reading`.
+// `docs/internals/sessions.md` lists all tags, with those that belong to the page.
 /// The tag of the section with [`Session::etcd_release`].
 const ETCD_RELEASE: u32 = 5;
 /// The tag of the section with [`Session::revision`].
@@ -313,6 +313,17 @@ impl Session {
     /// Records that the page has given an input.
     pub fn attribute_to_page(&mut self, logged: &Logged) {
         self.more.push(by_page(logged));
+    }
+
+    /// Puts another input in the place of the one with this index in the log. It keeps its time and its author.
+    pub fn replace_input(&mut self, index: usize, input: Input) {
+        let old_attribution = by_page(&self.log[index]);
+        self.log[index].input = input;
+
+        let new_attribution = by_page(&self.log[index]);
+        for section in self.more.iter_mut().filter(|section| **section == old_attribution) {
+            section.clone_from(&new_attribution);
+        }
     }
 
     /// A world without any inputs.

@@ -39,6 +39,7 @@ pub mod route;
 pub mod scene;
 pub mod separator;
 pub mod session;
+pub mod sharing;
 pub mod shelf;
 pub mod shown;
 pub mod store;

@@ -73,6 +73,11 @@ pub enum Caveat {
         reason: BootReason,
         is_complete: bool,
     },
+    /// Like `OtherResults`, in a session that was shared without some of its files.
+    MissingFiles {
+        first_command: String,
+        others: usize,
+    },
 }
 
 impl Section for Caveat {

@@ -97,7 +97,12 @@ impl Local {
         match owner {
             Owner::Machine { name, clock_offset } => {
                 let os = self.guests.os(&name).unwrap_or_else(|| self.os.clone());
+                let regular = files.iter().filter(|file| file.content().is_some());
+                let paths = regular.map(|file| file.path.clone()).collect();
                 records::restore(&os.files(), self.initial_files(&name), files);
+                if name == self.hosting.node() {
+                    self.inbox.tag(&os.files(), None, paths);
+                }
                 os.move_clock(clock_offset);
                 self.guests.keep_disk(&name);
             }

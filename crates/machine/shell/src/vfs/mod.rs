@@ -12,6 +12,7 @@ pub(crate) mod mode;
 mod mount;
 pub mod path;
 mod pool;
+mod tags;
 mod tree;
 
 pub use access::{Guard, User};
@@ -21,7 +22,7 @@ pub use files::Files;
 pub use pool::Pool;
 
 use sorted::SortedMap;
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// All files of a machine. A [`Clone`] is an independent copy (copy-on-write); [`Files`] is the shared handle for
@@ -48,6 +49,8 @@ pub struct Vfs {
     changes: u64,
     /// The steps that lookups have taken since [`Files`] last counted them.
     steps: Cell<usize>,
+    /// See [`Vfs::used_tags`]. It is sorted.
+    used_tags: RefCell<Vec<usize>>,
 }
 
 #[derive(Clone)]
@@ -63,6 +66,8 @@ struct Node {
     reserved: u64,
     /// See [`Metadata::writer`].
     writer: Option<usize>,
+    /// See [`Vfs::tag`].
+    tag: Option<usize>,
 }
 
 #[derive(Clone)]

@@ -42,6 +42,7 @@ impl Vfs {
             user,
             changes,
             steps: 0.into(),
+            used_tags: Vec::new().into(),
         };
         vfs.put("/", 0o755, Body::Dir);
         vfs
@@ -106,7 +107,8 @@ impl Vfs {
         self.used += NODE_COST + size_of(&body);
         let (owner, mode) = self.belongings(name, mode, &body);
         let length = body.length();
-        let node = Node { id, owner, mode, modified: self.clock as i64, body, reserved: 0, writer: current_writer() };
+        let writer = current_writer();
+        let node = Node { id, owner, mode, modified: self.clock as i64, body, reserved: 0, writer, tag: None };
         let old = Rc::make_mut(&mut self.nodes).insert(name.to_owned(), Rc::new(node));
         note_file(name, old.as_ref().map(|old| old.body.length()), Some(length));
         if let Some(old) = old {
@@ -173,7 +175,7 @@ impl Vfs {
         if let Some(beyond) = self.beyond(name) {
             return beyond.look(|files, path| files.read(path));
         }
-        match &self.readable(&self.locate(name, true)?)?.stored()?.body {
+        match &self.open(&self.locate(name, true)?)?.body {
             Body::File(data) => Ok(data.clone()),
             Body::Dir => Err(FsError::IsADirectory),
             _ => Ok(Rc::default()),
@@ -221,7 +223,7 @@ impl Vfs {
                     _ if !self.allows(node, WRITE) => return Err(FsError::Denied),
                     Body::File(_) if truncate => {
                         if let Some(node) = self.node_mut(&place) {
-                            (node.body, node.reserved) = (Body::File(Rc::default()), 0);
+                            (node.body, node.reserved, node.tag) = (Body::File(Rc::default()), 0, None);
                             node.modified = clock as i64;
                             note_file(&place, Some(size), Some(0));
                             self.used -= size;
@@ -242,7 +244,7 @@ impl Vfs {
             return Ok((name.to_owned(), beyond.look(|files, path| files.open_for_read(path))?.1));
         }
         let name = self.locate(name, true)?;
-        let id = self.readable(&name)?.stored()?.id;
+        let id = self.open(&name)?.id;
         Ok((name, id))
     }
 

@@ -1,8 +1,9 @@
 //! A manifest with all its blobs, and the session that starts from them.
 
-use super::{Blobs, DISKS_MAX, Disks, DisksError, FileRecord, FileSystem, Table, encode, hash};
+use super::{Blobs, DISKS_MAX, Disks, DisksError, FileRecord, FileSystem, PageCache, Table, TableWriter, encode, hash};
 use crate::{Input, Logged, SESSION_LIMITS, SESSION_VERSION, Session, files::Bytes};
 use serde::de::DeserializeOwned;
+use std::collections::BTreeSet;
 
 /// The most bytes of all tables. A manifest can name a blob many times, as the members of a cluster do.
 const EXPANDED_MAX: usize = 8 * DISKS_MAX;
@@ -85,8 +86,28 @@ impl Archive {
     /// # Errors
     /// If the table is not one of its own.
     pub fn bytes(&self, table: &Table) -> Result<Vec<u8>, DisksError> {
-        let pieces: Option<Vec<&[u8]>> = table.0.iter().map(|hash| Some(&*self.blobs.get(hash)?.0)).collect();
-        Ok(pieces.ok_or(DisksError::Incomplete)?.concat())
+        table.join(&self.blobs)
+    }
+
+    /// The files of the console's machine.
+    ///
+    /// # Errors
+    /// If there is no machine, or a record is invalid.
+    pub fn console_files(&self) -> Result<Vec<FileRecord>, DisksError> {
+        self.files(self.disks.file_systems.first().ok_or(DisksError::Damaged)?)
+    }
+
+    /// The same disks with other files on the console's machine. No blob keeps what they lack.
+    ///
+    /// # Errors
+    /// If there is no machine, or the disks exceed a limit.
+    pub fn with_console_files(mut self, files: &[FileRecord]) -> Result<Self, DisksError> {
+        let (stored, mut cache) = (BTreeSet::new(), PageCache::default());
+        let mut writer = TableWriter::new(&stored, &mut cache);
+        let (table, _) = writer.write(files);
+
+        self.disks.file_systems.first_mut().ok_or(DisksError::Damaged)?.files = table;
+        Self::new(self.disks, self.blobs.into_values().chain(writer.blobs.into_values()))
     }
 }
 

@@ -1,6 +1,6 @@
 //! Cuts lists of records into blobs, so that a change of one record leaves most blobs as they are.
 
-use super::{Blobs, Hash, encode, hash};
+use super::{Blobs, DisksError, Hash, encode, hash};
 use crate::files::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +16,17 @@ const PAGES_PER_TABLE: usize = 512;
 /// The hashes of blobs that, joined, are a sequence of encoded records. Where they are cut means nothing to a reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Table(pub Vec<Hash>);
+
+impl Table {
+    /// Its blobs, joined.
+    ///
+    /// # Errors
+    /// If one of them is missing.
+    pub fn join(&self, blobs: &Blobs) -> Result<Vec<u8>, DisksError> {
+        let pieces: Option<Vec<&[u8]>> = self.0.iter().map(|hash| Some(&*blobs.get(hash)?.0)).collect();
+        Ok(pieces.ok_or(DisksError::Incomplete)?.concat())
+    }
+}
 
 /// An entry of a table. Cloning it must not copy its content.
 pub trait Record: Clone + PartialEq + Serialize {

@@ -5,6 +5,7 @@ use super::state::Topic;
 use super::{Cluster, wording};
 use crate::provenance::{Caveat, Section};
 use crate::session::{Course, encode};
+use crate::sharing::LacksFiles;
 use crate::store::{Browser, Draft, Entry, Remark};
 use fnv1a::Fnv64;
 use protocol::{CommandView, Ended, SESSION_VERSION, Session, TERMINALS_MAX};
@@ -34,7 +35,11 @@ impl<B: Browser> Cluster<'_, B> {
         if let [first, others @ ..] = differ {
             // The trial of a recovery is meant to differ.
             if self.recovery.is_none() {
-                Caveat::OtherResults { first_command: first.text.clone(), others: others.len() }.write(&mut session);
+                let (first_command, others) = (first.text.clone(), others.len());
+                match LacksFiles::read(&session) {
+                    Some(LacksFiles) => Caveat::MissingFiles { first_command, others }.write(&mut session),
+                    None => Caveat::OtherResults { first_command, others }.write(&mut session),
+                }
             }
         } else if stored.session().version != SESSION_VERSION {
             Caveat::NoResults.write(&mut session);
@@ -65,6 +70,9 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     pub(super) fn show_caveat(&mut self) {
+        // From now on, the session has the results that it gives without those files.
+        self.keeper.record.remove_section::<LacksFiles>();
+
         if let Some(caveat) = Caveat::read(self.session()).filter(|_| self.recovery.is_none()) {
             self.state.notice = Some(wording::caveat(self.state.notice.take(), &caveat).about(Topic::Caveat));
         }

@@ -31,6 +31,7 @@ impl Deed {
             Input::Submit { text, .. } => (text.trim().lines().next()?.to_owned(), Some(text.clone())),
             Input::Fault { component, fault } => (lesson::Move::press_words(component, *fault), None),
             Input::Files(parcel) => match &parcel.files[..] {
+                [] => return None,
                 [file] => (format!("Save {}", file.path), None),
                 files => (format!("Save {} files", files.len()), None),
             },

@@ -199,12 +199,10 @@ pub(super) fn caveat(shown: Option<Notice>, caveat: &Caveat) -> Notice {
                 .to_owned()
         }
         Caveat::OtherResults { first_command, others } => {
-            let first = format!("In this version of the site, the command \"{first_command}\" has a different result.");
-            match others {
-                0 => first,
-                1 => format!("{first} Another command also differs."),
-                _ => format!("{first} {others} other commands also differ."),
-            }
+            different_results("In this version of the site", first_command, *others)
+        }
+        Caveat::MissingFiles { first_command, others } => {
+            different_results("It was shared without some of its files. Here", first_command, *others)
         }
         // A session that the learner has just opened or rewound has a more urgent notice.
         Caveat::FromDisks { reason, is_complete } => {
@@ -217,6 +215,15 @@ pub(super) fn caveat(shown: Option<Notice>, caveat: &Caveat) -> Notice {
         return shown;
     }
     Notice { text: format!("{} {text}", shown.text), ..shown }
+}
+
+fn different_results(circumstance: &str, first_command: &str, others: usize) -> String {
+    let first = format!("{circumstance}, the command \"{first_command}\" has a different result.");
+    match others {
+        0 => first,
+        1 => format!("{first} Another command also differs."),
+        _ => format!("{first} {others} other commands also differ."),
+    }
 }
 
 fn consequence(failure: Failure) -> &'static str {

@@ -3,6 +3,7 @@
 use crate::cluster::is_automatic;
 use crate::provenance::{BootReason, Caveat, Provenance, Section};
 use crate::session::{self, Course, encode};
+use crate::sharing::Brought;
 use protocol::disks::{Archive, Blobs, Capture, Disks, FileBody, FileRecord, Hash, Owner, Work, hash};
 use protocol::{Digest, Session, files::Bytes};
 use serde::{Deserialize, Serialize};
@@ -113,9 +114,18 @@ impl Snapshot {
         Archive::new(Disks::read(&self.header.manifest.0).ok()?, self.blobs.values().cloned()).ok()
     }
 
+    /// The [state](protocol::disks::Member::state) of each member of etcd; none if the disks are invalid.
+    pub(crate) fn member_states(&self) -> Vec<Bytes> {
+        let Ok(disks) = Disks::read(&self.header.manifest.0) else { return Vec::new() };
+        let states = disks.members.iter().filter_map(|member| member.state.join(&self.blobs).ok());
+        states.map(|state| Bytes(state.into())).collect()
+    }
+
     /// The successor of a session, whose log begins with these disks; `None` if they are invalid.
     pub(crate) fn boot(&self, old: &Session, reason: BootReason, is_complete: bool, build: String) -> Option<Session> {
-        let mut session = Session::from_disks(old, &self.archive()?);
+        let archive = self.archive()?;
+        let mut session = Session::from_disks(old, &archive);
+        Brought::carry_over(old, &archive, &mut session);
         Provenance::current(build).write(&mut session);
         Caveat::FromDisks { reason, is_complete }.write(&mut session);
         Some(session)

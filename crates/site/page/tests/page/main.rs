@@ -20,6 +20,7 @@ mod readline;
 mod recovery;
 mod room;
 mod sessions;
+mod sharing;
 mod shown;
 mod stored;
 mod stories;

@@ -6,6 +6,8 @@ use page::cluster::{Arrival, Claim, Cluster, Effect, InterruptWatch, Module, Nee
 use page::route::Route;
 use page::store::memory::{Profile, run};
 use page::store::{Draft, Entry, Origin, Store};
+use protocol::files::{FileAnswer, FileNews, FileQuery};
+use protocol::objects::Packed;
 use protocol::{FromWorld, Input, LabSetup, PromptState, Session, Setup, ToWorld};
 use std::cell::{Cell, Ref, RefCell};
 use std::collections::VecDeque;
@@ -172,6 +174,23 @@ impl Tab {
     /// Sends a message to the worker, as a view does.
     pub fn send(&self, message: ToWorld) {
         self.to_worker.borrow_mut().push_back(message);
+    }
+
+    /// Asks the world about files, as a view does.
+    pub fn ask(&self, query: &FileQuery) -> FileAnswer {
+        const ID: u64 = 1;
+        self.send(ToWorld::Files { id: ID, query: Packed::of(query) });
+        self.idle();
+
+        let seen = self.seen.borrow();
+        let answer = seen.messages.iter().rev().find_map(|message| match message {
+            FromWorld::Files(news) => match news.open()? {
+                FileNews::Answer { id: ID, answer } => Some(answer),
+                _ => None,
+            },
+            _ => None,
+        });
+        answer.expect("the world answers")
     }
 
     fn direct_spare(&self, order: Spare) {

@@ -1,0 +1,197 @@
+//! A link only has the files that you have used.
+
+use crate::disks::{change_tool, deploy, load, output_of};
+use crate::tab::{Browser, Tab};
+use page::route::Route;
+use page::session::{self, LINK};
+use page::sharing::{LoggedFile, Usage, logged_files, without};
+use protocol::disks::Archive;
+use protocol::files::{Bytes, FileAnswer, FileQuery, Parcel, ParcelFile};
+use protocol::{Input, Session};
+use std::rc::Rc;
+
+const MANIFEST: &str = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu}, data: {dish: apple-pie}}";
+const DROP: [(&str, &str); 3] =
+    [("private/diary.md", "dear diary"), ("private/.env", "PASSWORD=hunter2"), ("shop/menu.yaml", MANIFEST)];
+/// Parts of the names and the contents of the first two.
+const PRIVATE: [&str; 4] = ["private", "diary", ".env", "hunter2"];
+
+fn give_files(tab: &Tab, files: &[(&str, &str)]) {
+    let file = |(path, text): &(&str, &str)| ParcelFile {
+        path: (*path).into(),
+        size: text.len() as u32,
+        is_executable: false,
+    };
+    let contents: String = files.iter().map(|(_, text)| *text).collect();
+    let parcel =
+        Parcel { files: files.iter().map(file).collect(), gzip: Bytes(gzip::gzip(contents.as_bytes()).into()) };
+
+    tab.act(|core| core.input(Input::Files(parcel)));
+    tab.idle();
+}
+
+fn files(tab: &Tab) -> Vec<LoggedFile> {
+    let FileAnswer::Used(used) = tab.ask(&FileQuery::Used) else { panic!("the world tells what it has read") };
+    logged_files(tab.core().session(), &used)
+}
+
+fn usages(tab: &Tab) -> Vec<(String, Usage)> {
+    files(tab).iter().map(|file| (file.name().to_owned(), file.usage)).collect()
+}
+
+/// The session in a link without the chosen files.
+fn share(tab: &Tab, stays_out: impl Fn(&LoggedFile) -> bool) -> Session {
+    let files = files(tab);
+    let left_out: Vec<&LoggedFile> = files.iter().filter(|file| stays_out(file)).collect();
+    let link = session::to_link(&without(tab.core().session().clone(), &left_out)).unwrap();
+    session::from_link(&link[LINK.len()..]).unwrap()
+}
+
+fn share_by_default(tab: &Tab) -> Session {
+    share(tab, |file| !file.is_shared_by_default())
+}
+
+/// All bytes of a session, followed by what its parcels hold.
+fn readable(session: &Session) -> String {
+    let mut bytes = session::encode(session);
+    for logged in &session.log {
+        if let Input::Files(parcel) = &logged.input {
+            bytes.extend(gzip::gunzip(&parcel.gzip.0).unwrap());
+        }
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
+#[track_caller]
+fn assert_has_only_the_manifest(session: &Session) {
+    let text = readable(session);
+    assert!(text.contains(MANIFEST));
+    for word in PRIVATE {
+        assert!(!text.contains(word), "the link has {word}");
+    }
+}
+
+fn open(session: Session) -> Rc<Tab> {
+    let tab = Browser::start().ready_tab();
+    tab.act(|core| core.open_session(session));
+    tab.settle();
+    tab.idle();
+    tab
+}
+
+#[test]
+fn a_link_has_the_manifest_that_you_applied_and_neither_notes_nor_secrets() {
+    let tab = Browser::start().load(Route::Playground, None);
+    tab.settle();
+    give_files(&tab, &DROP);
+    tab.enter("kubectl apply -f shop/");
+    // The tab Files shows a file without a program.
+    assert!(matches!(tab.ask(&FileQuery::Read("/root/private/.env".into())), FileAnswer::Content(_)));
+
+    let shared = share_by_default(&tab);
+    assert_has_only_the_manifest(&shared);
+    assert_eq!(shared.log.len(), tab.core().session().log.len());
+    assert!(readable(tab.core().session()).contains("hunter2"), "your own cluster keeps everything");
+
+    let opened = open(shared);
+    assert_eq!(opened.notice(), "You have opened your own copy of this cluster.");
+    assert!(output_of(&opened, "kubectl get configmap menu -o jsonpath={.data.dish}").ends_with("apple-pie"));
+}
+
+#[test]
+fn a_file_counts_as_read_wherever_it_has_moved_and_what_you_saved_stays_in() {
+    let tab = Browser::start().ready_tab();
+    give_files(&tab, &[("listed", "a"), ("moved", "b"), ("replaced", "c"), ("sourced", "true")]);
+    give_files(&tab, &[("/root/saved", "d")]);
+    tab.enter("ls -l listed; mv moved /tmp/there; wc /tmp/there; echo new > replaced; cat replaced; . ./sourced");
+
+    let expected = [
+        ("saved", Usage::Saved),
+        ("moved", Usage::Read),
+        ("sourced", Usage::Read),
+        ("listed", Usage::Unread),
+        ("replaced", Usage::Unread),
+    ];
+    assert_eq!(usages(&tab), expected.map(|(name, usage)| (name.to_owned(), usage)));
+}
+
+#[test]
+fn a_copy_of_an_undone_file_stays_out() {
+    let tab = Browser::start().ready_tab();
+    tab.enter("echo hunter2 > token");
+    let deed = tab.core().latest_change().unwrap();
+    tab.act(|core| core.take_back(&deed));
+    tab.settle();
+    tab.idle();
+
+    assert_eq!(usages(&tab), [("earlier/token".to_owned(), Usage::Unread)]);
+    let opened = open(share_by_default(&tab));
+    assert!(!readable(opened.core().session()).contains("hunter2"));
+    assert_eq!(opened.core().latest_deed(), None);
+}
+
+#[test]
+fn a_replay_that_misses_a_file_says_so() {
+    let tab = Browser::start().ready_tab();
+    give_files(&tab, &DROP);
+    tab.enter("cat shop/menu.yaml");
+
+    let notice = open(share(&tab, |_| true)).notice();
+    let expected =
+        "It was shared without some of its files. Here, the command \"cat shop/menu.yaml\" has a different result.";
+    assert!(notice.ends_with(expected), "{notice}");
+}
+
+/// A tab whose machines have started from the disks of a session with a drop.
+fn after_start_from_disks(then: &str) -> Rc<Tab> {
+    let browser = Browser::start();
+    let tab = browser.ready_tab();
+    tab.enter("echo essay > typed.txt");
+    give_files(&tab, &DROP);
+    tab.enter(then);
+    (0..3).for_each(|_| tab.idle());
+    tab.close();
+    deploy(browser, change_tool);
+
+    let tab = load(browser);
+    tab.settle();
+    assert!(tab.core().session().first_disks().is_some());
+    tab
+}
+
+#[test]
+fn unread_files_also_stay_out_after_a_start_from_disks() {
+    let tab = after_start_from_disks("for name in p*/.e*; do echo >> $name; done; mv p*/d* /tmp/moved; clear");
+    tab.enter("wc shop/menu.yaml");
+
+    let shared = share_by_default(&tab);
+    assert_has_only_the_manifest(&shared);
+    let opened = open(shared);
+    assert!(output_of(&opened, "cat typed.txt shop/*").ends_with(&format!("essay\n{MANIFEST}")));
+}
+
+#[test]
+fn disks_of_an_earlier_release_keep_all_unread_files_of_the_home_directory_out() {
+    let tab = after_start_from_disks("true");
+    let mut session = tab.core().session().clone();
+    session.more.retain(|(tag, _)| *tag != 31);
+
+    let files = logged_files(&session, &[]);
+    let shared = without(session, &files.iter().collect::<Vec<_>>());
+    let records = Archive::read(&shared.first_disks().unwrap().0).unwrap().console_files().unwrap();
+    assert!(files.len() >= DROP.len() && records.iter().all(|record| !record.path.contains("private")), "{records:?}");
+}
+
+#[test]
+fn a_drop_keeps_your_file_of_the_same_name() {
+    let tab = Browser::start().ready_tab();
+    tab.enter("echo mine > app.yaml; printf same > same.txt");
+    let paths = vec!["app.yaml".to_owned(), "same.txt".to_owned()];
+    let FileAnswer::Own(versions) = tab.ask(&FileQuery::Own { submissions: Vec::new(), paths }) else { panic!() };
+
+    give_files(&tab, &[("app.yaml", "dropped\n"), ("same.txt", "same")]);
+    tab.act(|core| core.keep_versions(versions));
+    tab.idle();
+    assert_eq!(tab.notice(), "Your files are in ~/earlier: app.yaml.");
+    assert!(output_of(&tab, "cat app.yaml earlier/*").ends_with("dropped\nmine\n"));
+}
