@@ -149,11 +149,27 @@ impl World {
 
     pub(crate) fn start(&mut self, name: &str) {
         let Some(node) = self.cluster.node(name).filter(|node| !self.cluster.is_running(*node)) else { return };
+        if let Some(address) = self.taken_address(name) {
+            let reason = format!("listen tcp {address}: bind: address already in use");
+            self.machine
+                .notice(format!("{name} cannot start while another etcd listens on {address}. Stop that one first."));
+            return self.cluster.refuse_start(node, &reason);
+        }
         if let Err(reason) = self.load_disk(name) {
             self.cluster.refuse_start(node, &reason);
             return;
         }
         self.cluster.fault(&Fault::Restart { node, wipe: false });
+    }
+
+    /// The first address of a stopped member on which another one listens. etcd opens its peer port first. On a node, the
+    /// kubelet starts a member, and finds such a conflict itself.
+    fn taken_address(&self, name: &str) -> Option<String> {
+        let member = self.cluster.find(name).filter(|_| !self.cluster.setup().kubernetes)?;
+        let taken = self.network().taken;
+        let (host, port) =
+            member.peers.iter().chain(&member.clients).find(|(host, port)| taken.find(host, *port).is_some())?;
+        Some(format!("{host}:{port}"))
     }
 
     fn join(&mut self, name: &str, ports: Option<(u16, u16)>) {

@@ -193,7 +193,7 @@ impl World {
         }
     }
 
-    fn network(&self) -> Network {
+    pub(crate) fn network(&self) -> Network {
         let mut network = Network { names: self.cluster.names(), ..Network::default() };
         network.tls.extend(self.cluster.tls());
         for member in self.cluster.all_members() {
