@@ -119,8 +119,8 @@ fn group(choice: FileChoice, files: &[LoggedFile], usage: Usage) -> Option<impl 
     };
     let rows = indexes.iter().take(LISTED_MAX).map(row).collect_view();
     let unlisted = indexes.len().saturating_sub(LISTED_MAX);
-    let rest =
-        (unlisted > 0).then(|| view! { <li class="quiet">{format!("and {}", count(unlisted, "other file"))}</li> });
+    let rest = (unlisted > 0)
+        .then(|| view! { <li class="quiet">{format!("and {}", count(unlisted as u32, "other file"))}</li> });
 
     Some(view! {
         <Checkbox choice indexes>{heading(usage)}</Checkbox>

@@ -147,8 +147,8 @@ impl Viewer {
         }
         let wall = std::mem::take(&mut self.uncounted);
 
-        // The diagram cannot unfold a namespace. In an exercise, the choice of objects must not point at its fault.
-        let finds_broken = query.is_calm && tells_causes;
+        // The diagram cannot unfold a namespace.
+        let finds_broken = query.is_calm;
         let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query, rules, unstored, finds_broken));
         let mut view = ObjectsView {
             is_stale: store.is_none(),
