@@ -2,9 +2,9 @@
 //! a command may look at them, and read when it starts.
 
 use crate::{World, cluster::Member};
-use etcd::{apply::Snapshot, server::DataDir, server::RestoreError};
+use etcd::{apply::Damage, apply::Snapshot, server::DataDir, server::RestoreError};
 use etcd_api::Feature;
-use machine_api::{FOREIGN_DATABASE, IN_USE, UNKNOWN_MEMBER, WAL_FILE, database, snap_dir};
+use machine_api::{DAMAGED_PAGES, FOREIGN_DATABASE, IN_USE, UNKNOWN_MEMBER, WAL_FILE, database, snap_dir};
 use sim::{Digest, NodeId};
 
 /// The files that members have open: the member, the path, and the digest of what the file last showed.
@@ -126,9 +126,11 @@ impl World {
         if content.as_deref().is_some_and(Snapshot::is_foreign) {
             self.machine.notice(FOREIGN_DATABASE.to_owned());
         }
-        let decode =
-            |content: Vec<u8>| Snapshot::decode_database(&content).ok_or("failed to open database: invalid database");
-        let stored = content.map(decode).transpose()?;
+        let stored = content.map(|content| Snapshot::from_file(&content)).transpose();
+        if matches!(stored, Err(Damage::Pages)) {
+            self.machine.notice(DAMAGED_PAGES.to_owned());
+        }
+        let stored = stored.map_err(|damage| format!("failed to open database: {damage}"))?;
         let disk = match self.machine.read(&wal) {
             Some(content) if self.is_open(&member, &wal, &content) => None,
             Some(content) => {

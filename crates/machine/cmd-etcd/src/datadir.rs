@@ -3,10 +3,12 @@
 use std::rc::Rc;
 
 use calendar::micros::SECOND;
-use etcd::apply::Snapshot;
+use etcd::apply::{Damage, Snapshot};
 use etcd::server::DataDir;
 pub use machine_api::{IN_USE, WAL_FILE, database, snap_dir, wal_dir};
 use shell::{Files, FsError, Process};
+
+use crate::invocation::{Exit, code};
 
 /// Why a data directory could not be read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,6 +103,18 @@ pub fn check_origin(process: &Process, file: &[u8]) -> Result<(), &'static str> 
     }
     process.notice(machine_api::FOREIGN_DATABASE);
     Err("this is a database of the real etcd, which Kubarium cannot read")
+}
+
+/// Ends a program that has read a damaged database, as bbolt does: with an error if it cannot open the file, and else
+/// with a panic (bbolt: db.go, `freepages`).
+pub fn unreadable(process: &Process, damage: Damage) -> Exit {
+    if damage != Damage::Pages {
+        return Exit::error(damage);
+    }
+    process.notice(machine_api::DAMAGED_PAGES);
+    let stack = "goroutine 1 [running]:\ngo.etcd.io/bbolt.(*DB).freepages.func2()\n\tgo.etcd.io/bbolt/db.go:1056";
+    process.eprint(format!("panic: {damage}\n\n{stack}\n"));
+    Exit::silent(code::PANIC)
 }
 
 /// The interval between two checks of a locked database, in microseconds.

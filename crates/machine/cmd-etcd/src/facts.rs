@@ -71,6 +71,15 @@ pub enum StartFailure {
     },
 }
 
+/// Why the file that a command names is of no use as a snapshot.
+pub enum UnreadableSnapshot {
+    /// With gzip.
+    Compressed,
+    /// It begins like one, but is cut short or overwritten.
+    Damaged,
+    OtherFile,
+}
+
 /// What is wrong with the input of `txn`.
 pub enum InvalidTransaction {
     /// It ends before the third blank line.

@@ -7,7 +7,7 @@ use shell::Process;
 use crate::flags::{Command, Flags, Resolution, Tool, UsageError, UsageStyle};
 
 use program::transport::{LocalBoxFuture, Transport};
-use program::{Feature, Release};
+use program::{Environment, Feature, Release};
 
 /// A running subcommand.
 pub type RunFuture = LocalBoxFuture<'static, Result<(), Exit>>;
@@ -24,6 +24,8 @@ pub mod code {
     pub const BAD_FEATURE: i32 = 4;
     /// The server has ended a watch or a snapshot.
     pub const INTERRUPTED: i32 = 5;
+    /// Go ends a program that panics with this code.
+    pub const PANIC: i32 = 2;
     /// The arguments are invalid.
     pub const BAD_ARGS: i32 = 128;
 }
@@ -64,6 +66,8 @@ pub struct Invocation {
     pub flags: Flags,
     /// The release of the program.
     pub release: Release,
+    /// See [`protocol::Session::revision`].
+    pub revision: protocol::Revision,
     /// The path of the command, beginning with the program.
     pub chain: Vec<&'static Command>,
 }
@@ -93,7 +97,7 @@ impl Invocation {
 }
 
 /// Parses the command line of `process`, runs the command, and returns the exit code.
-pub async fn run_tool(tool: &Tool, process: Process, transport: Rc<dyn Transport>) -> i32 {
+pub async fn run_tool(tool: &Tool, process: Process, environment: &Environment) -> i32 {
     crate::facts::declare(&process, tool);
     let process = Rc::new(process);
     let words = process.args.get(1..).unwrap_or(&[]);
@@ -118,7 +122,8 @@ pub async fn run_tool(tool: &Tool, process: Process, transport: Rc<dyn Transport
         }
         Resolution::Run { chain, flags } => {
             let release = tool.release.clone();
-            run_command(Invocation { process, transport, flags, release, chain }).await
+            let (transport, revision) = (environment.transport.clone(), environment.revision);
+            run_command(Invocation { process, transport, flags, release, revision, chain }).await
         }
     }
 }

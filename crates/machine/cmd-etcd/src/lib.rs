@@ -54,7 +54,7 @@ fn run_etcdutl(process: Process, environment: Rc<Environment>) -> LocalBoxFuture
         if let Some(notice) = tool.release.notice() {
             process.notice(notice);
         }
-        let code = invocation::run_tool(&tool, process, environment.transport.clone()).await;
+        let code = invocation::run_tool(&tool, process, &environment).await;
         stdout.flush().await;
         code
     })

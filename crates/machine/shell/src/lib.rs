@@ -38,7 +38,7 @@ pub use os::process::{Child, ExitStatus, Process, Signal, SpawnError, Stdio};
 pub use os::usage::{Busy, Limits, Memory, Used};
 pub use os::{Candidate, Costs, Os, Outside, Program, Progress};
 pub use terminal::{Finished, Host, Running, State, Terminal};
-pub use tools::gzip_format::{gunzip, gzip};
+pub use tools::gzip_format::{MAGIC as GZIP_MAGIC, gunzip, gzip};
 pub use tools::owners::Account;
 pub use tools::regex::Regex;
 pub use tools::tar::archive;

@@ -5,6 +5,9 @@
 /// The notice for a snapshot or database from outside.
 pub const FOREIGN_DATABASE: &str = "This file is from a real etcd, and Kubarium reads only its own snapshots and databases, \
     so the error does not mean that the file is damaged; check it with the real etcdutl.";
+/// The notice for a database whose later pages are missing or overwritten.
+pub const DAMAGED_PAGES: &str = "Kubarium cannot read a database that has lost any of its pages. The real etcd crashes in \
+    various ways, or goes on if it does not use those pages, so only the hash of a snapshot proves that it is whole.";
 /// The error of a member whose database was restored by an old etcdctl.
 pub const UNKNOWN_MEMBER: &str = "failed to update; member unknown";
 /// The content of a running member's files until a command looks at them.

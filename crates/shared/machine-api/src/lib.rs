@@ -28,7 +28,7 @@ pub mod why;
 pub use candidate::Named;
 pub use certificate::{Certificate, Extensions, ServerTls, Validity, key_of, of_kubeadm, short_key};
 pub use client::{Channel, MachineClient};
-pub use disk::{FOREIGN_DATABASE, IN_USE, UNKNOWN_MEMBER, WAL_FILE, database, snap_dir, wal_dir};
+pub use disk::{DAMAGED_PAGES, FOREIGN_DATABASE, IN_USE, UNKNOWN_MEMBER, WAL_FILE, database, snap_dir, wal_dir};
 pub use machine::{Job, Machine, Maker, SessionId, Setup, Turn};
 pub use messages::{Arrival, Event, InContainer, Launch, MachineRequest, Message, Network, Routes, Sending};
 pub use names::{CONTAINER_PREFIX, HOME, LEARNER, Listener, MANIFESTS, Names, OWN_ADDRESSES, is_own, resolves};

@@ -39,6 +39,9 @@ pub enum Quirk {
     /// Ctrl-C ends `kubectl exec -it` instead of the command in its shell, and Ctrl-D ends its input for good. The next
     /// lines of a log are meant for the first prompt.
     KeysEndExec,
+    /// `etcdctl snapshot save` pads its file with zeros, so overwriting them with zeros damages nothing. With other bytes,
+    /// no replay that saves a snapshot would match its stored disks.
+    ZerosInSnapshots,
 }
 
 impl Quirk {
@@ -55,6 +58,7 @@ impl Quirk {
             | Self::JoinHashOfContent
             | Self::DataOutsideVolumes => 1,
             Self::ForcedUpgrades | Self::FewerFolders | Self::KeysEndExec => 2,
+            Self::ZerosInSnapshots => 3,
         }
     }
 }
@@ -96,7 +100,7 @@ impl Revision {
     /// That of release 0.8.
     pub const FIRST: Self = Self(1);
     /// That of new sessions.
-    pub const CURRENT: Self = Self(2);
+    pub const CURRENT: Self = Self(3);
 
     /// Whether its sessions have this quirk.
     pub fn keeps(self, quirk: Quirk) -> bool {

@@ -22,7 +22,7 @@ fn logs() -> Vec<Vec<u8>> {
 }
 
 fn reads_a_snapshot(input: &[u8]) -> Result<(), String> {
-    let Some(snapshot) = Snapshot::decode_database(input) else { return Ok(()) };
+    let Ok(snapshot) = Snapshot::from_file(input) else { return Ok(()) };
     let _ = snapshot.encode();
     Ok(())
 }

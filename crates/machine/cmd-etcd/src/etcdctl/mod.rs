@@ -36,7 +36,7 @@ use shell::{Candidate, LocalBoxFuture, Process};
 
 use crate::completion::COMPLETION;
 use crate::flags::{self, Command, CommandGroup, Flag, Kind, Tool, UsageStyle, releases_with};
-use crate::invocation::{code, run_tool};
+use crate::invocation::{Invocation, code, run_command, run_tool};
 use program::Environment;
 use program::installed;
 use program::{Feature, Release};
@@ -62,9 +62,9 @@ pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'st
             None | Some("" | "3")
                 if environment.runs_moved_commands && !release.has(Feature::OfflineEtcdctl) && is_moved(&process) =>
             {
-                run_moved(process, release, transport.clone()).await
+                run_moved(process, release, &environment).await
             }
-            None | Some("" | "3") => run_tool(&etcdctl(release), process, transport.clone()).await,
+            None | Some("" | "3") => run_tool(&etcdctl(release), process, &environment).await,
             Some("2") => crate::v2::run(process, transport.clone(), release.version()).await,
             Some(other) => {
                 process.eprint(format!("unsupported API version: {other}\n"));
@@ -93,7 +93,7 @@ fn is_moved(process: &Process) -> bool {
 }
 
 /// Runs such a command anyway, because stored sessions and scripts from Kubarium's first release contain it.
-async fn run_moved(process: Process, release: &Release, transport: Rc<dyn program::transport::Transport>) -> i32 {
+async fn run_moved(process: Process, release: &Release, environment: &Environment) -> i32 {
     process.notice(
         "etcd 3.6 has moved `snapshot restore` and `snapshot status` to etcdutl: Kubarium runs them anyway, but a real \
          etcdctl fails.",
@@ -103,10 +103,10 @@ async fn run_moved(process: Process, release: &Release, transport: Rc<dyn progra
     match older.resolve(&process.args[1..]) {
         flags::Resolution::Run { chain, flags } => {
             let (process, release) = (Rc::new(process), release.clone());
-            crate::invocation::run_command(crate::invocation::Invocation { process, transport, flags, release, chain })
-                .await
+            let (transport, revision) = (environment.transport.clone(), environment.revision);
+            run_command(Invocation { process, transport, flags, release, revision, chain }).await
         }
-        _ => run_tool(&older, process, transport).await,
+        _ => run_tool(&older, process, environment).await,
     }
 }
 

@@ -68,7 +68,7 @@ pub async fn defragment(invocation: &Invocation, dir: &str) -> Result<(), Exit> 
         Ok(file) => file,
         Err(error) => return Err(no_database(invocation, &path, error)),
     };
-    let Some(mut snapshot) = Snapshot::decode(&file) else { return Err(Exit::error("invalid database")) };
+    let mut snapshot = Snapshot::from_file(&file).map_err(|damage| datadir::unreadable(process, damage))?;
     super::bolt_log::opened(invocation, &path);
     // In a running member, a read transaction keeps the page that the last commit has freed. Here it does not.
     let (before, in_use) = (snapshot.store().db_size(), snapshot.store().db_size_in_use() - PAGE);

@@ -47,7 +47,7 @@ async fn run(invocation: Invocation) -> Result<(), Exit> {
     let waits = format!("waiting for etcd to close and release its lock on {}\n", go_compat::quote(&path));
     let file = datadir::read_unlocked(process, &path, &waits).await;
     let file = file.map_err(|error| Exit::error(file_error("open", &path, error)))?;
-    let mut snapshot = Snapshot::decode(&file).ok_or_else(|| Exit::error("invalid database"))?;
+    let mut snapshot = Snapshot::from_file(&file).map_err(|damage| datadir::unreadable(process, damage))?;
     super::bolt_log::opened(&invocation, &path);
     let say = |level: &str, caller: &str, text: &str, fields: &[(&str, String)]| {
         log::console(process, level, caller, text, fields);

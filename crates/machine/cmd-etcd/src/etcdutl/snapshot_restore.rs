@@ -1,9 +1,10 @@
 //! `etcdutl snapshot restore`, which `etcdctl snapshot restore` still supports (etcd: etcdutl/snapshot/v3_snapshot.go).
 
-use etcd::apply::Snapshot;
+use etcd::apply::{Damage, Snapshot};
 use etcd::server::{DataDir, Members, RestoreOptions};
 
 use crate::datadir;
+use crate::facts::UnreadableSnapshot;
 use crate::flags::{Command, Flag, Flags, Kind, releases_with};
 
 use crate::invocation::{Exit, Invocation, RunFuture, code};
@@ -12,8 +13,9 @@ use crate::print::{array, json_quote};
 use crate::urls;
 use program::{Feature, Release};
 use protocol::store::ToolReport;
+use shell::Process;
 
-use super::snapshot_file::{HASH_SIZE, database, has_checksum, hash};
+use super::snapshot_file::{HASH_SIZE, database, has_checksum, hash, open};
 
 pub static RESTORE: Command = COMMAND.only_in(releases_with(Feature::DefaultDataDir));
 
@@ -151,26 +153,44 @@ pub fn restore(invocation: &Invocation) -> Result<(), Exit> {
     datadir::check_origin(process, &content).map_err(Exit::error)?;
     let snap_dir = datadir::snap_dir(&data_dir);
     files.mkdir_all(&snap_dir).map_err(|e| Exit::error(file_error("mkdir", &job.data_dir, e)))?;
-    let database = verified(&content, job.skip_hash_check)?;
+    // A wrong hash is reported first, but the tip needs to know whether the database is readable.
+    let opened = open(process, &content);
+    let database = verified(process, &content, job.skip_hash_check)?;
     // After an error from here on, the copied database remains, as upstream leaves it.
     let db_path = datadir::database(&data_dir);
     files.write(&db_path, database).map_err(|e| Exit::error(file_error("write", &db_path, e)))?;
+    let snapshot = opened.map_err(|damage| crash(invocation, &job, damage))?;
     let mut made = DataDir::restore(database, &job.options).map_err(Exit::error)?;
     made.has_old_members = !release.has(Feature::RestoreTrimsMembers);
-    let snapshot = Snapshot::decode(database);
-    log_changes(invocation, snapshot.as_ref(), &job);
+    log_changes(invocation, &snapshot, &job);
     datadir::write(&files, &data_dir, &wal_dir, &made).map_err(|e| Exit::error(file_error("write", &db_path, e)))?;
     say(invocation, ["snapshot/v3_snapshot.go:293", "snapshot/v3_snapshot.go:309"], "restored snapshot", &fields);
 
-    if let Some(store) = snapshot.as_ref().map(Snapshot::store) {
-        let (revision, keys) = (store.last_row_revision(), store.key_count());
-        process.record_fact(|| ToolReport::Restored { path: job.file, data_dir: job.data_dir, revision, keys });
-    }
+    let (revision, keys) = (snapshot.store().last_row_revision(), snapshot.store().key_count());
+    process.record_fact(|| ToolReport::Restored { path: job.file, data_dir: job.data_dir, revision, keys });
     Ok(())
 }
 
+/// The panic with which a restore ends if it cannot read the copied database (etcd: server/storage/backend/backend.go,
+/// `newBackend`).
+fn crash(invocation: &Invocation, job: &Restore, damage: Damage) -> Exit {
+    if damage == Damage::Pages {
+        return datadir::unreadable(&invocation.process, damage);
+    }
+
+    let path = datadir::database(&datadir::clean(&job.data_dir));
+    if invocation.release.has(Feature::Etcdutl) {
+        let fields = [("path", json_quote(&path)), ("error", json_quote(&damage.to_string()))];
+        log::console(&invocation.process, "panic", "backend/backend.go:211", "failed to open database", &fields);
+        invocation.eprintln("panic: failed to open database");
+    } else {
+        invocation.eprintln(format!("panic: cannot open database at {path} ({damage})"));
+    }
+    Exit::silent(code::PANIC)
+}
+
 /// The database of a snapshot file after its hash was verified, unless `skip` is set.
-fn verified(file: &[u8], skip: bool) -> Result<&[u8], Exit> {
+fn verified<'a>(process: &Process, file: &'a [u8], skip: bool) -> Result<&'a [u8], Exit> {
     let database = database(file);
     if skip {
         return Ok(database);
@@ -180,6 +200,7 @@ fn verified(file: &[u8], skip: bool) -> Result<&[u8], Exit> {
     }
     let (expected, found) = (&file[file.len() - HASH_SIZE..], hash(database));
     if expected != found {
+        process.record_fact(|| UnreadableSnapshot::Damaged);
         let list = |bytes: &[u8]| bytes.iter().map(u8::to_string).collect::<Vec<_>>().join(" ");
         return Err(Exit::error(format!("expected sha256 [{}], got [{}]", list(expected), list(&found))));
     }
@@ -196,14 +217,14 @@ fn say(invocation: &Invocation, [at, at_3_4]: [&str; 2], message: &str, fields: 
 }
 
 /// Logs the changes that adapt the database to the new cluster.
-fn log_changes(invocation: &Invocation, old: Option<&Snapshot>, job: &Restore) {
+fn log_changes(invocation: &Invocation, old: &Snapshot, job: &Restore) {
     let options = &job.options;
     let path = datadir::database(&datadir::clean(&job.data_dir));
     // Each step opens the database again.
     let log_opening = || super::bolt_log::opened(invocation, &path);
 
     log_opening();
-    let (last, compacted) = old.map_or((0, 0), |old| (old.store().last_row_revision(), old.store().compact_revision()));
+    let (last, compacted) = (old.store().last_row_revision(), old.store().compact_revision());
     if !invocation.release.has(Feature::Etcdutl) && compacted > 0 {
         let fields = [
             ("meta-bucket-name", json_quote("meta")),

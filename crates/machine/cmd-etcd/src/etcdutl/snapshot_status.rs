@@ -15,7 +15,7 @@ use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::log::file_error;
 use crate::print::{Format, Object, Printable, Style, Table, json_quote, render};
 
-use super::snapshot_file::database;
+use super::snapshot_file::{database, open};
 
 pub static STATUS: Command =
     Command::leaf("status", "<filename>", "Tells what a snapshot file holds", &[], |invocation| -> RunFuture {
@@ -71,7 +71,8 @@ pub async fn read(invocation: &Invocation, name: &str) -> Result<(Rc<Vec<u8>>, S
         Err(error) => return Err(Exit::error(file_error("stat", name, error))),
     };
     datadir::check_origin(&invocation.process, &file).map_err(Exit::error)?;
-    let snapshot = Snapshot::decode(database(&file)).ok_or_else(|| Exit::error("invalid database"))?;
+    let snapshot =
+        open(&invocation.process, &file).map_err(|damage| datadir::unreadable(&invocation.process, damage))?;
     Ok((file, snapshot))
 }
 

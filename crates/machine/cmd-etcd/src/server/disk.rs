@@ -1,7 +1,7 @@
 //! Checks the data directory before `etcd` starts: whether it contains data, and whether that is valid.
 
 use calendar::micros::SECOND;
-use etcd::apply::Snapshot;
+use etcd::apply::{Damage, Snapshot};
 use etcd::server::{DataDir, Fields};
 use etcd_api::flags::Settings;
 use shell::{FsError, Process};
@@ -94,9 +94,9 @@ pub async fn open(
         .try_for_each(|file| datadir::check_origin(process, file))
         .map_err(|why| Ending::Failed(why.into()))?;
     // A killed process leaves a complete file. An empty file is replaced.
-    let readable = |file: &[u8]| file.is_empty() || file == IN_USE || Snapshot::decode_database(file).is_some();
-    if database.as_ref().is_some_and(|file| !readable(file)) {
-        return Err(invalid_database(run, report, &path).await);
+    let stored = database.as_ref().filter(|file| !file.is_empty() && file.as_slice() != IN_USE);
+    if let Some(Err(damage)) = stored.map(|file| Snapshot::from_file(file)) {
+        return Err(invalid_database(run, report, &path, damage).await);
     }
     let took = i64::try_from(process.now() - began).unwrap_or(0).saturating_mul(1000);
     let fields = none().text("path", &path).text("took", &go_compat::format_duration(took));
@@ -140,9 +140,12 @@ async fn wait_for_lock(run: &Run, report: &Report<'_>, data: &str, path: &str) {
     }
 }
 
-/// etcd panics if bbolt does not recognize the file.
-async fn invalid_database(run: &Run, report: &Report<'_>, path: &str) -> Ending {
-    let fields = none().text("path", path).text("error", "invalid database").text("stacktrace", STACK);
+/// etcd panics if bbolt cannot read the file.
+async fn invalid_database(run: &Run, report: &Report<'_>, path: &str, damage: Damage) -> Ending {
+    if damage == Damage::Pages {
+        return Ending::Said(datadir::unreadable(&run.process, damage).code);
+    }
+    let fields = none().text("path", path).text("error", &damage.to_string()).text("stacktrace", STACK);
     report.line("panic", "backend/backend.go:201", "failed to open database", fields).await;
     let text = format!("panic: failed to open database\n\ngoroutine 1 [running]:\n{STACK}\n");
     run.process.eprint(text);

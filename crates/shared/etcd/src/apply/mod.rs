@@ -16,7 +16,7 @@ pub use alarm::Alarms;
 pub use command::{Command, Op};
 pub use kv::{holds_for_all, is_read_only, is_serializable};
 pub use quota::{DEFAULT_QUOTA, MEMORY_QUOTA};
-pub use snapshot::Snapshot;
+pub use snapshot::{Damage, Snapshot};
 pub use validate::{DEFAULT_MAX_TXN_OPS, validate};
 
 use crate::auth::{Access, Auth, AuthInfo};

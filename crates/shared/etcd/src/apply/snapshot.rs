@@ -1,5 +1,7 @@
 //! Snapshots of the whole state at an index, for members that lag too far behind and for backups.
 
+use core::fmt;
+
 use etcd_api::{Feature, Series};
 use serde::{Deserialize, Serialize};
 
@@ -7,7 +9,31 @@ use super::StateMachine;
 use super::alarm::Alarms;
 use crate::auth::Auth;
 use crate::rpc::AlarmType;
-use crate::store::Store;
+use crate::store::{Preamble, Store};
+
+/// The size of a database page in bytes.
+const PAGE: usize = 4_096;
+
+/// What keeps bbolt from reading a database file (bbolt: db.go, `Open` and `mmap`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Damage {
+    /// It does not begin like a database.
+    NoDatabase,
+    /// It ends within its two meta pages.
+    TooSmall,
+    /// Later pages are missing or overwritten. bbolt opens such a file, and crashes when it reads them.
+    Pages,
+}
+
+impl fmt::Display for Damage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::NoDatabase => "invalid database",
+            Self::TooSmall => "file size too small",
+            Self::Pages => "freepages: failed to get all reachable pages (page 0: invalid type: unknown<00>)",
+        })
+    }
+}
 
 /// A snapshot of the state. Creating one is cheap, because it shares the store's content.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -31,11 +57,63 @@ impl Snapshot {
     /// The largest database whose file has its full size. Unused pages take memory in the browser.
     pub const FILE_MAX: i64 = 32 << 20;
 
+    /// What fills the pages of a saved snapshot after the encoding. A real database has data there, so overwriting them
+    /// with zeros has to change the file.
+    pub const FILLER: u8 = 0xff;
+
     /// The content of `member/snap/db`: the encoding, and zeros up to the size that the member reports.
     pub fn to_file(&self) -> Vec<u8> {
-        let (mut file, size) = (self.encode(), usize::try_from(self.store.db_size().min(Self::FILE_MAX)).unwrap_or(0));
-        file.resize(file.len().max(size).next_multiple_of(4_096), 0);
+        let mut file = self.encode();
+        file.resize(self.file_size(file.len(), Self::FILE_MAX), 0);
         file
+    }
+
+    /// The database in the file of `etcdctl snapshot save`, which always has its full size. `filler` is
+    /// [`Snapshot::FILLER`], or 0 as in earlier releases.
+    pub fn to_saved_file(&self, filler: u8) -> Vec<u8> {
+        let mut file = self.encode();
+        file.resize(self.file_size(file.len(), i64::MAX), filler);
+        file
+    }
+
+    /// The size of a file with an encoding of this length, and with unused pages up to a limit.
+    fn file_size(&self, encoded: usize, limit: i64) -> usize {
+        let pages = usize::try_from(self.store.db_size().min(limit)).unwrap_or(0);
+        encoded.max(pages).next_multiple_of(PAGE)
+    }
+
+    /// Reads a database file, which has to have all its pages. Like bbolt, it ignores what follows them, and does not
+    /// notice a changed byte within a value.
+    ///
+    /// # Errors
+    /// If the file is cut short or overwritten.
+    pub fn from_file(file: &[u8]) -> Result<Snapshot, Damage> {
+        if !Self::begins_like_database(file) {
+            return Err(Damage::NoDatabase);
+        }
+
+        match postcard::take_from_bytes::<Snapshot>(file) {
+            Ok((snapshot, rest)) if snapshot.is_whole(file.len() - rest.len(), rest) => Ok(snapshot),
+            _ if file.len() < PAGE => Err(Damage::NoDatabase),
+            _ if file.len() < 2 * PAGE => Err(Damage::TooSmall),
+            _ => Err(Damage::Pages),
+        }
+    }
+
+    /// Whether a file begins like a database. A member has always applied at least one entry.
+    pub fn begins_like_database(file: &[u8]) -> bool {
+        postcard::from_bytes::<(u64, u64, Preamble)>(file)
+            .is_ok_and(|(index, term, store)| index > 0 && term > 0 && store.is_plausible())
+    }
+
+    /// Whether the rest of a file, after an encoding of this length, is as it was written.
+    fn is_whole(&self, encoded: usize, rest: &[u8]) -> bool {
+        // Releases before 0.4 wrote a member's database without unused pages.
+        let Some(&filler) = rest.first() else { return true };
+        let limit = if filler == Self::FILLER { i64::MAX } else { Self::FILE_MAX };
+
+        let pages = rest.get(..self.file_size(encoded, limit) - encoded);
+        matches!(filler, 0 | Self::FILLER) && pages.is_some_and(|pages| pages.iter().all(|byte| *byte == filler))
     }
 
     /// Whether a file is a database of the real etcd: its first page has the magic number of bbolt.
@@ -52,12 +130,6 @@ impl Snapshot {
     /// Decodes a snapshot; `None` if the bytes are invalid or damaged.
     pub fn decode(bytes: &[u8]) -> Option<Snapshot> {
         postcard::from_bytes(bytes).ok()
-    }
-
-    /// Decodes the database of a data directory; `None` if the bytes are damaged. A member has always applied at least
-    /// one entry, so a database without any was overwritten.
-    pub fn decode_database(bytes: &[u8]) -> Option<Snapshot> {
-        Snapshot::decode(bytes).filter(|snapshot| snapshot.index > 0 && snapshot.term > 0)
     }
 
     /// The store with its keys.

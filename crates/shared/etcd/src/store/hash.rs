@@ -9,7 +9,7 @@ use super::record::Record;
 use crate::rpc::{Status, errors};
 
 /// The number of hashes of past compactions that are kept (etcd: server/mvcc/hash.go, `hashStorageMaxSize`).
-const KEPT_HASHES: usize = 10;
+pub(super) const KEPT_HASHES: usize = 10;
 
 /// A compaction computes the hash of the dropped data only up to this many bytes. The real server always does, but here
 /// a store of gigabytes would block the page for a number that is rarely needed.

@@ -22,6 +22,7 @@ pub use hash::{KvHash, crc32c};
 pub use key_range::KeyRange;
 pub use range::{RangeOptions, RangeResult};
 pub use record::{Change, ChangeId, Record};
+pub(crate) use snapshot::Preamble;
 pub use txn::WriteTxn;
 pub use watch::{Delivery, WatchHub};
 

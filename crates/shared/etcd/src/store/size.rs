@@ -70,6 +70,17 @@ struct Leaf {
 }
 
 impl Size {
+    /// Whether writes can have led to it, so that computing with it cannot overflow.
+    pub fn is_plausible(&self) -> bool {
+        let [waiting, tail] = [self.waiting, self.tail];
+        let amounts = [self.small_bytes, self.large_bytes, self.large_pages, self.grown];
+        let mut all = amounts.into_iter().chain(self.free).chain([waiting.bytes, tail.bytes]);
+
+        self.writes < WRITES_IN_TEN_COMMITS
+            && waiting.rows.max(tail.rows) <= WRITES_IN_TEN_COMMITS
+            && all.all(|amount| amount < 1 << 40)
+    }
+
     pub fn add(&mut self, encoded_len: u64) {
         let row = encoded_len + ROW_OVERHEAD;
         if row < LARGE_ROW {

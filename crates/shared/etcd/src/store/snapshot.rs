@@ -6,6 +6,7 @@ use serde::de::Error;
 use serde::ser::SerializeSeq;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use super::hash::KEPT_HASHES;
 use super::record::Record;
 use super::size::Size;
 use super::{KvHash, Store};
@@ -18,13 +19,20 @@ struct Row {
     sub: u32,
 }
 
+/// What comes before the rows of an encoded store.
 #[derive(Deserialize)]
-struct Image {
+pub(crate) struct Preamble {
     current_revision: i64,
     compact_revision: i64,
     hashes: Vec<(u32, i64, i64)>,
     size: Size,
-    rows: Vec<Row>,
+}
+
+impl Preamble {
+    /// Whether a store can have written it. Almost any bytes decode as one.
+    pub(crate) fn is_plausible(&self) -> bool {
+        self.compact_revision <= self.current_revision && self.hashes.len() <= KEPT_HASHES && self.size.is_plausible()
+    }
 }
 
 struct Rows<'a>(&'a Store);
@@ -50,13 +58,13 @@ impl Serialize for Store {
 impl<'de> Deserialize<'de> for Store {
     /// Reads untrusted bytes: rows that are out of order or have no key are refused.
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let image = Image::deserialize(deserializer)?;
+        let (image, rows) = <(Preamble, Vec<Row>)>::deserialize(deserializer)?;
         let mut store = Store {
             current_revision: image.current_revision.max(1),
             compact_revision: image.compact_revision,
             ..Store::default()
         };
-        let rows = image.rows.into_iter().map(|Row { kv, sub }| (kv, sub)).collect();
+        let rows = rows.into_iter().map(|Row { kv, sub }| (kv, sub)).collect();
         if !store.fill(rows) {
             return Err(D::Error::custom("the rows of the snapshot are not in the order of their revisions"));
         }

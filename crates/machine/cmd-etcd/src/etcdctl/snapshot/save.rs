@@ -78,7 +78,7 @@ async fn save(
         if invocation.release.has(Feature::StorageVersion) {
             version = etcdutl::storage_version(&bytes);
         }
-        etcdutl::seal(&bytes).ok_or_else(|| format!("sha256 checksum not found [bytes: {size}]"))
+        etcdutl::seal(&bytes, invocation.revision).ok_or_else(|| format!("sha256 checksum not found [bytes: {size}]"))
     });
     let stored = sealed.and_then(|file| {
         let size = file.len() as u64;

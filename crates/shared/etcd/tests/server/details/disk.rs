@@ -1,6 +1,6 @@
 //! What a member keeps on its disk, and how it starts from that.
 
-use etcd::apply::Snapshot;
+use etcd::apply::{Damage, Snapshot};
 use etcd::invariants::{Checker, Violation};
 use etcd::rpc::*;
 use etcd::server::{Config, DataDir, Msg, RestoreOptions};
@@ -169,7 +169,7 @@ fn a_database_needs_an_index_and_a_term_and_has_a_storage_version_from_3_6() {
     assert_eq!(database.storage_version(), "3.6.0");
     for (index, term, is_valid) in [(1, 1, true), (0, 1, false), (1, 0, false)] {
         (database.index, database.term) = (index, term);
-        assert_eq!(Snapshot::decode_database(&database.encode()).is_some(), is_valid, "index {index}, term {term}");
+        assert_eq!(Snapshot::from_file(&database.to_file()).is_ok(), is_valid, "index {index}, term {term}");
     }
 }
 
@@ -241,4 +241,32 @@ fn a_watcher_gets_the_changes_that_its_member_receives_as_a_snapshot() {
     assert!(cluster.notes(mark, 2).iter().any(|note| note.starts_with("installed a snapshot")));
     let events = |item| if let Ok(Response::Watch(response)) = item { response.events.len() } else { 0 };
     assert_eq!(cluster.take_stream(stream).into_iter().map(events).sum::<usize>(), 20);
+}
+
+#[test]
+fn a_database_file_needs_all_its_pages() {
+    let mut cluster = cluster(1, 1);
+    cluster.fault(kill(0));
+    let database = disk(&cluster, 0).snapshot().expect("it has applied entries");
+    let damage = |file: &[u8]| Snapshot::from_file(file).err();
+
+    // Earlier releases wrote the encoding alone, or padded saved snapshots with zeros.
+    assert_eq!(damage(&database.encode()), None);
+    for file in [database.to_file(), database.to_saved_file(Snapshot::FILLER)] {
+        assert_eq!(damage(&file), None);
+        assert_eq!(damage(&[&file[..], b"more"].concat()), None);
+
+        assert_eq!(damage(&file[..1_000]), Some(Damage::NoDatabase));
+        assert_eq!(damage(&file[..5_000]), Some(Damage::TooSmall));
+        for length in (8_192..file.len()).step_by(1_023) {
+            assert_eq!(damage(&file[..length]), Some(Damage::Pages), "{length}");
+
+            let mut changed = file.clone();
+            changed[length] = !changed[length];
+            assert_eq!(damage(&changed), Some(Damage::Pages), "{length}");
+        }
+    }
+    for byte in [0, 1, b'a', 0xff] {
+        assert!(damage(&[byte; 20_480]).is_some(), "{byte}");
+    }
 }
