@@ -204,9 +204,7 @@ pub(crate) fn headers(request: &HttpRequest) -> Vec<(String, &str)> {
         .headers
         .iter()
         .map(|(name, value)| (name.split('-').map(word).collect::<Vec<_>>().join("-"), value.as_str()));
-    let is_sent = |name: &str| {
-        name != "Host" && !name.starts_with("X-Tls-") && !name.eq_ignore_ascii_case(container_api::DESTINATION)
-    };
+    let is_sent = |name: &str| name != "Host" && !container_api::is_internal_header(name);
     let mut all: Vec<_> = all.filter(|(name, _)| is_sent(name)).collect();
     all.sort();
     all

@@ -366,7 +366,7 @@ impl Net {
         if let Request::Http(request) = &mut request {
             (request.at_peer_port, request.at_metrics_port) = (at_peer_port, at_metrics_port);
             // Only the network can set this header, which represents the client's certificate from the TLS handshake.
-            request.headers.retain(|(name, _)| !name.eq_ignore_ascii_case(tls::CLIENT));
+            request.headers.retain(|(name, _)| !name.eq_ignore_ascii_case(container_api::CLIENT_CERTIFICATE));
             let state = self.0.borrow();
             if to.port == API_PORT && !state.is_routed(&to) {
                 // The load balancer opens a connection of its own.

@@ -7,9 +7,10 @@ use certificate::tls::{ClientTls, server_error};
 use machine_api::{Certificate, ServerTls};
 use net::HttpResponse;
 
-use container_api::{CERTIFICATE, SECURED, TLS_ALERT, TLS_VERSIONS};
+use container_api::{CERTIFICATE, CLIENT_CERTIFICATE, SECURED, TLS_ALERT, TLS_VERSIONS};
 
 pub use certificate::tls::{EXPIRED, WRONG_USAGE, key_pair};
+pub use container_api::is_internal_header;
 
 /// The CAs that a machine trusts. The file does not contain the public ones, which only the simulated web servers need.
 pub const BUNDLE: &str = "/etc/ssl/certs/ca-certificates.crt";
@@ -71,15 +72,15 @@ pub fn hello(client: &Tls, host: &str) -> Vec<(String, String)> {
     std::iter::once((SECURED.to_owned(), name)).chain(versions).collect()
 }
 
-/// The header with the client's certificate, for servers that use HTTP.
-pub const CLIENT: &str = "x-client-certificate";
-
-/// Creates that header. `expiry` is the reason why the certificate is not valid at the server's time.
+/// The header with a client's certificate. `expiry` is the reason why the certificate is not valid at the server's time.
 pub fn client(certificate: &Certificate, expiry: Option<String>) -> (String, String) {
     let groups: String = certificate.groups.iter().map(|group| format!(",O={group}")).collect();
     let signer = certificate.signer().map_or(String::new(), |id| format!(",signer={id}"));
     let invalid = expiry
         .or_else(|| certificate.check_usage(Usage::Client).err())
         .map_or(String::new(), |why| format!(",invalid={why}"));
-    (CLIENT.into(), format!("CN={}{groups},issuer={}{signer}{invalid}", certificate.subject, certificate.issuer))
+    (
+        CLIENT_CERTIFICATE.into(),
+        format!("CN={}{groups},issuer={}{signer}{invalid}", certificate.subject, certificate.issuer),
+    )
 }

@@ -27,7 +27,8 @@ pub use log::{HTTPD_RELEASE, error_line, first_lines, watch_failure};
 pub use net::dns::{Answer, Query, QueryKind, Record, ServiceRecord};
 pub use options::ignored_options;
 pub use packet::{
-    CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Reply, SECURED, SOURCE, TLS_ALERT, TLS_VERSIONS,
+    CERTIFICATE, CLIENT_CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Reply, SECURED, SOURCE,
+    TLS_ALERT, TLS_VERSIONS, is_internal_header,
 };
 pub use registry::{Missing, look_up, name_error, reference, release, repository, tag, version};
 pub use shallow::{Runner, SHALLOW_SERVERS, shallow_notice};

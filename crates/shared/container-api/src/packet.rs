@@ -19,6 +19,14 @@ pub const CERTIFICATE: &str = "x-tls-certificate";
 /// them.
 pub const TLS_VERSIONS: &str = "x-tls-versions";
 pub const TLS_ALERT: &str = "x-tls-alert";
+/// The header with the certificate that a client has shown in its TLS handshake.
+pub const CLIENT_CERTIFICATE: &str = "x-client-certificate";
+
+/// Whether a header only exists in the simulation, where it stands for IP or TLS. No program may show one.
+pub fn is_internal_header(name: &str) -> bool {
+    let all = [DESTINATION, SOURCE, SECURED, CERTIFICATE, TLS_VERSIONS, TLS_ALERT, CLIENT_CERTIFICATE];
+    all.iter().any(|internal| name.eq_ignore_ascii_case(internal))
+}
 
 /// The request in a packet. Sessions of `kubarium up` store those for forwarded ports, so new variants go at the end.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -403,7 +403,8 @@ impl PodNet {
 /// A request in the format of HTTP/1.1.
 pub fn format_request(request: &HttpRequest) -> String {
     let mut text = format!("{} {} HTTP/1.1\r\n", request.method, request.target);
-    request.headers.iter().for_each(|(name, value)| text.push_str(&format!("{name}: {value}\r\n")));
+    let sent = request.headers.iter().filter(|(name, _)| !container_api::is_internal_header(name));
+    sent.for_each(|(name, value)| text.push_str(&format!("{name}: {value}\r\n")));
     text + "\r\n" + &String::from_utf8_lossy(&request.body)
 }
 

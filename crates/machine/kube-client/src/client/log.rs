@@ -5,6 +5,7 @@ use shell::Process;
 
 use crate::cli::klog;
 use program::http::Url;
+use program::tls::is_internal_header;
 
 /// The log of a request.
 pub struct Log<'a> {
@@ -69,7 +70,8 @@ fn block(text: &str) -> String {
 
 /// Headers with names in Go's format, without secrets and without the host, which is in the URL.
 fn headers(all: &[(String, String)]) -> impl Iterator<Item = (String, String)> {
-    let mut shown: Vec<(String, String)> = all.iter().filter(|(name, _)| name != "host").map(canonical).collect();
+    let is_shown = |name: &str| name != "host" && !is_internal_header(name);
+    let mut shown: Vec<(String, String)> = all.iter().filter(|(name, _)| is_shown(name)).map(canonical).collect();
     shown.sort();
     shown.into_iter()
 }

@@ -103,6 +103,9 @@ impl Exchange<'_> {
             "time_iso8601" => calendar::rfc3339::seconds(context.os.wall_clock()).replace('Z', "+00:00"),
             "upstream_addr" => self.upstream.clone().unwrap_or_default(),
             _ => match name.split_once('_') {
+                Some(("http", name)) if container_api::is_internal_header(&name.replace('_', "-")) => {
+                    Some(String::new())
+                }
                 Some(("http", name)) => Some(header(&name.replace('_', "-"))),
                 Some(("arg", name)) => parameter(request, name).map(str::to_owned),
                 Some(("cookie", name)) => cookie(request, name).map(str::to_owned),
