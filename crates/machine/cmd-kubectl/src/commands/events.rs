@@ -8,7 +8,7 @@ use crate::age;
 use crate::builder::{Wanted, list, of_list};
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
-use crate::commands::get::Follow;
+use crate::commands::get::{Follow, ObjectPrinter};
 use crate::failure::Failure;
 use crate::generate::{PRINT, known};
 use crate::print::{Format, TableWriter, list_of};
@@ -58,12 +58,12 @@ pub async fn events(cli: &Cli) -> Result<(), Failure> {
     let mut all: Vec<Value> = of_list(&resource, found).into_iter().map(|info| info.object).filter(fits).collect();
     all.sort_by_key(moment);
     let format = Format::of(cli)?;
-    if !format.is_human() {
+    let watches = cli.flags.bool("watch");
+    if !format.is_human() && !watches {
         let text = format.object(cli, &list_of(all), Order::Sorted)?;
         cli.print(text);
         return Ok(());
     }
-    let watches = cli.flags.bool("watch");
     if all.is_empty() && !watches {
         match wanted.all_namespaces {
             true => cli.eprintln("No events found."),
@@ -72,14 +72,23 @@ pub async fn events(cli: &Cli) -> Result<(), Failure> {
         return Ok(());
     }
     let mut writer = TableWriter::default();
-    let mut rows = Vec::new();
-    if !cli.flags.bool("no-headers") {
-        let headers = ["LAST SEEN", "TYPE", "REASON", "OBJECT", "MESSAGE"].map(str::to_owned);
-        let place = wanted.all_namespaces.then(|| "NAMESPACE".to_owned());
-        rows.push(place.into_iter().chain(headers).collect());
-    }
-    rows.extend(all.iter().map(|event| row(event, wanted.all_namespaces, cli.now())));
-    cli.print(writer.rows(&rows));
+    let mut objects = ObjectPrinter::new(cli, &format);
+    let mut has_headers = cli.flags.bool("no-headers");
+    let mut show = |events: &[Value]| {
+        if !format.is_human() || events.is_empty() {
+            return events.iter().try_for_each(|event| objects.print(event));
+        }
+        let mut rows = Vec::new();
+        if !std::mem::replace(&mut has_headers, true) {
+            let headers = ["LAST SEEN", "TYPE", "REASON", "OBJECT", "MESSAGE"].map(str::to_owned);
+            let place = wanted.all_namespaces.then(|| "NAMESPACE".to_owned());
+            rows.push(place.into_iter().chain(headers).collect());
+        }
+        rows.extend(events.iter().map(|event| row(event, wanted.all_namespaces, cli.now())));
+        cli.print(writer.rows(&rows));
+        Ok(())
+    };
+    show(&all)?;
     crate::shown::warnings(cli, &all);
     if !watches {
         return Ok(());
@@ -88,7 +97,7 @@ pub async fn events(cli: &Cli) -> Result<(), Failure> {
     let mut stream = follow.open(&client, &wanted).await?;
     while let Some(change) = stream.next().await {
         if matches!(change["type"].as_str(), Some("ADDED" | "MODIFIED")) && fits(&change["object"]) {
-            cli.print(writer.rows(&[row(&change["object"], wanted.all_namespaces, cli.now())]));
+            show(std::slice::from_ref(&change["object"]))?;
         }
     }
     Ok(())

@@ -17,7 +17,7 @@ use crate::print::{Format, TableWriter, list_of};
 use go_compat::go_json::Order;
 use rows::{Layout, TABLE};
 
-pub use watch::Follow;
+pub use watch::{Follow, ObjectPrinter};
 
 static FLAGS: [Flag; 20] = [
     Flag::switch("all-namespaces", "list objects in all namespaces").short('A'),

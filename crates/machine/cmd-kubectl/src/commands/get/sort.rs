@@ -13,7 +13,7 @@ use go_compat::jsonpath::{JsonPath, relaxed};
 ///
 /// # Errors
 /// The path is invalid.
-pub fn tables(tables: &mut Vec<Value>, field: &str) -> Result<bool, Failure> {
+pub fn tables(tables: &mut [Value], field: &str) -> Result<bool, Failure> {
     let path = JsonPath::parse(&relaxed(field).map_err(Failure::plain)?).map_err(Failure::plain)?;
     let mut found = false;
     for table in tables {
@@ -34,6 +34,18 @@ pub fn tables(tables: &mut Vec<Value>, field: &str) -> Result<bool, Failure> {
     Ok(found)
 }
 
+/// Sorts the first table of a watch.
+///
+/// # Errors
+/// The path is invalid, or none of several rows has the field.
+pub fn table(table: &mut Value, field: &str) -> Result<(), Failure> {
+    if table["rows"].items().len() < 2 || tables(std::slice::from_mut(table), field)? {
+        return Ok(());
+    }
+    let reason = not_found(&relaxed(field).map_err(Failure::plain)?);
+    Err(Failure::plain(format!("unable to output the provided object: {reason}")))
+}
+
 /// With several tables, kubectl first looks for the field in the tables themselves. So `get pods,services --sort-by` fails.
 ///
 /// # Errors
@@ -45,11 +57,11 @@ pub fn check_tables<'a>(mut tables: impl Iterator<Item = &'a Value> + Clone, fie
 
     let text = relaxed(field).map_err(Failure::plain)?;
     let path = JsonPath::parse(&text).map_err(Failure::plain)?;
-    if tables.any(|table| key(&path, table).is_some()) { Ok(()) } else { Err(not_found(&text)) }
+    if tables.any(|table| key(&path, table).is_some()) { Ok(()) } else { Err(Failure::plain(not_found(&text))) }
 }
 
-fn not_found(path: &str) -> Failure {
-    Failure::plain(format!("couldn't find any field with path {} in the list of objects", go_compat::quote(path)))
+fn not_found(path: &str) -> String {
+    format!("couldn't find any field with path {} in the list of objects", go_compat::quote(path))
 }
 
 /// Sorts objects.
@@ -60,7 +72,7 @@ pub fn objects(infos: &mut Vec<Info>, field: &str) -> Result<(), Failure> {
     let path = JsonPath::parse(&relaxed(field).map_err(Failure::plain)?).map_err(Failure::plain)?;
     let mut keyed: Vec<(Option<Value>, Info)> = infos.drain(..).map(|info| (key(&path, &info.object), info)).collect();
     if keyed.len() > 1 && keyed.iter().all(|(key, _)| key.is_none()) {
-        return Err(not_found(&relaxed(field).map_err(Failure::plain)?));
+        return Err(Failure::plain(not_found(&relaxed(field).map_err(Failure::plain)?)));
     }
     keyed.sort_by(|(a, _), (b, _)| compare(a.as_ref(), b.as_ref()));
     infos.extend(keyed.into_iter().map(|(_, info)| info));

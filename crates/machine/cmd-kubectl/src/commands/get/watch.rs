@@ -13,12 +13,21 @@ use go_compat::go_json::Order;
 use program::http::Exchange;
 
 use super::rows::{Layout, TABLE};
+use super::sort;
 
 /// Prints the existing objects, and their changes until the server or the user ends the watch.
 ///
 /// # Errors
 /// If more than one kind is requested, or the server rejects the request.
 pub async fn watch(cli: &Cli, format: &Format, wanted: &Wanted) -> Result<(), Failure> {
+    let sort_by = cli.flags.text("sort-by");
+    if !sort_by.is_empty() {
+        cli.eprintln(match cli.flags.bool("watch") {
+            true => "warning: --watch requested, --sort-by will be ignored for watch events received",
+            false => "warning: --watch-only requested, --sort-by will be ignored",
+        });
+    }
+
     let targets = targets(cli, cli.args(), wanted).await?;
     let client = cli.client().await?;
     let namespace = cli.namespace()?;
@@ -33,9 +42,13 @@ pub async fn watch(cli: &Cli, format: &Format, wanted: &Wanted) -> Result<(), Fa
         }
         _ => return Err(Failure::plain("you may only specify a single resource type")),
     };
-    let accept = if format.is_human() { TABLE } else { "application/json" };
+    let is_table = format.is_human() && cli.flags.bool("server-print");
+    let accept = if is_table { TABLE } else { "application/json" };
+    // Only a table reaches the sorter whole. Other objects, and events, are printed one by one.
+    let sorts = is_table && !sort_by.is_empty() && !cli.flags.bool("output-watch-events");
+    let more: &[(&str, &str)] = if sorts { &[("includeObject", "Object")] } else { &[] };
     let mut first = match name.as_str() {
-        "" => list(&client, &resource, &namespace, wanted, accept, &[]).await?,
+        "" => list(&client, &resource, &namespace, wanted, accept, more).await?,
         name => {
             let bytes = client.call("GET", &resource.at(&namespace, name), accept, Body::None).await;
             match bytes {
@@ -54,14 +67,23 @@ pub async fn watch(cli: &Cli, format: &Format, wanted: &Wanted) -> Result<(), Fa
         _ => None,
     };
     let kind = resource.kind.clone();
-    let mut screen =
-        Screen { cli, kind, format, layout, writer: TableWriter::default(), headers: !cli.flags.bool("no-headers") };
+    let mut screen = Screen {
+        cli,
+        kind,
+        objects: ObjectPrinter::new(cli, format),
+        layout,
+        writer: TableWriter::default(),
+        headers: !cli.flags.bool("no-headers"),
+    };
     let version = match name.as_str() {
         // The watch continues after the list. A single object is sent again as the first event.
         "" => first["metadata"]["resourceVersion"].text().to_owned(),
         _ => "0".to_owned(),
     };
     if !cli.flags.bool("watch-only") {
+        if sorts {
+            sort::table(&mut first, sort_by)?;
+        }
         screen.show("ADDED", &first)?;
     }
     let follow = Follow { resource, namespace, name, version, accept };
@@ -147,10 +169,40 @@ impl Events {
     }
 }
 
+/// Prints the objects of a watch one by one, in a format other than the server's table.
+pub struct ObjectPrinter<'a> {
+    cli: &'a Cli,
+    format: &'a Format,
+    /// Whether the headers of custom columns are still to be printed.
+    headers: bool,
+    writer: TableWriter,
+}
+
+impl<'a> ObjectPrinter<'a> {
+    pub fn new(cli: &'a Cli, format: &'a Format) -> Self {
+        Self { cli, format, headers: !cli.flags.bool("no-headers"), writer: TableWriter::default() }
+    }
+
+    /// # Errors
+    /// If a template fails.
+    pub fn print(&mut self, object: &Value) -> Result<(), Failure> {
+        let text = match self.format {
+            Format::Columns(columns) => {
+                let headers = std::mem::take(&mut self.headers).then(|| columns.headers());
+                self.writer.rows(&headers.into_iter().chain([columns.row(object)]).collect::<Vec<_>>())
+            }
+            Format::Yaml => format!("---\n{}", self.format.object(self.cli, object, Order::Sorted)?),
+            format => format.object(self.cli, object, Order::Sorted)?,
+        };
+        self.cli.print(text);
+        Ok(())
+    }
+}
+
 struct Screen<'a> {
     cli: &'a Cli,
     kind: String,
-    format: &'a Format,
+    objects: ObjectPrinter<'a>,
     layout: Option<Layout>,
     writer: TableWriter,
     headers: bool,
@@ -161,12 +213,10 @@ impl Screen<'_> {
         let with_event = self.cli.flags.bool("output-watch-events");
         let Some(layout) = &self.layout else {
             for item in items(object) {
-                let shown = if with_event { json!({"type": event, "object": item}) } else { item };
-                let mut text = self.format.object(self.cli, &shown, Order::Sorted)?;
-                if matches!(self.format, Format::Yaml) {
-                    text = format!("---\n{text}");
-                }
-                self.cli.print(text);
+                // The printer of names looks into an event.
+                let is_event = with_event && !matches!(self.objects.format, Format::Name);
+                let shown = if is_event { json!({"type": event, "object": item}) } else { item };
+                self.objects.print(&shown)?;
             }
             return Ok(());
         };
