@@ -310,11 +310,13 @@ impl Process {
 
     /// Writes a message to standard error without waiting for the reader: see [`Writer::put`].
     pub fn eprint(&self, text: impl AsRef<[u8]>) {
-        self.record_error(text.as_ref());
-        if self.kernel.is_busybox.get() {
-            let text = String::from_utf8_lossy(text.as_ref()).into_owned();
-            return self.stderr.put(crate::tools::busybox::complaint(&text));
-        }
+        let of_busybox = self
+            .kernel
+            .is_busybox
+            .get()
+            .then(|| crate::tools::busybox::complaint(&String::from_utf8_lossy(text.as_ref())));
+        let text = of_busybox.as_ref().map_or(text.as_ref(), String::as_bytes);
+        self.record_error(text);
         self.stderr.put(text);
     }
 

@@ -33,7 +33,12 @@ pub fn duration(text: &str) -> Option<u64> {
 
 pub fn sleep(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let times = read_options!(process, Spec::new("").unsupported("--version"), 1).operands;
+        // BusyBox's `sleep` has no options, so it reads one as a number.
+        let words = process.args.get(1..).unwrap_or_default();
+        let times = match process.kernel.is_busybox.get() && words != ["--help"] {
+            true => words.to_vec(),
+            false => read_options!(process, Spec::new("").unsupported("--version"), 1).operands,
+        };
         if times.is_empty() {
             process.eprint("sleep: missing operand\nTry 'sleep --help' for more information.\n");
             return 1;

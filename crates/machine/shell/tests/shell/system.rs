@@ -477,3 +477,25 @@ fn a_guard_sees_the_path_of_the_mount_and_not_that_in_the_volume() {
     let guarded = own.as_user(User { guard: Some(one), ..User::default() });
     assert_eq!([guarded.write("/d/f", ""), guarded.write("/mnt/f", "")], [Err(Denied), Ok(())]);
 }
+
+#[test]
+fn the_tools_of_busybox_complain_in_its_words() {
+    let os = machine();
+    os.set_busybox();
+    let usage = |tool| format!("BusyBox v1.37.0 multi-call binary.\n\nUsage: {tool} [OPTION]... [ARGUMENT]...\n");
+
+    // Recorded from BusyBox 1.35, apart from its version and the text of its help.
+    for (line, expected) in [
+        ("sleep 1000 -o yaml", "sleep: invalid number '-o'\n".to_owned()),
+        ("chmod 999 /", "chmod: invalid mode '999'\n".to_owned()),
+        ("chown nobody-here /", "chown: unknown user nobody-here\n".to_owned()),
+        ("mv none b", "mv: can't rename 'none': No such file or directory\n".to_owned()),
+        ("rm /tmp", "rm: '/tmp' is a directory\n".to_owned()),
+        ("head -n x", "head: invalid number 'x'\n".to_owned()),
+        ("cp a", usage("cp")),
+        ("grep", usage("grep")),
+        ("mkdir -Y", format!("mkdir: invalid option -- 'Y'\n{}", usage("mkdir"))),
+    ] {
+        assert_eq!(run(&os, line), expected, "{line}");
+    }
+}
