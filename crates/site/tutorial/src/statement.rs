@@ -18,6 +18,8 @@ pub(crate) struct Statement {
     open: Vec<char>,
     /// The number of open compound commands.
     depth: usize,
+    /// The number of `if`s and loops that still lack their `then` or `do`.
+    heads: usize,
     is_compound: bool,
     /// The last lines of the here-documents that follow.
     documents: Vec<String>,
@@ -38,6 +40,29 @@ impl Statement {
 
     pub fn is_complete(&self) -> bool {
         self.open.is_empty() && self.depth == 0 && self.documents.is_empty() && !self.is_escaped && !self.is_chained
+    }
+
+    /// Whether it has begun a loop, a condition, a group or a subshell.
+    pub fn is_compound(&self) -> bool {
+        let first_words = self.simple.iter().map(|words| &words[0]).chain(self.words.first());
+        let mut first_words = first_words.chain(self.words.is_empty().then_some(&self.word));
+        self.is_compound || first_words.any(|word| word.starts_with('('))
+    }
+
+    /// Whether an `if` lacks its `then`, or a loop its `do`, as when the word begins a sentence.
+    pub fn lacks_body(&self) -> bool {
+        self.heads > 0
+    }
+
+    /// Whether the words of one of its simple commands pass a test. Those in a subshell count too.
+    pub fn has_command(&self, test: &dyn Fn(&[&str]) -> bool) -> bool {
+        let passes = |words: &Vec<String>| {
+            let words: Vec<&str> = words.iter().map(String::as_str).collect();
+            test(if ["if", "elif", "while", "until"].contains(&words[0]) { &words[1..] } else { &words })
+        };
+        let subshell = |words: &Vec<String>| Some(Self::of(words[0].strip_prefix('(')?.strip_suffix(')')?));
+
+        self.simple.iter().any(passes) || self.simple.iter().filter_map(subshell).any(|it| it.simple.iter().any(passes))
     }
 
     pub fn push(&mut self, line: &str) {
@@ -107,10 +132,12 @@ impl Statement {
     fn end_word(&mut self) {
         let word = std::mem::take(&mut self.word);
         match (word.as_str(), self.words.is_empty()) {
-            ("", _) | ("then" | "do" | "else" | "!" | "sudo", true) => return,
+            ("", _) | ("else" | "!" | "sudo", true) => return,
+            ("then" | "do", true) => return self.heads = self.heads.saturating_sub(1),
             ("fi" | "done" | "esac" | "}", true) => return self.depth = self.depth.saturating_sub(1),
             ("if" | "for" | "while" | "until" | "case" | "select", true) | ("{", _) => {
                 (self.depth, self.is_compound) = (self.depth + 1, true);
+                self.heads += usize::from(word != "case" && word != "{");
             }
             _ => {}
         }

@@ -17,6 +17,8 @@ const PROMPT_MAX: usize = 100;
 const LINE_MAX: usize = 4_000;
 /// How many continued lines are joined to recognize a command.
 const JOINED_MAX: usize = 8;
+/// The most lines of a compound command.
+const COMPOUND_LINES_MAX: usize = 100;
 /// In bare text, more ordinary words in a row are a sentence.
 const PLAIN_WORDS_MAX: usize = 5;
 /// How many beginnings of commands are examined in vain in one line of bare text.
@@ -211,6 +213,9 @@ pub(super) fn in_code(code: &str) -> Option<Found> {
     if is_without_kubectl(code) {
         return Some(Found { place: 0..code.len(), text: format!("kubectl {code}") });
     }
+    if let Some(found) = compound(code, 0, Evidence::Program) {
+        return Some(found);
+    }
     let place = in_line(code, Evidence::Program).filter(|place| code[place.clone()].contains(' '))?;
     Some(Found::new(place.clone(), &code[place]))
 }
@@ -235,6 +240,11 @@ pub(super) fn in_block(block: &str, needed: Evidence) -> Vec<Found> {
     let mut may_be_long = true;
 
     while let Some(line) = block[position..].split_inclusive('\n').next() {
+        if let Some(found) = compound(block, position, needed) {
+            position = next_line(block, found.place.end);
+            all.push(found);
+            continue;
+        }
         let Some(place) = in_first_line(&block[position..], needed) else {
             position += line.len();
             continue;
@@ -251,18 +261,66 @@ pub(super) fn in_block(block: &str, needed: Evidence) -> Vec<Found> {
         }
 
         if found.place.end > position {
-            position = block[found.place.end..].find('\n').map_or(block.len(), |at| found.place.end + at + 1);
+            position = next_line(block, found.place.end);
         }
         all.push(found);
     }
     all
 }
 
+fn next_line(block: &str, position: usize) -> usize {
+    block[position..].find('\n').map_or(block.len(), |at| position + at + 1)
+}
+
+/// The compound command that begins in the line at `position`, such as a loop or a pipeline into one. It is only of use
+/// whole, so no part of its lines counts as an explanation.
+fn compound(block: &str, position: usize, needed: Evidence) -> Option<Found> {
+    let mut lines = block[position..].split_inclusive('\n').take(COMPOUND_LINES_MAX);
+    let first = lines.next()?;
+    let indent = &first[..first.len() - first.trim_start().len()];
+    let prompted = blocks::prompted(first).filter(|(reader, _)| *reader != blocks::Addressee::Program);
+    let typed = prompted.map_or(first, |(_, rest)| rest).trim_start();
+
+    let start = position + first.len() - typed.len();
+    let mut found = Found { place: start..start + typed.trim_end().len(), text: typed.trim_end().to_owned() };
+    let mut statement = Statement::of(&found.text);
+    let opening = typed.split_whitespace().next()?;
+    let is_shell = opening.starts_with('(')
+        || opening.ends_with("()")
+        || is_among(opening, "{ case for function if select until while")
+        || in_first_line(&block[position..], needed).is_some_and(|place| position + place.start == start);
+    if !is_shell || first.len() > LINE_MAX {
+        return None;
+    }
+
+    let mut end = position + first.len();
+    while !statement.is_complete() {
+        if !statement.is_compound() && !found.text.ends_with(['\\', '|', '&']) {
+            return None;
+        }
+        let line = lines.next()?;
+        let typed = line.strip_prefix(indent).unwrap_or(line).trim_end();
+        // After a prompt, the shell shows `>` before each further line.
+        let typed = typed.strip_prefix("> ").filter(|_| prompted.is_some()).unwrap_or(typed);
+        statement.push(typed);
+        found.text.extend(["\n", typed]);
+        found.place.end = end + line.trim_end().len();
+        end += line.len();
+    }
+
+    // Parentheses and braces also occur in remarks and in settings, but `then` and `do` hardly do.
+    let has_keywords = is_among(opening, "case for if select until while");
+    let needed =
+        if has_keywords && needed < Evidence::Subcommand { Evidence::None } else { needed.max(Evidence::Program) };
+    let is_command = !statement.lacks_body() && statement.has_command(&|words| evidence(words) >= needed);
+    (statement.is_compound() && is_command).then_some(found)
+}
+
 /// A command with its further lines, which begin at `position`. `None` if it has no end.
 fn continued(first: &Found, block: &str, mut position: usize, indent: &str, may_be_long: bool) -> Option<Found> {
     let mut found = first.clone();
     let mut statement = Statement::of(&found.text);
-    let has_body = found.text.contains("<<") || found.text.starts_with("for ") || found.text.starts_with("while ");
+    let has_body = found.text.contains("<<");
     let mut lines = block[position..].split_inclusive('\n');
 
     while !statement.is_complete() {

@@ -53,6 +53,41 @@ fn commands_are_found_where_students_put_them() {
 }
 
 #[test]
+fn a_compound_command_stays_whole() {
+    for command in [
+        "kubectl get pods -o name | while read p; do\n  kubectl describe $p\n  kubectl logs $p\ndone",
+        "kubectl get pods -o name |\nwhile read p\ndo\n  kubectl logs $p # all\ndone > logs",
+        "if [ \"$a\" = b ]; then\n  kubectl delete pod a\nelif true; then\n  ls\nelse\n\n  kubectl get pods\nfi",
+        "if ! kubectl get ns a; then kubectl create ns a; fi",
+        "until etcdctl get a\ndo\n  sleep 1\ndone",
+        "for i in $(seq 3); do\n  for j in a b; do\n    etcdctl put $i $j\n  done\ndone",
+        "case $1 in\n  up) kubectl apply -f a ;;\n  *) kubectl delete -f a ;;\nesac",
+        "(\n  cd /tmp\n  kubectl apply -f a\n)",
+        "(cd /tmp && kubectl apply -f a) &",
+        "{\n  kubectl get pods\n  kubectl get svc\n} > all",
+        "clean() {\n  kubectl delete pods --all\n}",
+        "kubectl get ns a || {\n  kubectl create ns a\n}",
+    ] {
+        for language in ["", "sh"] {
+            let text = format!("```{language}\nkubectl get nodes\n{command}\nkubectl get svc\n```");
+            assert_eq!(commands(&text), ["kubectl get nodes", command, "kubectl get svc"]);
+        }
+    }
+
+    assert_eq!(commands("```\n$ if true; then\n> ls\n> fi\na b\n```"), ["if true; then\nls\nfi"]);
+    assert_eq!(commands("Use `if true; then ls; fi`."), ["if true; then ls; fi"]);
+}
+
+#[test]
+fn words_that_only_look_like_a_compound_command_hide_none() {
+    for before in
+        ["if it fails:", "for each node", "(output omitted)", "{\n  \"a\": \"b; ls -l\"\n}", "while it runs ("]
+    {
+        assert_eq!(commands(&format!("```\n{before}\nkubectl get pods\ndone\n```")), ["kubectl get pods"], "{before}");
+    }
+}
+
+#[test]
 fn any_common_prompt_is_left_out() {
     let prompts = [
         "$ ",
