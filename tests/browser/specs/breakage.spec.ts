@@ -29,7 +29,7 @@ test('each button tells its story, answers Why? and leaves no trace', { tag: '@g
   await expect(site.log).not.toContainText(/delete pod|set image/);
   await site.run('kubectl get deployment web -o name');
   await expect(site.log.getByText('deployment.apps/web', { exact: true })).toBeVisible();
-  expect((await site.outputOf('why')).join(' ')).toContain('finds no fault');
+  expect((await site.outputOf('why')).join(' ')).toContain('has checked');
 });
 
 test('the stories follow a changed cluster, and leave its work alone', async ({ site, page }) => {

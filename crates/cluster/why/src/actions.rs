@@ -1,5 +1,6 @@
 //! What a deed in the journal amounts to. Chains of causes, debriefs and incidents name these.
 
+use crate::CutLink;
 use crate::changes::Change;
 use crate::objects::Named;
 use crate::processes::Component;
@@ -37,6 +38,7 @@ pub enum Action {
         process: String,
         fault: Fault,
     },
+    Cut(CutLink),
     Wiped {
         member: String,
         data_dir: String,

@@ -8,7 +8,7 @@ use crate::journal::{By, Deed, What};
 use crate::objects::{Named, parse};
 use crate::processes::Component;
 use crate::repairs::Suspect;
-use crate::{repairs, workloads};
+use crate::{CutLink, repairs, workloads};
 use etcd::Bytes;
 use kube_api::Object;
 use kube_types::Typed;
@@ -287,6 +287,15 @@ impl<'a> Case<'a> {
         let Some((deed, fault)) = latest.filter(|(_, fault)| !ends(fault)) else { return false };
         self.attribute(deed, Action::Imposed(fault, component.clone()), None);
         true
+    }
+
+    /// Names the press that has cut a link.
+    pub fn blame_cut(&mut self, link: &CutLink) {
+        let is_it =
+            |(_, deed): &(usize, &Deed)| matches!(&deed.what, What::Cut(cut) if cut.joins(&link.one, &link.other));
+        if let Some(deed) = self.scene.journal().latest().find(is_it) {
+            self.attribute(deed, Action::Cut(link.clone()), None);
+        }
     }
 
     /// Names the loss of a member's data directory.

@@ -2,7 +2,7 @@
 
 use crate::case::{Case, Visit};
 use crate::logs::{self, Source};
-use crate::processes::{Component, KUBELET, Role, SCHEDULER};
+use crate::processes::{API_SERVER, Component, KUBELET, Role, SCHEDULER};
 use crate::verdict::{Fault, Verdict};
 use crate::{access, control_plane};
 use calendar::micros::SECOND;
@@ -73,7 +73,12 @@ fn explain(case: &mut Case, component: &Component, call: FailedCall) {
     {
         case.about(&Source::unit(&component.node, KUBELET.name()), logs::Cause::Error(error));
     }
-    case.give_up();
+
+    // The components of a control plane node use the API server on that node.
+    let has_own_server = !has_status && control_plane::hosts(case).contains(&component.node);
+    if !(has_own_server && control_plane::component(case, API_SERVER, &component.node).is_some()) {
+        case.give_up();
+    }
 }
 
 /// Explains that a component lacks a connection, credentials or a permission, if it does.

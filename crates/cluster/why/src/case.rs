@@ -28,6 +28,11 @@ pub trait Link {
         Purpose::Fact
     }
 
+    /// Whether the symptom may end without your help. An experiment then finds out, and its result is the only promise.
+    fn may_pass(&self) -> bool {
+        self.purpose() == Purpose::Unhindered
+    }
+
     /// The slug of the note that teaches it.
     fn note(&self) -> Option<&'static str> {
         None
@@ -60,8 +65,8 @@ pub enum Purpose {
     Aside,
     /// It states something that is normal for a while.
     Waiting,
-    /// It only says that the symptom should end by itself.
-    Prediction,
+    /// It says that the rules see nothing in the way. Only an experiment shows whether the symptom ends by itself.
+    Unhindered,
     /// It points to an earlier part of the answer.
     Reference,
     /// It admits that no rule knows the next cause.
@@ -85,6 +90,11 @@ impl Answer {
 
     pub fn has(&self, purpose: Purpose) -> bool {
         self.chain.iter().any(|link| link.purpose() == purpose)
+    }
+
+    /// Whether it is worth an experiment to learn if the symptom ends by itself.
+    pub fn may_pass(&self) -> bool {
+        self.has(Purpose::Unknown) || self.chain.iter().any(|link| link.may_pass())
     }
 
     /// The links that lead to the first change. Those after it are about further faults.

@@ -2,15 +2,19 @@
 
 use crate::actions::at;
 use crate::case::Case;
+use crate::control_plane::STATIC_PODS;
 use crate::defaults::{self, Amount};
-use crate::fields::field;
+use crate::fields::{field, node_of};
 use crate::logs::{Log, Source};
+use crate::processes::KUBE_PROXY;
 use crate::verdict::{Fault, State};
 use crate::{access, logs, peers, pods, requests, routes, stand_ins};
+use calendar::micros::SECOND;
 use container_api::Missing;
 use json::Value;
 use kube_api::{Object, quantity};
 use kube_types::{ContainerStateTerminated, ContainerStatus, Event, Typed};
+use protocol::Fault as Press;
 
 /// For this many seconds after a restart, a container that runs still counts as restarting.
 const SETTLING: u64 = 120;
@@ -252,6 +256,9 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
         container.blame_unless_stand_in(case, "");
     } else {
         case.about(container, Cause::Ended(End::Code(end.exit_code())));
+        if is_killed && blame_button(case, container, end) {
+            return;
+        }
         let line = container.log(case, true).and_then(|log| {
             let line = logs::reason_for_exit(&log.lines);
             case.about(&log.source, line.clone().map_or(logs::Cause::Empty, logs::Cause::BeforeExit));
@@ -265,6 +272,19 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
             container.blame_unless_stand_in(case, "");
         }
     }
+}
+
+/// Names the button that has ended a run of a component's container. Returns whether there is one.
+fn blame_button(case: &mut Case, container: &Container, end: ContainerStateTerminated) -> bool {
+    let mut roles = STATIC_PODS.into_iter().chain([KUBE_PROXY]).filter(|_| container.pod.namespace() == "kube-system");
+    let Some(role) = roles.find(|role| role.name() == container.spec().name()) else { return false };
+    let component = case.component(role, node_of(&container.pod));
+
+    // A timestamp has whole seconds.
+    let [started, finished] = [end.started_at(), end.finished_at()].map(|time| case.time(time).unwrap_or(0));
+    let is_during_run = |at: u64| (started..finished + SECOND).contains(&at);
+    case.scene.journal().ended_at(&component.process).is_some_and(is_during_run)
+        && case.blame_fault(&component, &[Press::Kill, Press::Stop])
 }
 
 /// Adds with whom a container shares its ports, if it does.

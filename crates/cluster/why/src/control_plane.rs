@@ -27,6 +27,23 @@ const SETTLING: u64 = 30;
 /// A leader renews its lease every 2 seconds, and the lease lasts for 15.
 const LEASE: u64 = 20;
 
+/// The words in a client's error, and the flags of the API server and of etcd whose files can cause it.
+const CONNECTION_FLAGS: [(&str, &[&str]); 3] = [
+    (
+        "tls: ",
+        &[
+            "--tls-cert-file",
+            "--tls-private-key-file",
+            "--client-ca-file",
+            "--cert-file",
+            "--key-file",
+            "--trusted-ca-file",
+        ],
+    ),
+    ("Unauthorized", &["--client-ca-file", "--service-account-key-file"]),
+    ("dial tcp", &[]),
+];
+
 /// About a [`Component`] of the control plane.
 pub enum Cause {
     NoManifest,
@@ -114,10 +131,7 @@ fn containers(case: &Case, component: &Component) -> Vec<Container> {
     all
 }
 
-/// The source files that the API server's log names for a value that it cannot read.
-const STORAGE_FILES: [&str; 2] = ["watcher.go", "cacher.go"];
-
-/// Whether a component works. One whose flags are wrong can run for a while before it exits.
+/// Whether a component works. An API server that gets no connection to etcd runs for a while before it exits.
 fn works(case: &Case, component: &Component) -> bool {
     let is_failing = || {
         let waits_for_etcd =
@@ -127,10 +141,7 @@ fn works(case: &Case, component: &Component) -> bool {
         }
         let Some(container) = containers(case, component).into_iter().next() else { return false };
         let is_new = case.scene.now().saturating_sub(container.started) < SETTLING * 1_000_000;
-        // A server that complains about a stored value has started.
-        let is_fatal =
-            |line: &String| logs::is_complaint(line) && !STORAGE_FILES.iter().any(|file| line.contains(file));
-        is_new && logs::lines(case, &component.node, &container.id).last().is_some_and(is_fatal)
+        is_new && waits_for_etcd(logs::lines(case, &component.node, &container.id))
     };
     case.works(component) && (component.role != API_SERVER || !is_failing())
 }
@@ -321,7 +332,7 @@ fn unmounted_file(case: &Case, Component { role, node, .. }: &Component, error: 
         |path| mounts.iter().any(|mount| beneath(path, mount.mount_path().trim_end_matches('/')).is_some());
 
     let mut paths = error.split([' ', ':', '"', '\\']).filter(|word| word.starts_with('/'));
-    paths.find(|path| !is_mounted(*path) && case.scene.has_file(node, path)).map(str::to_owned)
+    paths.find(|path| !is_mounted(*path) && case.scene.file(node, path).is_some()).map(str::to_owned)
 }
 
 /// The text of a manifest. The journal only has it once a manifest of the node has changed.
@@ -342,10 +353,20 @@ fn blame_settings(case: &mut Case, role: Role, node: &str, error: Option<&str>) 
     })
 }
 
-/// Names the changes in the files of a server, if its client's error is about the connection.
+/// Names the changes in those files of a server that can cause its client's error. Returns whether there are any.
 pub fn server(case: &mut Case, role: Role, error: &str) -> bool {
-    let is_about_it = ["tls: ", "Unauthorized", "dial tcp"].iter().any(|words| error.contains(words));
-    is_about_it && hosts(case).iter().any(|node| blame_settings(case, role, node, None))
+    let Some((_, flags)) = CONNECTION_FLAGS.iter().find(|(words, _)| error.contains(words)) else { return false };
+
+    hosts(case).iter().any(|node| {
+        let settings = settings(case, role, node);
+        let is_named = |path: &str| flags.iter().any(|flag| flag_value(&settings, flag) == Some(path));
+        case.blame_files(node, &|path| path == manifest(role) || is_named(path))
+    })
+}
+
+/// The value of a flag in the text of a manifest.
+pub fn flag_value<'a>(settings: &'a str, flag: &str) -> Option<&'a str> {
+    settings.lines().rev().find_map(|line| line.split_once(flag)?.1.strip_prefix('=')).map(str::trim)
 }
 
 /// Explains why clients cannot connect to an API server that runs, if they cannot.

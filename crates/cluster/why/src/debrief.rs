@@ -168,6 +168,7 @@ impl<'a> Effect<'a> {
                 vec![Action::File { node: node.clone(), path: path.clone(), edit }]
             }
             What::Fault { process, fault } => vec![Action::Pressed { process: process.clone(), fault: *fault }],
+            What::Cut(link) => vec![Action::Cut(link.clone())],
             What::Wipe { .. } | What::Change { .. } => Vec::new(),
         };
         Self { deed, actions, versions }

@@ -1,6 +1,7 @@
 //! What you and the setup of a lab have done to the world. The trace forgets a command within minutes, and etcd compacts
 //! old versions, but a cause can be much older than its symptom. Nothing in the world depends on the journal.
 
+use crate::CutLink;
 use crate::changes::{Change, Changes, Topic};
 use crate::incident::Staging;
 use etcd::Bytes;
@@ -98,6 +99,7 @@ pub(crate) enum What {
         process: String,
         fault: Fault,
     },
+    Cut(CutLink),
     /// The data directory of a member was removed.
     Wipe {
         member: String,
@@ -141,7 +143,7 @@ impl What {
     fn before(&self) -> Option<&Bytes> {
         match self {
             Self::Object { before, .. } | Self::File { before, .. } => before.as_ref(),
-            Self::Fault { .. } | Self::Wipe { .. } | Self::Change { .. } => None,
+            Self::Fault { .. } | Self::Cut(_) | Self::Wipe { .. } | Self::Change { .. } => None,
         }
     }
 
@@ -161,7 +163,7 @@ impl What {
             Self::Object { before, after, .. } | Self::File { before, after, .. } => {
                 before.iter().chain(after).map(|version| version.len()).sum()
             }
-            Self::Fault { .. } | Self::Wipe { .. } | Self::Change { .. } => 0,
+            Self::Fault { .. } | Self::Cut(_) | Self::Wipe { .. } | Self::Change { .. } => 0,
         }
     }
 }
@@ -260,9 +262,29 @@ impl Journal {
         self.add(at, By::Button, What::Fault { process: process.to_owned(), fault });
     }
 
+    /// Notes that a button has cut a link.
+    pub fn cut(&mut self, at: u64, link: CutLink) {
+        self.add(at, By::Button, What::Cut(link));
+    }
+
     /// Notes that a program has stopped or started a service.
     pub fn control(&mut self, at: u64, process: &str, fault: Fault) {
         self.add(at, By::Program, What::Fault { process: process.to_owned(), fault });
+    }
+
+    /// The processes whose buttons you have pressed.
+    pub(crate) fn pressed_processes(&self) -> SortedSet<&str> {
+        let pressed = self.deeds.iter().filter(|deed| deed.by == By::Button).filter_map(|deed| match &deed.what {
+            What::Fault { process, .. } => Some(process.as_str()),
+            _ => None,
+        });
+        pressed.collect()
+    }
+
+    /// When a process was last killed or stopped from outside.
+    pub(crate) fn ended_at(&self, name: &str) -> Option<u64> {
+        let is_it = |deed: &&Deed| matches!(&deed.what, What::Fault { process, fault: Fault::Kill | Fault::Stop } if process == name);
+        self.deeds.iter().rfind(is_it).map(|deed| deed.at)
     }
 
     /// A process that was stopped at a time, and has been started again since.

@@ -3,7 +3,6 @@
 use crate::case::{Answer, Case};
 use crate::exits::message;
 use crate::members::Etcdctl;
-use crate::overview::Scope;
 use crate::verdict::{Fault, Verdict};
 use crate::{Scene, clients, wording};
 use calendar::micros::SECOND;
@@ -90,8 +89,6 @@ pub enum Cause {
         member: String,
         data_dir: String,
     },
-    /// The failure is explained, and the rules find nothing else.
-    NothingElse(Scope),
 }
 
 /// Where you can look for a cause that no rule knows.
@@ -113,8 +110,6 @@ pub type Rule = fn(&mut Case, &TypedLine) -> Fault;
 struct Found {
     line: u64,
     verdict: Verdict,
-    /// Whether a tip or a rule has named the cause.
-    is_explained: bool,
 }
 
 impl LastCommand {
@@ -137,22 +132,12 @@ impl LastCommand {
 
 /// Puts the answer about your last failure before the others, and in the place of one that finds no fault. Returns the
 /// id of its line, if there is such an answer.
-pub fn put_first(
-    case: &mut Case,
-    answers: &mut Vec<Answer>,
-    scope: Scope,
-    last: Option<&LastCommand>,
-    rule: Rule,
-) -> Option<u64> {
+pub fn put_first(case: &mut Case, answers: &mut Vec<Answer>, last: Option<&LastCommand>, rule: Rule) -> Option<u64> {
     let is_alone = answers.last().is_some_and(|last| last.verdict.is_fine());
     let found = quiet_setback(case, is_alone, last).or_else(|| failure(case, is_alone, last, rule))?;
 
     if is_alone {
         answers.pop();
-        // An error of the server may be a fault, even if no rule finds it.
-        if found.is_explained && !may_be_fault_of_cluster(case) {
-            case.add(Cause::NothingElse(scope));
-        }
     }
     answers.insert(0, case.close(Subject::default(), found.verdict));
     Some(found.line)
@@ -168,7 +153,7 @@ fn quiet_setback(case: &mut Case, is_alone: bool, last: Option<&LastCommand>) ->
     if fault.is_none() && (is_alone || last.is_some_and(|last| last.line.id == line.id)) {
         fault = unknown_key(case, &line);
     }
-    Some(Found { line: line.id, verdict: fault?, is_explained: true })
+    Some(Found { line: line.id, verdict: fault? })
 }
 
 /// A line has asked for a key of which its server has no trace.
@@ -212,7 +197,7 @@ fn failure(case: &mut Case, is_alone: bool, last: Option<&LastCommand>, rule: Ru
         _ => {}
     }
     if let Some(verdict) = case.suspect(&mut |case| rule(case, &line)) {
-        return Some(Found { line: line.id, verdict, is_explained: true });
+        return Some(Found { line: line.id, verdict });
     }
 
     let tool = tool.filter(|_| !has_tip && refusal.is_none());
@@ -231,7 +216,7 @@ fn failure(case: &mut Case, is_alone: bool, last: Option<&LastCommand>, rule: Ru
         });
         go_on(case, &words, code);
     }
-    Some(Found { line: line.id, verdict: Verdict::CommandFailed(line.text), is_explained: has_tip })
+    Some(Found { line: line.id, verdict: Verdict::CommandFailed(line.text) })
 }
 
 /// Names the commands with which you can look for the cause of a program's failure yourself.

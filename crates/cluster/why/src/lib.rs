@@ -72,7 +72,7 @@ pub use inquest::{Asker, Inquest, Intervention, Orders};
 pub use journal::Journal;
 pub use labels::{Label, labels};
 pub use last_command::{LastCommand, is_recent};
-pub use scene::{Member, Process, Refusal, Scene};
+pub use scene::{CutLink, Member, Process, Refusal, Scene};
 pub use scheduling::requests as requested;
 pub use services::selects;
 pub use side_effects::side_effects;
@@ -82,7 +82,6 @@ pub use wording::notes::NOTES;
 use case::{Answer, Case};
 use machine_api::tips::TypedLine;
 use machine_api::why::Question;
-use overview::Scope;
 use protocol::{Subject, Why};
 use verdict::BadQuestion;
 
@@ -147,7 +146,7 @@ pub fn of_etcd_in_console(
     let mut all = vec![answer];
 
     if *question == Question::Cluster {
-        let explained = last_command::put_first(case, &mut all, Scope::Etcd, last, clients::setback);
+        let explained = last_command::put_first(case, &mut all, last, clients::setback);
         if let Some(last) = last {
             last.lead_with_tip(&mut all, explained);
         }

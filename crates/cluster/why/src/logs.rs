@@ -132,6 +132,11 @@ pub fn complaint(lines: &[String]) -> Option<String> {
 /// The line that best explains why a program has ended. The last complaint often only says that it gives up, so the
 /// error of a system call just before it comes first.
 pub fn reason_for_exit(lines: &[String]) -> Option<String> {
+    // GNU's tools and BusyBox follow their reason with a pointer to the help.
+    let is_help = |line: &String| line.starts_with("Try '") || line.ends_with("multi-call binary.");
+    let lines =
+        &lines[..lines.iter().rposition(is_help).filter(|at| *at > 0 && at + 2 >= lines.len()).unwrap_or(lines.len())];
+
     let has_system_error = |line: &&String| SYSTEM_ERRORS.iter().any(|error| line.to_lowercase().contains(error));
     let is_information = |line: &&String| klog(line).is_some_and(|(level, _)| level == "I");
     let specific = lines.iter().rev().take(LAST_WORDS).filter(|line| !is_information(line)).find(has_system_error);

@@ -4,7 +4,7 @@ use crate::agreement::Audience;
 use crate::case::{Answer, Case, Visit};
 use crate::changes::Topic;
 use crate::processes::{self, Component, Role, imposed};
-use crate::scene::Member;
+use crate::scene::{CutLink, Member};
 use crate::verdict::{Fault, Verdict};
 use crate::{agreement, exits, restores, units};
 use etcd::rpc::{AlarmType, KeyValue};
@@ -23,6 +23,7 @@ pub enum Etcdctl {
 pub enum Cause {
     NoServer,
     Fine,
+    DataUnchecked,
     /// The names of stopped servers that are not on the member list.
     Outsiders(Vec<String>),
     NoQuorum {
@@ -30,7 +31,18 @@ pub enum Cause {
         working: usize,
         needed: usize,
     },
+    /// Enough members work, but cut links keep each from a quorum.
+    Divided {
+        voters: usize,
+        needed: usize,
+    },
     NoLeader,
+    LeaderReaches {
+        leader: String,
+        reached: usize,
+        voters: usize,
+    },
+    CutLinks(Vec<CutLink>),
     Degraded {
         voters: usize,
         working: usize,
@@ -93,6 +105,7 @@ pub fn fine(case: &mut Case) {
     if !outsiders.is_empty() {
         case.about(&Etcdctl::Plain, Cause::Outsiders(outsiders));
     }
+    case.about(&Etcdctl::Plain, Cause::DataUnchecked);
 }
 
 /// The faults of an etcd cluster whose members have no supervisor.
@@ -129,11 +142,31 @@ pub fn works(case: &Case, member: &Member) -> bool {
     case.scene.process(&member.name).is_some_and(|process| process.works())
 }
 
+/// The cut links between these members.
+fn cut_links(case: &Case, members: &[Member]) -> Vec<CutLink> {
+    let is_member = |name: &str| members.iter().any(|member| member.name == name);
+    case.scene.cut_links().into_iter().filter(|link| is_member(&link.one) && is_member(&link.other)).collect()
+}
+
+/// A voting member that works, and how many of those it reaches, including itself.
+struct Voter<'a> {
+    member: &'a Member,
+    reached: usize,
+}
+
+fn working_voters<'a>(case: &Case, members: &'a [Member]) -> Vec<Voter<'a>> {
+    let links = cut_links(case, members);
+    let working: Vec<&Member> = members.iter().filter(|member| works(case, member) && !member.is_learner()).collect();
+    let reaches = |one: &Member, other: &Member| !links.iter().any(|link| link.joins(&one.name, &other.name));
+
+    let voter = |member| Voter { member, reached: working.iter().filter(|other| reaches(member, other)).count() };
+    working.iter().copied().map(voter).collect()
+}
+
 /// Whether the cluster has a leader that a majority can reach.
 pub fn has_quorum(case: &Case) -> bool {
     let (members, voters) = current(case);
-    let voting = || members.iter().filter(|member| works(case, member) && !member.is_learner());
-    voting().count() > voters / 2 && voting().any(|member| member.is_leader())
+    working_voters(case, &members).iter().any(|voter| voter.member.is_leader() && voter.reached > voters / 2)
 }
 
 /// The faults of an etcd cluster.
@@ -141,8 +174,9 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     let (members, voters) = current(case);
     let is_slow = |member: &Member| case.scene.process(&member.name).is_some_and(|process| process.slow_disk);
     let broken: Vec<&Member> = members.iter().filter(|member| !works(case, member) || is_slow(member)).collect();
-    let working = members.iter().filter(|member| works(case, member) && !member.is_learner()).count();
-    let needed = voters / 2 + 1;
+    let (voting, links) = (working_voters(case, &members), cut_links(case, &members));
+    let (working, needed) = (voting.len(), voters / 2 + 1);
+    let leader = voting.iter().find(|voter| voter.member.is_leader() && voter.reached >= needed);
     let learners: Vec<&Member> = members.iter().filter(|member| member.is_learner()).collect();
     let removed = removed(case, &members);
     let verdict = if members.is_empty() {
@@ -150,7 +184,10 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     } else if working < needed {
         case.about(etcdctl, Cause::NoQuorum { voters, working, needed });
         Verdict::NoWrites
-    } else if !has_quorum(case) {
+    } else if voting.iter().all(|voter| voter.reached < needed) {
+        case.about(etcdctl, Cause::Divided { voters, needed });
+        Verdict::NoWrites
+    } else if leader.is_none() {
         if agreement::loopback(case, etcdctl, Audience::Peers)
             .or_else(|| agreement::handshakes(case, etcdctl))
             .or_else(|| agreement::moved(case, etcdctl))
@@ -162,6 +199,9 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     } else if let Some(member) = fullest_under_alarm(&members) {
         alarm(case, member, etcdctl);
         Verdict::NoWrites
+    } else if let Some(Voter { member, reached }) = leader.filter(|_| !links.is_empty()) {
+        case.about(etcdctl, Cause::LeaderReaches { leader: member.name.clone(), reached: *reached, voters });
+        Verdict::Degraded
     } else if !broken.is_empty() || working < voters || voters == 2 && !learners.is_empty() || !removed.is_empty() {
         case.about(etcdctl, Cause::Degraded { voters, working, spare: working - needed });
         Verdict::Degraded
@@ -182,6 +222,10 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     removed.iter().for_each(|name| case.about(etcdctl, Cause::Removed(name.clone())));
     if absent + learners.len() + removed.len() > 0 {
         case.blame_change(&|topic| *topic == Topic::Members);
+    }
+    if !links.is_empty() {
+        case.about(etcdctl, Cause::CutLinks(links.clone()));
+        links.iter().for_each(|link| case.blame_cut(link));
     }
     for member in broken {
         let component = Component::member(member, *etcdctl);

@@ -17,6 +17,9 @@ use protocol::{Fault as Press, Power};
 /// Where the container runtime looks for the configuration of a network plugin.
 pub const NETWORK_FOLDER: &str = "/etc/cni/net.d";
 
+/// The certificate of the cluster's authority, which a node gets when it joins.
+pub const AUTHORITY: &str = "/etc/kubernetes/pki/ca.crt";
+
 /// About a node.
 pub enum Cause {
     Ready,
@@ -257,12 +260,27 @@ fn complaint(case: &mut Case, node: &str, service: Service) -> bool {
         return case.blame_files(node, &|path| path.contains(name));
     };
     case.about(&Source::unit(node, name), logs::Cause::Error(error.clone()));
+    if error.contains("unknown authority") && case.confirm(&mut |case| has_old_authority(case, node)) {
+        return true;
+    }
     let matters =
         |path: &str| path.contains(name) || error.contains(path) || path == "/etc/hosts" && error.contains("lookup");
     if !case.blame_files_for(node, &error, &matters) {
         control_plane::server(case, API_SERVER, &error);
     }
     true
+}
+
+/// Explains that the cluster's certificate authority was replaced after a node has joined, and returns whether that is so.
+fn has_old_authority(case: &mut Case, node: &str) -> bool {
+    let (first, kubelet) = (case.layout().name(0), case.component(KUBELET, node));
+    let (Some(current), Some(own)) = (case.scene.file(&first, AUTHORITY), case.scene.file(&kubelet.node, AUTHORITY))
+    else {
+        return false;
+    };
+
+    case.about(&kubelet, processes::Cause::OldAuthority);
+    current != own && case.blame_files(&first, &|path| path == AUTHORITY)
 }
 
 /// Explains why a node has no network plugin.

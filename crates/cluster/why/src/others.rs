@@ -30,11 +30,14 @@ const GOOD: [&str; 10] = [
 
 /// About an object of any kind.
 pub enum Cause {
+    /// The rules for its kind have nothing to say.
     Fine,
-    /// Its kind has no rules.
-    OnlyConditions,
+    /// What the rules have looked at, if they have found no fault.
+    Checked,
     LastWarning(String),
     Owners(Vec<Object>),
+    /// It only represents a static pod.
+    Mirror,
     Terminating {
         since: u64,
     },
@@ -78,6 +81,9 @@ pub fn subject<'a>(case: &mut Case, subject: &'a Subject) -> Result<Answer, BadQ
         }
         Some(found) => {
             let fault = fault(case, &found).or_else(|| origin(case, &found));
+            if fault.is_none() {
+                case.about(&found, Cause::Checked);
+            }
             case.suspect(&mut |case| {
                 case.add(ReadCause::Outdated);
                 control_plane::api(case)
@@ -119,7 +125,6 @@ pub fn unreadable(case: &mut Case) {
 /// Applies the rule for the kind of an object.
 pub fn object(case: &mut Case, object: &Object) -> Fault {
     let is_built_in = case.resource(object.kind()).is_some_and(|resource| !resource.custom);
-    let mut all_clear = Cause::Fine;
     let fault = match object.kind() {
         "Pod" => pods::pod(case, object),
         _ if object.is_terminating() => terminating(case, object),
@@ -133,13 +138,10 @@ pub fn object(case: &mut Case, object: &Object) -> Fault {
         "CertificateSigningRequest" => signing::request(case, object),
         "Namespace" => overview::namespace(case, object),
         kind if is_built_in && workloads::KINDS.contains(&kind) => workloads::workload(case, object),
-        _ => {
-            all_clear = Cause::OnlyConditions;
-            unmet(case, object, conditions(object))
-        }
+        _ => unmet(case, object, conditions(object)),
     };
     if fault.is_none() && case.length() == 0 {
-        case.about(object, all_clear);
+        case.about(object, Cause::Fine);
         last_warning(case, object);
     }
     fault
@@ -155,7 +157,9 @@ pub fn last_warning(case: &mut Case, object: &Object) -> bool {
 /// Says where an object comes from.
 fn origin(case: &mut Case, object: &Object) -> Option<Verdict> {
     let (owners, state) = (case.owners(object), case.length());
-    if !owners.is_empty() {
+    if object.annotation("kubernetes.io/config.mirror").is_some() {
+        case.about(object, Cause::Mirror);
+    } else if !owners.is_empty() {
         case.about(object, Cause::Owners(owners.clone()));
     }
     if owners.first().is_some_and(|owner| case.blame_replacement(object, owner)) {

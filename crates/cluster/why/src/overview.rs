@@ -1,12 +1,14 @@
 //! Whatever is wrong in a cluster or a namespace, from the foundation upwards, so that a cause comes before its symptoms.
 
+use crate::actions::Action;
+use crate::blame::Blamed;
 use crate::case::{Answer, Case};
 use crate::fields::{controller, phase};
-use crate::processes::{API_SERVER, CONTROLLER_MANAGER, KUBE_PROXY, KUBELET, SCHEDULER};
+use crate::processes::{API_SERVER, CONTROLLER_MANAGER, Component, KUBE_PROXY, KUBELET, SCHEDULER};
 use crate::verdict::{Fault, State, Verdict};
 use crate::{
-    agreement, calls, control_plane, exits, members, names, nodes, objects, others, registry, restores, units,
-    workloads,
+    agreement, calls, control_plane, exits, members, names, nodes, objects, others, processes, registry, restores,
+    units, workloads,
 };
 use kube_api::Object;
 use kube_runtime::client::pods::is;
@@ -31,21 +33,6 @@ const KINDS: [&str; 9] = [
     "APIService",
     "CertificateSigningRequest",
 ];
-
-/// What the rules have looked at for a question.
-#[derive(Clone, Copy)]
-pub enum Scope {
-    Etcd,
-    Kubernetes,
-    /// One object or request.
-    Subject,
-}
-
-impl Scope {
-    pub fn of_cluster(case: &Case) -> Self {
-        if control_plane::has_only_etcd(case) { Self::Etcd } else { Self::Kubernetes }
-    }
-}
 
 /// What an overview says besides its faults.
 pub enum Cause {
@@ -88,7 +75,55 @@ fn leftover(case: &mut Case) -> Option<Answer> {
     })
 }
 
+/// Whatever is wrong in the cluster, or else what has been checked.
 pub fn cluster(case: &mut Case) -> Vec<Answer> {
+    let mut answers = faults(case);
+    let has_more = answers.len() > ANSWERS_MAX;
+    answers.truncate(ANSWERS_MAX);
+    add_buttons(case, &mut answers);
+
+    if has_more {
+        case.add(Cause::MoreFaults);
+        answers.push(case.close(Subject::default(), Verdict::More));
+    } else if answers.is_empty() && control_plane::has_only_etcd(case) {
+        members::fine(case);
+        case.add(units::NeverStarted(API_SERVER));
+        answers.push(case.close(Subject::default(), Verdict::EtcdFine));
+    } else if answers.is_empty() {
+        case.add(Cause::ClusterFine);
+        case.add(Cause::ExpectationUnknown);
+        answers.push(case.close(Subject::default(), Verdict::ClusterFine));
+    }
+    answers
+}
+
+/// Adds the faults of buttons that no answer names, because they have no symptom yet, or another fault hides it.
+fn add_buttons(case: &mut Case, answers: &mut Vec<Answer>) {
+    let processes = case.scene.journal().pressed_processes();
+    let components: Vec<Component> = processes.iter().filter_map(|process| case.component_of(process)).collect();
+    let most = answers.len() + ANSWERS_MAX;
+
+    for component in components {
+        let is_about_it =
+            |blamed: &Blamed| matches!(&*blamed.action, Action::Imposed(_, of) if of.process == component.process);
+        if answers.len() == most || answers.iter().flat_map(Answer::blamed).any(is_about_it) {
+            continue;
+        }
+        if case.confirm(&mut |case| processes::pressed(case, &component)) {
+            answers.push(case.close(Subject::default(), Verdict::Impaired(component)));
+        }
+    }
+
+    let has_links = answers.iter().flat_map(Answer::blamed).any(|blamed| matches!(*blamed.action, Action::Cut(_)));
+    if !has_links && !case.scene.cut_links().is_empty() {
+        case.forget_visits();
+        let verdict = case.suspect(&mut control_plane::etcd);
+        answers.extend(verdict.map(|verdict| case.close(Subject::default(), verdict)));
+    }
+}
+
+/// The faults that show in the state of the cluster. If there are more than [`ANSWERS_MAX`], it stops after one more.
+fn faults(case: &mut Case) -> Vec<Answer> {
     // The symptoms of lost or divided data are everywhere, and each would get a misleading cause of its own.
     let chains = case.scene.restore_chains();
     let divided = |case: &mut Case| agreement::restored_apart(case, &control_plane::etcdctl(case));
@@ -174,20 +209,6 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
     }
     if answers.is_empty() && !has_only_etcd {
         answers.extend(leftover(case));
-    }
-
-    if answers.len() > ANSWERS_MAX {
-        answers.truncate(ANSWERS_MAX);
-        case.add(Cause::MoreFaults);
-        answers.push(case.close(Subject::default(), Verdict::More));
-    } else if answers.is_empty() && has_only_etcd {
-        members::fine(case);
-        case.add(units::NeverStarted(API_SERVER));
-        answers.push(case.close(Subject::default(), Verdict::EtcdFine));
-    } else if answers.is_empty() {
-        case.add(Cause::ClusterFine);
-        case.add(Cause::ExpectationUnknown);
-        answers.push(case.close(Subject::default(), Verdict::ClusterFine));
     }
     answers
 }

@@ -6,7 +6,7 @@ use crate::logs::between;
 use crate::objects::Named;
 use crate::processes::KUBELET;
 use crate::verdict::{Fault, State};
-use crate::{calls, containers, control_plane, nodes, others, scheduling, stand_ins, storage};
+use crate::{calls, containers, control_plane, nodes, others, peers, scheduling, stand_ins, storage};
 use json::Value;
 use kube_api::Object;
 use kube_runtime::client::pods::is;
@@ -46,6 +46,10 @@ pub enum Cause {
     SourceExists(Named),
     SourceLacksKey(Object),
     PeerUnreachable(Peer),
+    /// Its `etcdctl` has these endpoints.
+    OwnLoopback {
+        endpoints: String,
+    },
 }
 
 /// Examines the pod that is most likely to have a fault.
@@ -90,6 +94,9 @@ pub fn pod(case: &mut Case, pod: &Object) -> Fault {
         _ => {}
     }
     let fault = unattended(case, pod).or_else(|| containers::all(case, pod)).or_else(|| unready(case, pod));
+    // Such a client hangs or fails, so this is either the only fault, or the cause of the other one.
+    let has_run = matches!(phase(pod), "Running" | "Failed");
+    let fault = fault.or(has_run.then(|| peers::own_loopback(case, pod)).flatten());
     if fault.is_none() {
         fine(case, pod);
     } else {
@@ -206,7 +213,10 @@ fn unready(case: &mut Case, pod: &Object) -> Fault {
         return None;
     }
     case.about(pod, Cause::NotReady);
-    if pod.as_pod().spec().readiness_gates().is_empty() {
+    // The controller of nodes marks all pods of a node that is not ready.
+    if let Some(node) = case.get("Node", "", node_of(pod)).filter(|node| !is(node, "Ready")) {
+        nodes::node(case, &node);
+    } else if pod.as_pod().spec().readiness_gates().is_empty() {
         case.give_up();
     } else {
         case.blame_pod(pod, field!(Pod.spec.readiness_gates));

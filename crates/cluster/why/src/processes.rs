@@ -1,12 +1,16 @@
 //! The components of a cluster, and the faults that are imposed on their processes from outside.
 
-use crate::case::Case;
+use crate::case::{Case, Visit};
 use crate::members::Etcdctl;
 use crate::{Member, Process};
+use calendar::micros::SECOND;
 use kube_runtime::files::machine_id;
 use kube_types::Typed;
 use machine_api::node::{ActiveState, Request, Response, Service};
 use protocol::{Fault, Nodes, Power, Program};
+
+/// For how long a kill explains that a supervised process is down, in microseconds.
+const RESTART: u64 = 60 * SECOND;
 
 /// What a component is.
 #[derive(Clone, Copy, PartialEq)]
@@ -79,6 +83,16 @@ impl Case<'_> {
         Component { role, node: node.to_owned(), process, is_single: layout.control_planes == 1, endpoint: None }
     }
 
+    /// The component whose process has this name.
+    pub fn component_of(&self, process: &str) -> Option<Component> {
+        let nodes = self.layout();
+        let roles =
+            [API_SERVER, CONTROLLER_MANAGER, SCHEDULER, KUBELET, KUBE_PROXY, RUNTIME, Role::Etcd, Role::Machine];
+        let on_nodes = (0..nodes.count()).flat_map(|index| roles.map(|role| self.component(role, &nodes.name(index))));
+
+        on_nodes.chain([self.component(Role::Balancer, Nodes::BALANCER)]).find(|it| it.process == process)
+    }
+
     /// The machine of a node. It has another name if its kubelet has got one from a flag or a new host name.
     pub fn machine(&self, node: &str) -> String {
         let layout = self.layout();
@@ -131,6 +145,7 @@ pub enum Cause {
     Ended { error: String },
     NoRecordOfEnd,
     LostNode,
+    OldAuthority,
     ExplainedAbove,
     // Under systemd.
     Killed,
@@ -158,16 +173,35 @@ pub fn imposed(case: &mut Case, component: &Component) -> bool {
     let Some(process) = case.process(component).filter(|process| process.power != Power::Stopped) else {
         return booting(case, component);
     };
-    let (cause, faults): (Cause, &[Fault]) = match (process.cut_outgoing, process.cut_incoming) {
-        _ if process.power == Power::Paused => (Cause::Paused, &[Fault::Pause]),
-        (true, true) => (Cause::CutOff, &[Fault::CutOff, Fault::CutIncoming, Fault::CutOutgoing]),
-        (true, false) => (Cause::CutOutgoing, &[Fault::CutOutgoing]),
-        (false, true) => (Cause::CutIncoming, &[Fault::CutIncoming]),
-        _ if process.stopped_clock => (Cause::StoppedClock, &[Fault::StopClock]),
-        _ if process.slow_disk => (Cause::SlowDisk, &[Fault::SlowDisk]),
-        _ => return false,
-    };
-    case.about(component, cause);
-    case.blame_fault(component, faults);
-    true
+    let (outgoing, incoming) = (process.cut_outgoing, process.cut_incoming);
+    let conditions: [(bool, Cause, &[Fault]); 6] = [
+        (process.power == Power::Paused, Cause::Paused, &[Fault::Pause]),
+        (outgoing && incoming, Cause::CutOff, &[Fault::CutOff, Fault::CutIncoming, Fault::CutOutgoing]),
+        (outgoing && !incoming, Cause::CutOutgoing, &[Fault::CutOutgoing]),
+        (incoming && !outgoing, Cause::CutIncoming, &[Fault::CutIncoming]),
+        (process.stopped_clock, Cause::StoppedClock, &[Fault::StopClock]),
+        (process.slow_disk, Cause::SlowDisk, &[Fault::SlowDisk]),
+    ];
+
+    let length = case.length();
+    for (_, cause, faults) in conditions.into_iter().filter(|(holds, ..)| *holds) {
+        case.about(component, cause);
+        case.blame_fault(component, faults);
+    }
+    case.length() > length
+}
+
+/// Explains the fault that a button has imposed on a process, if the process still has it.
+pub fn pressed(case: &mut Case, component: &Component) -> bool {
+    if case.process(component).is_none_or(|process| process.power != Power::Stopped) {
+        return imposed(case, component);
+    }
+    // A process can also have ended for another reason, which the rules that have examined it know better.
+    if !case.enter(Visit::Process(component.process.clone())) {
+        return false;
+    }
+    case.about(component, if component.role == Role::Machine { Cause::NoPower } else { Cause::NotRunning });
+    let has_just_ended =
+        case.scene.journal().ended_at(&component.process).is_some_and(|at| case.scene.now() < at + RESTART);
+    case.blame_fault(component, if has_just_ended { &[Fault::Stop, Fault::Kill] } else { &[Fault::Stop] })
 }

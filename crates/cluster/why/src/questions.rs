@@ -2,7 +2,6 @@
 
 use crate::case::{Answer, Case};
 use crate::inquest::Asker;
-use crate::overview::Scope;
 use crate::verdict::{Fault, Verdict};
 use crate::ways::Failure;
 use crate::{clients, forwards, last_command, nodes, others, overview, requests, sent, units, ways, wording};
@@ -50,10 +49,9 @@ impl Answers {
 
         let is_explained = case.scene.last_failure().is_some_and(|failed| Some(failed.line.id) == line);
         let is_asked_for = has_own_failures || is_console && is_fine && is_about_failure(case, question);
-        let scope = if is_overview { Scope::of_cluster(case) } else { Scope::Subject };
         if is_asked_for
             && !is_explained
-            && let Some(explained) = last_command::put_first(case, &mut all, scope, last, of_line)
+            && let Some(explained) = last_command::put_first(case, &mut all, last, of_line)
         {
             line = Some(explained);
             all_clear = None;

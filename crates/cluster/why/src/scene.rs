@@ -30,6 +30,9 @@ pub trait Scene {
     /// The members of the etcd cluster, whether they run or not.
     fn members(&self) -> Vec<Member>;
 
+    /// The links between members that are cut, apart from those that a fault of one of their processes blocks.
+    fn cut_links(&self) -> Vec<CutLink>;
+
     /// The servers that a member cannot reach in either direction.
     fn refused_peers(&self, member: &str) -> Vec<Refusal>;
 
@@ -68,8 +71,8 @@ pub trait Scene {
     /// The requests of components to the API server that have failed since a world time, and not succeeded afterward.
     fn failed_calls(&self, since: u64) -> Vec<FailedCall>;
 
-    /// Whether a node has a file with this path.
-    fn has_file(&self, node: &str, path: &str) -> bool;
+    /// The content of a node's file.
+    fn file(&self, node: &str, path: &str) -> Option<Vec<u8>>;
 
     /// Whether a directory of a node exists and is not empty.
     fn has_files(&self, node: &str, directory: &str) -> bool;
@@ -123,6 +126,20 @@ impl Member {
 
     pub(crate) fn is_leader(&self) -> bool {
         self.view.role == "leader"
+    }
+}
+
+/// Two members between which no message passes, by the names of their processes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CutLink {
+    pub one: String,
+    pub other: String,
+}
+
+impl CutLink {
+    /// Whether it is the link between these two, in either order.
+    pub(crate) fn joins(&self, one: &str, other: &str) -> bool {
+        self.one == one && self.other == other || self.one == other && self.other == one
     }
 }
 

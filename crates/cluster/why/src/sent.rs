@@ -133,7 +133,8 @@ fn lookup(case: &mut Case, failure: &Failure, client: Option<&Object>) -> bool {
 
 fn connection(case: &mut Case, failure: &Failure, client: Option<&Object>) -> bool {
     let way = &failure.way;
-    if matches!(way.last.fate, Fate::Firewall) {
+    // The rules for a URL would look for a port.
+    if matches!(way.last.fate, Fate::Firewall) || way.is_ping() {
         return blocked(case, failure);
     }
 

@@ -12,6 +12,7 @@ use protocol::{Fault as Press, Nodes, Subject};
 /// About an [`OwnUnit`].
 pub enum Cause {
     Runs { node: String },
+    Checked { node: String },
     Ended { node: String, is_only_machine: bool },
     CommandLine { node: String },
     ExplainedAbove,
@@ -47,7 +48,8 @@ pub fn subject(case: &mut Case, subject: &Subject) -> Result<Answer, BadQuestion
     let verdict = if ended(case, &node, failure.unwrap_or(&unit)) {
         Verdict::UnitEnds(name)
     } else {
-        case.about(&unit, Cause::Runs { node });
+        case.about(&unit, Cause::Runs { node: node.clone() });
+        case.about(&unit, Cause::Checked { node });
         Verdict::UnitFine(name)
     };
     Ok(case.close(subject.clone(), verdict))

@@ -32,6 +32,8 @@ pub enum Verdict {
     RequestFailed(Box<Failure>),
     CallsFail(Component),
     Down(Component),
+    /// A button has imposed a fault on it, whatever the symptom.
+    Impaired(Component),
     Idle(Component),
     Unready(Component),
     NotStarted(Role),

@@ -3,6 +3,7 @@
 use crate::case::Case;
 use crate::debrief::has_word;
 use crate::last_command::is_recent;
+use crate::requests;
 use container_api::Volume;
 use kube_runtime::host::Container;
 use kube_runtime::journal::{End, Fate, Passage, Question, Sender};
@@ -61,8 +62,13 @@ impl Way {
         if let Some(End::Http(status @ 400..)) = self.end() { Some(status) } else { None }
     }
 
+    /// Whether it stands for a `ping`, which has no port.
+    pub(crate) fn is_ping(&self) -> bool {
+        self.first.asked.port() == PING_PORT
+    }
+
     pub(crate) fn has_succeeded(&self) -> bool {
-        let is_echo = self.first.asked.port() == PING_PORT && matches!(self.last.fate, Fate::Closed);
+        let is_echo = self.is_ping() && matches!(self.last.fate, Fate::Closed);
         is_echo || matches!(self.end(), Some(End::Answered | End::Http(..400)))
     }
 
@@ -174,16 +180,21 @@ fn sent_by<'a>(case: &Case, line: &TypedLine, lines: &[TypedLine], all: &'a [Way
 
 /// The failure among the ways of a line. The other programs of a pod send requests too, so the line has to name the
 /// host, unless it may do so with a variable.
-fn failure_of(line: &TypedLine, ways: &[&Way]) -> Option<Failure> {
+fn failure_of(case: &Case, line: &TypedLine, ways: &[&Way]) -> Option<Failure> {
     let texts = || line.programs.iter().flatten().chain([&line.text]);
     let is_named = |failure: &Failure| texts().any(|text| text.contains('$') || has_word(text, &failure.host()));
-    Failure::among(ways).filter(|failure| failure.way.client().is_none() || is_named(failure))
+    let failure = Failure::among(ways).filter(|failure| failure.way.client().is_none() || is_named(failure))?;
+
+    // No Service answers `ping`, so that says nothing about the cluster. A tip explains it.
+    let is_expected =
+        failure.way.is_ping() && requests::find_service(case, &failure.host(), failure.namespace()).is_some();
+    (!is_expected).then_some(failure)
 }
 
 /// The failed request of a line.
 pub fn of_line(case: &Case, line: &TypedLine) -> Option<Failure> {
     let all = case.scene.ways(line.started_at);
-    failure_of(line, &sent_by(case, line, &case.scene.lines_after(line.id), &all))
+    failure_of(case, line, &sent_by(case, line, &case.scene.lines_after(line.id), &all))
 }
 
 /// The latest failed request of yours that passes a test and has not succeeded since, with the id of its line.
@@ -197,7 +208,7 @@ pub fn latest(case: &Case, matters: &dyn Fn(&Failure) -> bool) -> Option<(u64, F
     let mut working_lines: Vec<&str> = Vec::new();
     for line in lines.iter().rev() {
         let own = sent_by(case, line, &lines, &all);
-        match failure_of(line, &own) {
+        match failure_of(case, line, &own) {
             None if own.is_empty() => {}
             None => working_lines.push(&line.text),
             Some(_) if working_lines.contains(&line.text.as_str()) => {}

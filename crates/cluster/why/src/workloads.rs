@@ -11,6 +11,7 @@ use json::{Value, json};
 use kube_api::{Object, selector};
 use kube_runtime::client::pods::{is, is_active};
 use kube_types::Typed;
+use std::cmp::Reverse;
 
 /// The kinds that these rules explain, owners first.
 pub const KINDS: [&str; 7] =
@@ -72,10 +73,11 @@ fn makers(case: &Case, workload: &Object) -> Vec<Object> {
         "CronJob" => case.owned(workload, "Job"),
         _ => vec![workload.clone()],
     };
-    // The names of a CronJob's Jobs end with their time.
+    // Names only decide between Jobs of the same second.
     makers.reverse();
-    makers.sort_by_key(|set| {
-        -set.annotation("deployment.kubernetes.io/revision").and_then(|n| n.parse().ok()).unwrap_or(0_i64)
+    makers.sort_by_key(|maker| {
+        let revision = maker.annotation("deployment.kubernetes.io/revision").and_then(|n| n.parse::<i64>().ok());
+        Reverse((revision, case.time(maker.object_meta().creation_timestamp())))
     });
     makers
 }

@@ -1,6 +1,6 @@
 //! Conditions imposed on a process from outside: its network, disk and clock.
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Member};
 use machine_api::LEARNER;
 use protocol::Fault as Press;
 use sim::{Fault, Micros, NodeId};
@@ -26,6 +26,24 @@ impl Cluster {
         for (from, to) in [(one, other), (other, one)] {
             self.fault(&if is_cut { Fault::Cut { from, to } } else { Fault::Heal { from, to } });
         }
+    }
+
+    /// The links between members that are cut, apart from those that the conditions of their processes block anyway.
+    pub fn cut_links(&self) -> Vec<why::CutLink> {
+        let is_cut = |from: &Member, to: &Member| {
+            !from.condition.cut_outgoing
+                && !to.condition.cut_incoming
+                && self.sim.network().cuts().any(|cut| cut == (from.node, to.node))
+        };
+
+        let members = self.members();
+        let mut links = Vec::new();
+        for (position, one) in members.iter().enumerate() {
+            for other in members[position + 1..].iter().filter(|other| is_cut(one, other) || is_cut(other, one)) {
+                links.push(why::CutLink { one: one.name.clone(), other: other.name.clone() });
+            }
+        }
+        links
     }
 
     /// Changes the network, disk or clock of a process.

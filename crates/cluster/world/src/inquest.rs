@@ -170,6 +170,7 @@ impl Fork {
                     );
                 }
                 Intervention::Press { process, fault } => self.world.press(&process, fault),
+                Intervention::Repair(link) => self.world.cluster.set_link(&link.one, &link.other, false),
                 Intervention::Run { line } => drop(self.world.begin(&line)),
                 Intervention::PowerOn { node } => self.world.switch(&node, Fault::Restart),
             }

@@ -89,6 +89,15 @@ impl World {
         self.refresh_network();
     }
 
+    /// Handles the button that cuts or repairs the link between two members.
+    pub(crate) fn press_link(&mut self, one: &str, other: &str, is_cut: bool) {
+        self.cluster.run_until(self.now());
+        self.cluster.set_link(one, other, is_cut);
+        if is_cut {
+            self.journal.cut(self.now(), why::CutLink { one: one.to_owned(), other: other.to_owned() });
+        }
+    }
+
     /// Handles a button on the diagram.
     pub(crate) fn press(&mut self, component: &str, fault: Press) {
         if let (Some(supervision), Some(node)) = (self.supervision, self.cluster.switched_node(component, fault)) {

@@ -190,6 +190,10 @@ impl Scene for World {
         members.map(member).collect()
     }
 
+    fn cut_links(&self) -> Vec<why::CutLink> {
+        self.cluster.cut_links()
+    }
+
     fn refused_peers(&self, member: &str) -> Vec<why::Refusal> {
         self.cluster.find(member).map_or_else(Vec::new, |member| self.cluster.refused_peers(member.node))
     }
@@ -257,8 +261,8 @@ impl Scene for World {
         self.supervision.map_or_else(Vec::new, |supervision| (supervision.failed_calls)(self, since))
     }
 
-    fn has_file(&self, node: &str, path: &str) -> bool {
-        self.machine.read(&self.on_node(node, path)).is_some()
+    fn file(&self, node: &str, path: &str) -> Option<Vec<u8>> {
+        self.machine.read(&self.on_node(node, path))
     }
 
     fn has_files(&self, node: &str, directory: &str) -> bool {

@@ -456,10 +456,7 @@ impl World {
                 self.send_traffic(namespace, service, is_on.then_some(protocol::objects::TRAFFIC_RATE));
             }
             Typed::TrafficRate { namespace, service, rate } => self.send_traffic(namespace, service, Some(*rate)),
-            Typed::Link { one, other, is_cut } => {
-                self.cluster.run_until(self.now());
-                self.cluster.set_link(one, other, *is_cut);
-            }
+            Typed::Link { one, other, is_cut } => self.press_link(one, other, *is_cut),
             Typed::Outside(message) => self.receive_from_outside(message),
             at_terminal => self.machine.input(at_terminal),
         }

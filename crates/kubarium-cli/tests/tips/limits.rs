@@ -23,7 +23,7 @@ fn check_why(world: &World, parts: &str) -> String {
     let text = steps.join("\n");
 
     assert_has(&text, parts);
-    assert!(!text.contains("no fault"), "{text}");
+    assert!(!text.contains("has checked"), "{text}");
     text
 }
 
@@ -50,9 +50,9 @@ fn a_failure_without_a_tip_is_quoted() {
 
     for harmless in ["kubectl get pods | grep nothing", "timeout 1 kubectl get pods -w"] {
         enter(world, harmless);
-        prepare(world, "why | grep 'finds no fault in what it has examined'");
+        prepare(world, "why | grep 'has checked the state of etcd'");
     }
-    prepare(world, "why serviceaccount/default | grep 'examines nothing else'");
+    prepare(world, "why serviceaccount/default | grep 'has checked only its status'");
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn a_kubelet_only_registers_when_it_starts() {
     enter(world, "kubectl delete node worker1");
     wait(world, 90);
     check_why(world, "only registers its node when it starts|you deleted the node worker1");
-    prepare(world, "ssh worker1 systemctl restart kubelet; sleep 30; why | grep 'finds no fault'");
+    prepare(world, "ssh worker1 systemctl restart kubelet; sleep 30; why | grep 'has checked'");
 }
 
 #[test]

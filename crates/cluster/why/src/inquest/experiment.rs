@@ -4,7 +4,7 @@ use super::symptom::Symptom;
 use super::undo::Undo;
 use crate::case::Case;
 use crate::fields::{controller, node_of, phase, replicas};
-use crate::{control_plane, nodes, workloads};
+use crate::{CutLink, control_plane, nodes, workloads};
 use calendar::micros::SECOND;
 use etcd::Bytes;
 use json::{Value, json};
@@ -53,6 +53,7 @@ pub enum Intervention {
         process: String,
         fault: Fault,
     },
+    Repair(CutLink),
     /// Runs a command line in a new session on the console's machine. It may fail.
     Run {
         line: String,

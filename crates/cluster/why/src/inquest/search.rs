@@ -121,8 +121,7 @@ impl Search {
             answer.blamed().any(|it| is_on_record(it) && it.position.is_some_and(|it| !suspects.contains(&it)));
         trials.extend(others.take(if is_settled { 0 } else { OTHERS_MAX }));
 
-        let is_open = answer.has(Purpose::Unknown) || answer.has(Purpose::Prediction);
-        (trials.len() > 1 || is_open).then(|| Self {
+        (trials.len() > 1 || answer.may_pass()).then(|| Self {
             symptom: Rc::new(symptom),
             trials,
             control: Vec::new(),
@@ -223,11 +222,10 @@ impl Search {
         if let Some(confirmed) = self.confirmed {
             answer.chain.retain(|link| survives(link.as_ref(), confirmed, self.found.as_ref()));
             answer.chain.extend(self.found.map(|found| Box::new(found) as Box<dyn Link>));
-        } else if lasts(&self.control) && answer.has(Purpose::Prediction) {
-            answer.chain.retain(|link| link.purpose() != Purpose::Prediction);
+        } else if lasts(&self.control) && answer.has(Purpose::Unhindered) {
             answer.chain.push(Box::new(Cause::Lasts));
             answer.chain.push(Box::new(blame::Cause::Unknown));
-        } else if self.has_ended() && answer.has(Purpose::Unknown) {
+        } else if self.has_ended() && answer.may_pass() {
             let cause = if self.has_replaced_pods { Cause::EndsWithNewPods } else { Cause::EndsByItself };
             answer.chain.push(Box::new(cause));
         }
@@ -257,12 +255,12 @@ fn set_proof(answer: &Answer, positions: &[usize], proof: Proof) {
 
 /// Whether a change has removed or stopped the very thing that its chain has found missing.
 fn is_on_record(blamed: &Blamed) -> bool {
-    matches!(*blamed.action, Action::Deleted(_) | Action::Imposed(..))
+    matches!(*blamed.action, Action::Deleted(_) | Action::Imposed(..) | Action::Cut(_))
 }
 
 /// Whether a link stays in a chain once the change at a position is confirmed.
 fn survives(link: &dyn Link, confirmed: usize, found: Option<&Blamed>) -> bool {
-    let Some(blamed) = link.blamed() else { return !matches!(link.purpose(), Purpose::Unknown | Purpose::Prediction) };
+    let Some(blamed) = link.blamed() else { return !matches!(link.purpose(), Purpose::Unknown | Purpose::Unhindered) };
 
     match blamed.proof.get() {
         Proof::Alone | Proof::Together => true,

@@ -6,7 +6,7 @@ use crate::blame::{Blamed, Evidence};
 use crate::case::Case;
 use crate::journal::What;
 use crate::objects::{Named, parse};
-use crate::processes::{API_SERVER, CONTROLLER_MANAGER, KUBE_PROXY, KUBELET, RUNTIME, Role, SCHEDULER};
+use crate::processes::Role;
 use crate::{control_plane, nodes, workloads};
 use etcd::Bytes;
 use json::Value;
@@ -86,6 +86,10 @@ pub fn of(case: &Case, positions: &[usize]) -> Option<Undo> {
                 outcome.files.insert(place, file([before, after.as_ref(), now.as_ref()])?);
             }
             What::Fault { process, fault } => undo.reverts.push(lift(case, process, *fault)?),
+            What::Cut(link) => {
+                let standing = case.scene.cut_links().into_iter().find(|cut| cut.joins(&link.one, &link.other));
+                undo.reverts.push(Intervention::Repair(standing?));
+            }
             What::Wipe { .. } | What::Change { .. } => return None,
         }
     }
@@ -307,14 +311,8 @@ pub fn describe(case: &Case, position: usize) -> Option<Blamed> {
             };
             (Action::File { node: node.clone(), path: path.clone(), edit }, None)
         }
-        What::Fault { process, fault } => {
-            let nodes = case.layout();
-            let roles =
-                [API_SERVER, CONTROLLER_MANAGER, SCHEDULER, KUBELET, KUBE_PROXY, RUNTIME, Role::Etcd, Role::Machine];
-            let mut all =
-                (0..nodes.count()).flat_map(|index| roles.map(|role| case.component(role, &nodes.name(index))));
-            (Action::Imposed(*fault, all.find(|component| component.process == *process)?), None)
-        }
+        What::Fault { process, fault } => (Action::Imposed(*fault, case.component_of(process)?), None),
+        What::Cut(link) => (Action::Cut(link.clone()), None),
         What::Wipe { .. } | What::Change { .. } => return None,
     };
     Some(case.describe((position, deed), Rc::new(action), evidence))

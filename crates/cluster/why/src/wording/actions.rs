@@ -31,6 +31,7 @@ impl fmt::Display for Action {
             Self::Pressed { process, fault: Fault::Restart } => format!("started {process}"),
             Self::Pressed { process, fault: Fault::Stop | Fault::Kill } => format!("stopped {process}"),
             Self::Pressed { process, .. } => format!("pressed a button of {process}"),
+            Self::Cut(link) => format!("cut the link between {} and {}", link.one, link.other),
             Self::Wiped { member, .. } => format!("removed the data directory of {member}"),
             Self::Changed(change) => changed(change),
         })

@@ -20,6 +20,10 @@ impl Link for (Component, Cause) {
         Some(if matches!(self.1, Cause::OtherDirectory(_)) { notes::KUBELET } else { notes::of_role(self.0.role) })
     }
 
+    fn may_pass(&self) -> bool {
+        matches!(self.1, Cause::Starting)
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::NeedsKubelet { .. } => Purpose::Aside,
@@ -54,10 +58,11 @@ impl Link for (Component, Cause) {
             Cause::NeedsKubelet { has_manifest: false } => {
                 say("Even with the manifest, only the kubelet can start it.")
             }
-            Cause::BackOff => say("The kubelet starts it again after a back-off. Kubarium does not know why it ended."),
-            Cause::AwaitsStart => {
-                say("Its manifest is in place, and Kubarium finds no error. It may only need time to start.")
-            }
+            Cause::BackOff => say("The kubelet has not started it again yet, and Kubarium does not know why it ended."),
+            Cause::AwaitsStart => show(
+                "Its manifest is in place, and the kubelet has logged no error about it.",
+                on_node(&it.node, "journalctl -u kubelet"),
+            ),
             Cause::KubeconfigIgnored => {
                 say("With --config, the scheduler ignores --kubeconfig. Set clientConnection.kubeconfig in that file.")
             }

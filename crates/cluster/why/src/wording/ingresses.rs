@@ -33,7 +33,7 @@ impl Link for (Object, Cause) {
     fn step(&self) -> Step {
         let (it, details) = (title(&self.0), describe(&self.0));
         match &self.1 {
-            Cause::Fine => show(format!("Kubarium finds no fault in {it} and its Services."), details),
+            Cause::Fine => show(format!("{it} and its Services pass Kubarium's checks."), details),
             Cause::HasHost(host) => show(format!("{it} has a rule for the host {host}."), details),
             Cause::NoPath(path) => {
                 show(format!("None of its paths matches {path}, so the controller answers with 404."), details)

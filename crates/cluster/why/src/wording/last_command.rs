@@ -1,6 +1,5 @@
 //! Your last failed command.
 
-use super::overview::examined;
 use super::words::{clock, quote};
 use super::{say, show};
 use crate::case::{Link, Purpose};
@@ -13,7 +12,6 @@ impl Link for Cause {
     fn purpose(&self) -> Purpose {
         match self {
             Self::UnknownError { .. } | Self::GoOn(_) => Purpose::Unknown,
-            Self::NothingElse(_) => Purpose::Aside,
             _ => Purpose::Fact,
         }
     }
@@ -59,9 +57,6 @@ impl Link for Cause {
                  {}, so capitals and slashes count, and only --prefix finds longer keys.",
                 quote(key)
             )),
-            Self::NothingElse(scope) => {
-                say(format!("Apart from this, nothing stands out in what Kubarium has examined: {}.", examined(*scope)))
-            }
             Self::OtherKubeconfigWorks => show(
                 "With the CA in admin.conf, a client does connect. kubeadm init creates a new CA, so a kubeconfig from \
                  before a reset has to be copied again.",

@@ -25,9 +25,13 @@ impl fmt::Display for Etcdctl {
 }
 
 impl Link for (Etcdctl, Cause) {
+    fn may_pass(&self) -> bool {
+        matches!(self.1, Cause::NoLeader)
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
-            Cause::Outsiders(_) => Purpose::Aside,
+            Cause::Outsiders(_) | Cause::DataUnchecked => Purpose::Aside,
             Cause::Database { .. } | Cause::BusyKey(_) => Purpose::Detail,
             Cause::StaleAlarm | Cause::Fragmented { .. } | Cause::History { .. } | Cause::Full { .. } => {
                 Purpose::Detail
@@ -49,10 +53,14 @@ impl Link for (Etcdctl, Cause) {
         let (text, arguments) = match cause {
             Cause::NoServer => ("No etcd server has been started yet.".into(), OVERVIEW),
             Cause::Fine => (
-                "Kubarium finds no fault: all members run, they have a leader, and there is no alarm. It has not \
-                 examined your keys, leases and permissions."
+                "Kubarium has checked that all members run and reach each other, that they have a leader, and that no \
+                 alarm is raised."
                     .into(),
                 OVERVIEW,
+            ),
+            Cause::DataUnchecked => (
+                "That does not cover your keys, leases and permissions. To go on, list the keys.".into(),
+                "get '' --prefix --keys-only",
             ),
             Cause::Outsiders(names) => {
                 let (noun, verb) = if names.len() == 1 { ("server", "is") } else { ("servers", "are") };
@@ -63,10 +71,24 @@ impl Link for (Etcdctl, Cause) {
                 format!("A write needs a quorum of {needed} of the {voters} members of etcd, but it has {working}."),
                 HEALTH,
             ),
-            Cause::NoLeader => (
-                "etcd has enough members, but no leader yet. An election usually takes a second or two.".into(),
+            Cause::Divided { voters, needed } => (
+                format!(
+                    "A write needs a quorum of {needed} of the {voters} members of etcd, but no member reaches so many."
+                ),
                 HEALTH,
             ),
+            Cause::NoLeader => ("Enough members of etcd reach each other, but they have no leader.".into(), OVERVIEW),
+            Cause::LeaderReaches { leader, reached, voters } => (
+                format!(
+                    "etcd has a quorum: its leader {leader} reaches {reached} of the {voters} members, including itself."
+                ),
+                HEALTH,
+            ),
+            Cause::CutLinks(links) => {
+                let pairs: Vec<String> =
+                    links.iter().map(|link| format!("between {} and {}", link.one, link.other)).collect();
+                (format!("The network is cut {}.", pairs.join(", and ")), HEALTH)
+            }
             Cause::Degraded { voters, working, spare } => {
                 let margin = if *spare == 0 { "no further one".to_owned() } else { format!("{spare} more") };
                 (format!("etcd has a quorum with {working} of its {voters} members, and can lose {margin}."), HEALTH)

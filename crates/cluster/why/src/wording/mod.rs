@@ -73,13 +73,13 @@ pub fn answer(found: &Answer) -> Why {
     }
 }
 
-/// The deepest cause of an answer's first fault, in sentences that can stand alone; `None` if it has none, or expects
-/// the symptom to end by itself.
+/// The deepest cause of an answer's first fault, in sentences that can stand alone; `None` if it has none, or the
+/// symptom may only need time.
 pub fn cause(found: &Answer) -> Option<String> {
     let links = found.first_fault();
     let start = links
         .iter()
-        .rposition(|link| matches!(link.purpose(), Purpose::Fact | Purpose::Waiting | Purpose::Prediction))?;
+        .rposition(|link| matches!(link.purpose(), Purpose::Fact | Purpose::Waiting | Purpose::Unhindered))?;
     let (first, rest) = links[start..].split_first().filter(|(first, _)| first.purpose() == Purpose::Fact)?;
 
     let details = rest.iter().filter(|link| link.purpose() == Purpose::Detail).take(DETAILS_MAX);

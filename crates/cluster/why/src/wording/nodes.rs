@@ -21,7 +21,7 @@ impl Link for (Object, Cause) {
             Cause::ExplainedAbove => Purpose::Reference,
             Cause::OtherVersion { .. } => Purpose::Aside,
             Cause::DiskFull | Cause::PendingRequest(_) | Cause::NoNetworkPlugin => Purpose::Detail,
-            Cause::NetworkPluginRuns { .. } => Purpose::Prediction,
+            Cause::NetworkPluginRuns { .. } => Purpose::Unhindered,
             _ => Purpose::Fact,
         }
     }
@@ -55,7 +55,7 @@ impl Link for (Object, Cause) {
         let (node, cause) = self;
         let (it, name) = (title(node), node.name());
         let text = match cause {
-            Cause::Ready => format!("Kubarium finds no fault: {it} is ready."),
+            Cause::Ready => format!("{it} is ready."),
             Cause::ExplainedAbove => return say(format!("{it} does not work, for the reasons above.")),
             Cause::NoMachine => {
                 format!("{it} is only an object: no machine has this name, so no kubelet reports for it.")
@@ -108,7 +108,7 @@ impl Link for (Object, Cause) {
             }
             Cause::NetworkPluginRuns { pods } => {
                 return say(format!(
-                    "The node has {} of a network plugin, so this should end soon.",
+                    "The node has {} of a network plugin, which has not written one yet.",
                     count(pods, "pod")
                 ));
             }

@@ -1,14 +1,17 @@
 //! Objects of any kind.
 
 use super::notes;
-use super::words::{clock, count, describe, get, listed, noun, plain, quote, title, titles, within, yaml};
+use super::words::{clock, count, describe, get, listed, noun, on_node, plain, quote, title, titles, within, yaml};
 use super::{say, show};
 use crate::case::{Link, Purpose};
+use crate::fields::node_of;
 use crate::objects::{Named, subject};
 use crate::others::{Cause, ReadCause};
+use crate::workloads;
 use json::Value;
 use kube_api::Object;
 use kube_types::Typed;
+use machine_api::MANIFESTS;
 use protocol::{Step, Subject};
 
 impl Link for (Object, Cause) {
@@ -18,7 +21,7 @@ impl Link for (Object, Cause) {
 
     fn purpose(&self) -> Purpose {
         match self.1 {
-            Cause::Owners(_) => Purpose::Aside,
+            Cause::Owners(_) | Cause::Mirror | Cause::Checked => Purpose::Aside,
             Cause::LastWarning(_)
             | Cause::NotEmpty(_)
             | Cause::ClaimInUse { .. }
@@ -55,10 +58,13 @@ impl Link for (Object, Cause) {
         let (object, cause) = self;
         let it = title(object);
         let text = match cause {
-            Cause::Fine => format!("Kubarium finds no fault in {it}."),
-            Cause::OnlyConditions => format!(
-                "{it} exists, and reports no failed condition. Kubarium examines nothing else in this kind of object."
-            ),
+            Cause::Fine => format!("{it} passes Kubarium's checks."),
+            Cause::Checked => return checked(object),
+            Cause::Mirror => {
+                let text = "It is only the mirror of a static pod. The kubelet runs that from a manifest on the node, so \
+                            a change through the API has no effect.";
+                return show(text, on_node(node_of(object), &format!("ls {MANIFESTS}")));
+            }
             Cause::LastWarning(message) => format!("Its last warning is: {}", quote(message)),
             Cause::Owners(owners) => format!("It belongs to {}.", titles(owners).join(", which belongs to ")),
             Cause::Terminating { since } => {
@@ -98,6 +104,34 @@ impl Link for (Object, Cause) {
         };
         show(text, describe(object))
     }
+}
+
+/// What the rules look at in an object, and where you can look yourself.
+fn checked(object: &Object) -> Step {
+    let (name, option) = (object.name(), within(object.namespace()));
+    let events = ("read its details and its events", describe(object));
+    let request = ("send a request, and ask again if it fails", describe(object));
+
+    let (examined, (next, command)) = match object.kind() {
+        "Pod" => (
+            "its node and the state of its containers",
+            ("read what its programs log", format!("kubectl logs {name}{option} --all-containers")),
+        ),
+        "Node" => (
+            "its conditions, its kubelet and its container runtime",
+            ("look at its pods", format!("kubectl get pods -A --field-selector spec.nodeName={name}")),
+        ),
+        "Namespace" => (
+            "the state of its workloads, pods, claims, Services and routes",
+            ("read its events", format!("kubectl get events{}", within(name))),
+        ),
+        "Service" => ("its endpoints and the way to them", request),
+        "Ingress" | "HTTPRoute" | "GRPCRoute" => ("its controller and its Services", request),
+        "PersistentVolume" | "PersistentVolumeClaim" => ("its binding and its size", events),
+        kind if workloads::KINDS.contains(&kind) => ("its status and the state of its pods", events),
+        _ => ("its status", events),
+    };
+    show(format!("Kubarium has checked only {examined}. To go on, {next}."), command)
 }
 
 impl Link for ReadCause {

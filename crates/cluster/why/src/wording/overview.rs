@@ -1,9 +1,9 @@
 //! A whole cluster or namespace.
 
+use super::show;
 use super::words::{count, within};
-use super::{say, show};
 use crate::case::Link;
-use crate::overview::{Cause, Scope};
+use crate::overview::Cause;
 use protocol::Step;
 
 impl Link for Cause {
@@ -14,30 +14,22 @@ impl Link for Cause {
                 "kubectl get events -A --field-selector type=Warning",
             ),
             Self::ClusterFine => show(
-                format!("Kubarium finds no fault in what it has examined: {}.", examined(Scope::Kubernetes)),
+                "Kubarium has checked the state of etcd, the control plane, the nodes, DNS, the workloads and their \
+                 pods, the claims, the Services and the routes, without a finding.",
                 "kubectl get nodes,pods -A",
             ),
-            Self::ExpectationUnknown => say(
-                "It has not checked what your programs answer or who may do what, and does not know what you expect. \
-                 Ask about an object or a request: why --help shows how.",
+            Self::ExpectationUnknown => show(
+                "That does not cover what your programs answer, or who may do what. To go on, read the latest events, \
+                 or ask about an object or a request: why --help shows how.",
+                "kubectl get events -A --sort-by=.lastTimestamp",
             ),
             Self::NamespaceFine { name, examined } => show(
                 format!(
-                    "Kubarium finds no fault in the namespace {name}, where it has examined {}.",
+                    "Kubarium has examined {} in the namespace {name}, without a finding.",
                     count(examined, "object")
                 ),
                 format!("kubectl get all{}", within(name)),
             ),
         }
-    }
-}
-
-pub fn examined(scope: Scope) -> &'static str {
-    match scope {
-        Scope::Etcd => "the members, their leader, their alarms and your units",
-        Scope::Kubernetes => {
-            "etcd, the control plane, the nodes, DNS, the workloads and their pods, the claims, the Services and routes"
-        }
-        Scope::Subject => "the current state of what you have asked about",
     }
 }

@@ -1,7 +1,7 @@
 //! Pods.
 
 use super::notes;
-use super::words::{describe, get, listed, on_node, plain, quote, title, within};
+use super::words::{COMMAND_MAX, describe, get, listed, on_node, plain, quote, short, title, within};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::fields::{condition, node_of};
@@ -21,7 +21,7 @@ impl Link for (Object, Cause) {
             Cause::ExplainedAbove => Purpose::Reference,
             Cause::GracePeriod | Cause::Starting => Purpose::Waiting,
             Cause::ProcessOne => Purpose::Aside,
-            Cause::SourceExists(_) => Purpose::Prediction,
+            Cause::SourceExists(_) => Purpose::Unhindered,
             Cause::VolumeFull { .. } | Cause::SourceLacksKey(_) => Purpose::Detail,
             _ => Purpose::Fact,
         }
@@ -49,8 +49,8 @@ impl Link for (Object, Cause) {
         let (pod, cause) = self;
         let (it, node, status, wide) = (title(pod), node_of(pod), pod.as_pod().status(), get(pod) + " -o wide");
         let text = match cause {
-            Cause::Ready => return show(format!("Kubarium finds no fault: {it} is ready on {node}."), wide),
-            Cause::Completed => return show(format!("Kubarium finds no fault: {it} has completed."), get(pod)),
+            Cause::Ready => return show(format!("{it} is ready on {node}."), wide),
+            Cause::Completed => return show(format!("{it} has completed."), get(pod)),
             Cause::Memory { bytes } => {
                 return show(format!("It uses {}Mi of memory.", bytes >> 20), on_node(node, "crictl stats"));
             }
@@ -86,13 +86,18 @@ impl Link for (Object, Cause) {
             Cause::Unprepared { message } => format!("The kubelet cannot prepare {it}: {}", quote(message)),
             Cause::SourceExists(source) => {
                 let list = format!("kubectl get {}s{}", source.kind.to_lowercase(), within(pod.namespace()));
-                return show(format!("{source} exists by now, and the kubelet tries again soon."), list);
+                return show(format!("{source} exists by now, but did not when the kubelet last tried."), list);
             }
             Cause::SourceLacksKey(source) => {
                 let keys: Vec<&str> = source.as_config_map().data().iter().map(|(key, _)| key).collect();
                 let keys = if keys.is_empty() { "no keys".to_owned() } else { format!("only {}", listed(&keys)) };
                 return show(format!("{} has {keys}.", title(source)), describe(source));
             }
+            Cause::OwnLoopback { endpoints } => format!(
+                "etcdctl in {it} connects to {}, but that address is the pod itself, where no etcd runs. To reach the \
+                 member on its node there, the pod needs hostNetwork: true.",
+                short(endpoints, COMMAND_MAX)
+            ),
             Cause::PeerUnreachable(peer) => {
                 let log = format!("kubectl logs {}{}", pod.name(), within(pod.namespace()));
                 return show(format!("{it} needs {peer}, which {} names, and cannot connect to it.", peer.source), log);

@@ -4,6 +4,7 @@ use super::notes;
 use super::words::{on_node, quote};
 use super::{say, show};
 use crate::case::{Link, Purpose};
+use crate::nodes::AUTHORITY;
 use crate::processes::{
     API_SERVER, CONTROLLER_MANAGER, Cause, Component, KUBE_PROXY, KUBELET, RUNTIME, Role, SCHEDULER,
 };
@@ -49,6 +50,10 @@ impl Link for (Component, Cause) {
         Some(notes::of_role(self.0.role))
     }
 
+    fn may_pass(&self) -> bool {
+        matches!(self.1, Cause::Booting | Cause::Killed)
+    }
+
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::ExplainedAbove => Purpose::Reference,
@@ -70,7 +75,7 @@ impl Link for (Component, Cause) {
             Cause::SlowDisk => format!("{it} needs more than a second for each write to its disk."),
             Cause::NoPower => format!("{it} has no power, so nothing runs on it."),
             Cause::Booting => {
-                return say(format!("{} is booting. Its services start by themselves within half a minute.", it.node));
+                return say(format!("{} is booting, and has not started its services yet.", it.node));
             }
             Cause::NotRunning => match it.role {
                 Role::Balancer => "The load balancer in front of the API servers is not running.".into(),
@@ -85,7 +90,14 @@ impl Link for (Component, Cause) {
                  starts, so restart it to bring the node back.",
                 it.node
             ),
-            Cause::Killed => format!("{it} was killed. systemd starts it again in a few seconds."),
+            Cause::OldAuthority => {
+                let text = format!(
+                    "{it} trusts another certificate authority than the control plane now has. kubeadm init creates a \
+                     new one unless its files exist, so a node from before has to be reset and join again."
+                );
+                return show(text, on_node(&it.node, &format!("sha256sum {AUTHORITY}")));
+            }
+            Cause::Killed => format!("{it} was killed, and systemd has not started it again yet."),
             Cause::KeepsExiting { code } => {
                 format!("{it} exits with code {code}, and systemd starts it again and again.")
             }

@@ -33,7 +33,10 @@ impl Link for Cause {
 
     fn step(&self) -> Step {
         match self {
-            Self::NotSent => say("Kubarium does not send the request, so it does not know what the program answers."),
+            Self::NotSent => say(
+                "Kubarium has checked only the way, and has not sent the request. To learn what the program answers, \
+                 send one with curl or wget, and ask again if it fails.",
+            ),
             Self::AssumedPod { workload, pod } => show(
                 format!(
                     "{} has no pod with an address. \

@@ -13,7 +13,7 @@ impl Link for Cause {
     fn purpose(&self) -> Purpose {
         match self {
             Self::Closed { .. } => Purpose::Detail,
-            Self::ProxyRuns(_) => Purpose::Prediction,
+            Self::ProxyRuns(_) => Purpose::Unhindered,
             _ => Purpose::Fact,
         }
     }
@@ -57,11 +57,7 @@ impl Link for Cause {
                 };
                 show(text, on_node(node, &format!("iptables-save | grep {}/{}", service.namespace(), service.name())))
             }
-            Self::ProxyRuns(proxy) => show(
-                "kube-proxy runs there, and updates the rules within a second. \
-                 If this lasts, Kubarium does not know why.",
-                status(proxy),
-            ),
+            Self::ProxyRuns(proxy) => show("kube-proxy runs there, but has not updated the rules yet.", status(proxy)),
         }
     }
 }

@@ -21,7 +21,7 @@ impl Link for (Object, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Gated | Cause::Unseen | Cause::NoNode { .. } => Purpose::Fact,
-            Cause::SchedulerWorks => Purpose::Prediction,
+            Cause::SchedulerWorks => Purpose::Unhindered,
             Cause::ControlPlane { .. } => Purpose::Aside,
             _ => Purpose::Detail,
         }
@@ -49,7 +49,7 @@ impl Link for (Object, Cause) {
                 format!("It asks for the scheduler {}, so the default scheduler ignores it.", spec.scheduler_name()),
                 yaml,
             ),
-            Cause::SchedulerWorks => say("The scheduler works, so the pod should get a node in a moment."),
+            Cause::SchedulerWorks => say("The scheduler runs, but has not chosen a node for the pod yet."),
             Cause::NoNode { reasons } => {
                 show(format!("The scheduler finds no node for {it}: {}", quote(reasons)), describe(pod))
             }

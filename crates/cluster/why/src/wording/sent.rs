@@ -20,6 +20,7 @@ pub fn destination(failure: &Failure) -> String {
     let (host, port) = (short(&failure.host(), PLACE_MAX), failure.way.first.asked.port());
     match &failure.way.first.question {
         Question::Name(_) => host,
+        _ if failure.way.is_ping() => host,
         Question::Http { target, .. } if target != "/" && target.starts_with('/') => {
             format!("{host}:{port}{}", short(target, PLACE_MAX))
         }
@@ -69,6 +70,11 @@ fn recorded(failure: &Failure) -> String {
         return format!(
             "At {time}, {client} asked the name server {server} for {destination}, and got {result}.{loss}"
         );
+    }
+
+    if way.is_ping() {
+        // The reason of a node names the port that stands for it.
+        return format!("At {time}, {client} sent a ping to {destination}, and got no answer.");
     }
 
     let request = format!("At {time}, {client} sent a request to {destination}");

@@ -30,7 +30,7 @@ impl Link for (Object, Cause) {
             | Cause::NodePort(_)
             | Cause::Stray { .. } => Purpose::Fact,
             Cause::ExplainedAbove => Purpose::Reference,
-            Cause::ControllerWorks => Purpose::Prediction,
+            Cause::ControllerWorks => Purpose::Unhindered,
             Cause::SecondFault | Cause::MatchesReady { .. } => Purpose::Aside,
             _ => Purpose::Detail,
         }
@@ -58,9 +58,7 @@ impl Link for (Object, Cause) {
         let slices = format!("kubectl get endpointslices{option} -l kubernetes.io/service-name={}", service.name());
         let selected = format!("kubectl get pods{option} -l {labels}");
         match cause {
-            Cause::Fine { endpoints } => {
-                show(format!("Kubarium finds no fault: {it} leads to {}.", count(endpoints, "ready endpoint")), slices)
-            }
+            Cause::Fine { endpoints } => show(format!("{it} leads to {}.", count(endpoints, "ready endpoint")), slices),
             Cause::Alias => {
                 let name = service.as_service().spec().external_name();
                 let text = format!("{it} is only an alias in DNS for {name}. Kubarium does not examine that name.");
@@ -122,9 +120,7 @@ impl Link for (Object, Cause) {
             Cause::MatchesReady { pod } => {
                 show(format!("Its selector {labels} matches {}, which is ready.", title(pod)), selected)
             }
-            Cause::ControllerWorks => {
-                say("The controller manager works, so the pod should be an endpoint in a moment.")
-            }
+            Cause::ControllerWorks => say("The controller manager runs, but has not made the pod an endpoint yet."),
             Cause::MatchesUnready { pods } => {
                 show(format!("Its selector {labels} matches {}, but none is ready.", count(pods, "pod")), selected)
             }

@@ -21,7 +21,7 @@ impl Link for (Object, Cause) {
         let (request, cause) = self;
         let it = title(request);
         let text = match cause {
-            Cause::Issued => format!("Kubarium finds no fault: {it} has its certificate."),
+            Cause::Issued => format!("{it} has its certificate."),
             Cause::Denied => format!("{it} was denied, so it gets no certificate."),
             Cause::Pending => format!("{it} waits for approval: `kubectl certificate approve {}`.", request.name()),
             Cause::Failed { message } => format!("The signer has refused {it}: {}", quote(message)),

@@ -23,7 +23,7 @@ impl Link for (Object, Cause) {
         match self.1 {
             Cause::Bound | Cause::Lost | Cause::Unused | Cause::Unbound | Cause::NoClaim(_) => Purpose::Fact,
             Cause::Smaller { .. } => Purpose::Fact,
-            Cause::Fits { waits_for_pod: false } => Purpose::Prediction,
+            Cause::Fits { waits_for_pod: false } => Purpose::Unhindered,
             _ => Purpose::Detail,
         }
     }
@@ -37,7 +37,7 @@ impl Link for (Object, Cause) {
         let (it, name, class, details) = (title(object), object.name(), class(object), describe(object));
         let bound = object.as_persistent_volume_claim().spec().volume_name();
         match cause {
-            Cause::Bound => show(format!("Kubarium finds no fault: {it} is bound to the volume {bound}."), get(object)),
+            Cause::Bound => show(format!("{it} is bound to the volume {bound}."), get(object)),
             Cause::Smaller { has, wanted } => {
                 show(format!("{it} asks for {}, but still has {}.", plain(wanted), plain(has)), details)
             }
@@ -51,10 +51,7 @@ impl Link for (Object, Cause) {
                 format!("kubectl describe pv {bound}"),
             ),
             Cause::Lost => show(format!("{it} has lost its volume {bound}."), details),
-            Cause::Unused => show(
-                format!("Kubarium finds no fault: {it} is pending until a pod uses it, as its StorageClass says."),
-                details,
-            ),
+            Cause::Unused => show(format!("{it} is pending until a pod uses it, as its StorageClass says."), details),
             Cause::Unbound => show(format!("{it} is not bound to a volume."), details),
             Cause::AwaitsProvisioner(name) => show(
                 format!("Its StorageClass leaves the volume to the provisioner {name}, which has not created one."),
@@ -84,7 +81,7 @@ impl Link for (Object, Cause) {
                 details,
             ),
             Cause::Fits { waits_for_pod: false } => {
-                show("A volume fits, so the claim should be bound in a moment.", details)
+                show("A volume fits, but the controller has not bound it to the claim yet.", details)
             }
             Cause::Unavailable => show(format!("The volume {name} would fit, but it is not available."), VOLUMES),
             Cause::Reserved => {

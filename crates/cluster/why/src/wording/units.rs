@@ -10,14 +10,18 @@ use protocol::Step;
 
 impl Link for (OwnUnit, Cause) {
     fn purpose(&self) -> Purpose {
-        if matches!(self.1, Cause::CommandLine { .. }) { Purpose::Aside } else { Purpose::Fact }
+        if matches!(self.1, Cause::CommandLine { .. } | Cause::Checked { .. }) { Purpose::Aside } else { Purpose::Fact }
     }
 
     fn step(&self) -> Step {
         let (OwnUnit { name, path, program, phase, .. }, cause) = self;
         let systemctl = |node, verb| on_node(node, &format!("systemctl {verb} {name}"));
         match cause {
-            Cause::Runs { node } => show(format!("Kubarium finds no fault: {name} runs."), systemctl(node, "status")),
+            Cause::Runs { node } => show(format!("{name} runs."), systemctl(node, "status")),
+            Cause::Checked { node } => show(
+                "Kubarium has checked only its state, and not what its program does. To go on, read its log.",
+                on_node(node, &format!("journalctl -u {name}")),
+            ),
             Cause::Ended { node, is_only_machine } => {
                 let state = match phase {
                     Phase::Failed { code, restarts: true } => {

@@ -23,6 +23,7 @@ pub fn question(verdict: &Verdict) -> String {
         }
         Verdict::CallsFail(component) => format!("Why do the requests of {component} fail?"),
         Verdict::Down(component) => format!("Why is {component} down?"),
+        Verdict::Impaired(component) => format!("What is wrong with {component}?"),
         Verdict::Idle(component) => format!("Why does {component} do nothing?"),
         Verdict::Unready(component) => format!("Why is {component} not ready?"),
         Verdict::NotStarted(role) => format!("Why does {} not run?", role.name()),

@@ -2,8 +2,8 @@
 
 use super::nodes::taint;
 use super::notes;
+use super::show;
 use super::words::{count, describe, get, names, quote, title};
-use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::fields::template;
 use crate::objects::subject;
@@ -20,7 +20,7 @@ impl Link for (Object, Cause) {
 
     fn purpose(&self) -> Purpose {
         match self.1 {
-            Cause::PodsFine => Purpose::Prediction,
+            Cause::PodsFine => Purpose::Unhindered,
             Cause::PodsDeleted { .. } => Purpose::Detail,
             Cause::Partition(_) | Cause::Paused | Cause::NoController | Cause::LeavesOut { .. } => Purpose::Detail,
             _ => Purpose::Fact,
@@ -48,15 +48,14 @@ impl Link for (Object, Cause) {
         let (workload, cause) = self;
         let (it, row, details) = (title(workload), get(workload), describe(workload));
         match cause {
-            Cause::Fine { ready, wanted } => {
-                show(format!("Kubarium finds no fault: {it} has {ready} of {} ready.", count(wanted, "pod")), row)
-            }
+            Cause::Fine { ready, wanted } => show(format!("{it} has {ready} of {} ready.", count(wanted, "pod")), row),
             Cause::Pods { ready, wanted } => show(format!("{it} has {ready} of {} ready.", count(wanted, "pod")), row),
             Cause::Rollout { old } => {
                 show(format!("The rollout of {it} has not finished: it still has {}.", count(old, "old pod")), row)
             }
-            Cause::PodsFine => say("Kubarium finds no fault in its pods. \
-                 If this lasts for more than a moment, it does not know the cause."),
+            Cause::PodsFine => {
+                show("Kubarium has examined its pods and its controller, and neither explains this.", details)
+            }
             Cause::ReplacedPod => show(
                 "A ReplicaSet keeps comparing its pods with spec.replicas. It was one short, so it created this pod.",
                 details,
@@ -104,12 +103,12 @@ impl Link for (Object, Cause) {
             ),
             Cause::Scheduled => {
                 let schedule = workload.as_cron_job().spec().schedule();
-                show(format!("Kubarium finds no fault: {it} runs on the schedule {schedule}."), row)
+                show(format!("{it} runs on the schedule {schedule}."), row)
             }
             Cause::Running => {
                 show(format!("{it} is still running. Kubarium does not know when its program ends."), row)
             }
-            Cause::Completed => show(format!("Kubarium finds no fault: {it} has completed."), row),
+            Cause::Completed => show(format!("{it} has completed."), row),
         }
     }
 }

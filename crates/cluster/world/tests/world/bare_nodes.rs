@@ -157,7 +157,7 @@ fn the_option_or_the_host_name_names_a_node() {
     console.pass(20);
 
     console.check(NODES, "bridge   True\ndeck     True\n");
-    console.does("why | grep 'finds no fault'");
+    console.does("why | grep 'has checked'");
     console.check("kubectl exec web -- curl -s web | grep -c '<title>'", "1\n");
     console.check("kubectl get pods -A -o jsonpath='{..image}' | grep -c registry.k8s.io || true", "0\n");
 

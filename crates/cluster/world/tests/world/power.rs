@@ -152,7 +152,7 @@ fn why_and_the_tips_say_that_a_node_is_booting() {
     for node in ["worker1", Nodes::FIRST] {
         switch(&mut page, node, Fault::Stop);
         switch(&mut page, node, Fault::Restart);
-        let sentence = format!("{node} is booting.");
+        let sentence = format!("{node} is booting,");
 
         let tip = page.driver.world().explain_object(&protocol::Subject::default()).expect("there is a cause").cause;
         assert!(tip.starts_with(&sentence), "{tip}");

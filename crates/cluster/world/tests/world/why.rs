@@ -8,10 +8,10 @@ use world::{Kubernetes, World};
 /// A lab, a question, and what the answer contains, in this order and separated by `|`.
 const LABS: &[(&str, &str, &str)] = &[
     // These labs plant no fault: they practice a tool.
-    ("queries", "why", "finds no fault"),
-    ("quarantine", "why service/web", "finds no fault|3 ready endpoints|selector app=web"),
-    ("top-pods", "why pod/cutter -n studio", "finds no fault|It uses 2|Mi of memory"),
-    ("kubernetes-keys", "why", "finds no fault"),
+    ("queries", "why", "has checked"),
+    ("quarantine", "why service/web", "3 ready endpoints|selector app=web|has checked"),
+    ("top-pods", "why pod/cutter -n studio", "It uses 2|Mi of memory|has checked"),
+    ("kubernetes-keys", "why", "has checked"),
     ("crash-loop", "why deploy orders", "liveness probe fails|/alive|404|setup of this lab created the Deployment"),
     ("daemon-set", "why ds/agent -n logging", "no pod on controlplane|taint node-role.kubernetes.io/control-plane"),
     ("readiness", "why deploy catalog", "rollout|readiness probe|port 8000|It listens on 80|setup of this lab"),
@@ -121,7 +121,7 @@ fn check(page: &mut Page, line: &str, expected: &str) {
 #[test]
 fn the_chain_ends_with_the_input_that_started_it_even_after_the_trace_has_forgotten_it() {
     let mut page = open();
-    check(&mut page, "why", "finds no fault");
+    check(&mut page, "why", "has checked");
     page.run("kubectl create deployment shop --image=nginx:1.29");
     page.run("kubectl set image deployment/shop nginx=ngnix:1.29");
     let typed_at = page.session.log.last().map(|logged| logged.at);
@@ -151,7 +151,7 @@ fn a_policy_that_blocks_the_console_explains_a_service_but_is_no_fault_of_the_cl
         "why service/web",
         "from the console|node controlplane|deny isolates|created the NetworkPolicy deny",
     );
-    check(&mut page, "why", "finds no fault");
+    check(&mut page, "why", "has checked");
 }
 
 #[test]
@@ -163,7 +163,7 @@ fn it_answers_without_etcd() {
     check(&mut page, "why pod/web", "cannot read any object|you stopped");
     page.give(Input::Fault { component: "controlplane".into(), fault: Fault::Restart });
     page.wait(150 * SECOND);
-    check(&mut page, "why", "finds no fault");
+    check(&mut page, "why", "has checked");
 }
 
 #[test]
@@ -186,5 +186,5 @@ fn a_pod_with_the_labels_of_a_second_scheduler_is_no_static_pod() {
     let mut page = open();
     page.run("kubectl run second --image=nginx --labels=component=scheduler,tier=control-plane");
     page.wait(20 * SECOND);
-    check(&mut page, "why pod/second", "finds no fault|the pod second is ready");
+    check(&mut page, "why pod/second", "The pod second is ready|has checked|kubectl logs second");
 }

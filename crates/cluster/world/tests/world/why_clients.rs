@@ -42,8 +42,8 @@ pub fn server(number: u8, scheme: &str) -> String {
 #[test]
 fn it_begins_with_the_failed_command_until_that_works() {
     let world = &mut kubernetes();
-    let answer = check(world, "etcdctl get a", "Why did `etcdctl get a` fail?|requires TLS|Apart from this");
-    assert!(!answer.contains("no fault"));
+    let answer = check(world, "etcdctl get a", "Why did `etcdctl get a` fail?|requires TLS");
+    assert!(!answer.contains("has checked"));
 
     ask(
         world,
@@ -53,7 +53,7 @@ fn it_begins_with_the_failed_command_until_that_works() {
     );
     check(world, &format!("{ETCDCTL} --cert me.crt --key peer.key get a"), "rejected|incompatible key usage");
 
-    let answer = check(world, &format!("{ETCDCTL} --cert peer.crt --key peer.key put a 1"), "finds no fault");
+    let answer = check(world, &format!("{ETCDCTL} --cert peer.crt --key peer.key put a 1"), "has checked");
     assert!(!answer.contains("Why did"));
 }
 
@@ -85,7 +85,7 @@ fn logs_need_an_approved_serving_certificate() {
     let edit = "ssh worker1 'echo serverTLSBootstrap: true >> /var/lib/kubelet/config.yaml; systemctl restart kubelet'";
 
     check(world, &format!("{edit}; sleep 15"), "logs and exec|worker1|certificate approve csr-");
-    check(world, "kubectl get csr -o name | xargs kubectl certificate approve; sleep 15", "finds no fault");
+    check(world, "kubectl get csr -o name | xargs kubectl certificate approve; sleep 15", "has checked");
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn it_quotes_the_log_of_a_server_from_a_shell() {
     let world = &mut etcd();
     let start = server(1, "http");
     check(world, "etcd --nmae m1 2> log & sleep 1", "Why did etcd end?|not defined: -nmae");
-    check(world, &format!("timeout 3 {start}; true"), "finds no fault");
+    check(world, &format!("timeout 3 {start}; true"), "has checked");
 
     ask(world, "printf XXXXXXXX | dd of=$(ls m1.etcd/member/wal/*.wal) bs=1 seek=40 conv=notrunc");
     check(world, &start, "m1 ended with code 1|walpb: crc mismatch");
@@ -114,7 +114,7 @@ fn on_a_plain_machine_with_only_etcd_the_question_is_about_etcd() {
 #[test]
 fn separate_clusters_are_only_a_fault_if_they_were_meant_to_be_one() {
     let world = &mut etcd();
-    check(world, &format!("{} &> 1.log & sleep 4", server(1, "http")), "finds no fault");
+    check(world, &format!("{} &> 1.log & sleep 4", server(1, "http")), "has checked");
 
     let both = "--initial-cluster m1=http://127.0.0.1:6001,m2=http://127.0.0.1:6002";
     check(
@@ -141,7 +141,7 @@ fn only_the_history_of_the_asked_cluster_counts() {
 #[test]
 fn the_probes_of_ping_and_kubeadm_are_no_failures() {
     let world = &mut kubernetes();
-    check(world, "ping -c1 worker1", "finds no fault");
+    check(world, "ping -c1 worker1", "has checked");
     assert!(!check(world, "kubeadm init", "already belongs to a cluster").contains("connection"));
 
     ask(world, "ssh worker2 kubeadm reset -f");
@@ -156,7 +156,7 @@ fn it_begins_with_a_tip_that_needs_trials_and_names_the_cordon() {
     let answer = check(world, "kubectl drain worker1", "1. The pods of DaemonSets|worker1 is cordoned");
     assert_eq!(ask(world, "why"), answer);
 
-    check(world, "kubectl get nodes", "finds no fault|worker1 is cordoned");
+    check(world, "kubectl get nodes", "has checked|worker1 is cordoned");
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn a_server_on_loopback_is_named_to_a_client_on_another_machine() {
 #[test]
 fn a_stopped_server_of_another_cluster_is_no_missing_member() {
     let line = format!("timeout 3 {}; true", server(1, "http"));
-    check(&mut etcd(), &line, "finds no fault|The stopped server m1 is not on this cluster's member list");
+    check(&mut etcd(), &line, "has checked|The stopped server m1 is not on this cluster's member list");
 }
 
 #[test]
@@ -194,7 +194,7 @@ fn a_removed_member_frees_its_ports_but_cannot_return_with_its_data() {
     );
     let cause = "2 of its 3 members|permanently removed|/var/lib/etcd/etcd-2.etcd still has the data";
     check(world, &format!("{start} &> log & sleep 4"), cause);
-    check(world, &format!("rm -r /var/lib/etcd/etcd-2.etcd; {start} &> log & sleep 4"), "finds no fault");
+    check(world, &format!("rm -r /var/lib/etcd/etcd-2.etcd; {start} &> log & sleep 4"), "has checked");
 }
 
 #[test]
@@ -224,10 +224,10 @@ fn members_on_several_machines_have_to_advertise_their_addresses() {
                   --initial-cluster a=http://127.0.0.1:6000,b=http://127.0.0.1:6001";
 
     for (flags, expected) in [
-        ("", "finds no fault"),
+        ("", "has checked"),
         (hidden, "a and b advertise a loopback address to peers"),
         (&peers, "a and b advertise a loopback address to clients|--advertise-client-urls"),
-        (&format!("{peers} {clients}"), "finds no fault"),
+        (&format!("{peers} {clients}"), "has checked"),
     ] {
         assert_eq!(lacks(&answer(flags), expected), None);
     }
@@ -268,7 +268,7 @@ fn a_corrected_template_is_not_the_cause_of_an_old_pod() {
 
     let answer = check(world, "kubectl set image sts/db nginx=nginx:1.29; sleep 5", "to ngnix|kubectl delete pod db-0");
     assert!(!answer.contains("nginx:1.29"));
-    check(world, "kubectl delete pod db-0; sleep 20", "finds no fault");
+    check(world, "kubectl delete pod db-0; sleep 20", "has checked");
 }
 
 #[test]
@@ -285,13 +285,13 @@ fn the_repair_of_one_line_is_not_the_cause_of_another_fault() {
 #[test]
 fn it_begins_with_a_mistake_in_the_line_before_it() {
     let world = &mut etcd();
-    let answer = check(world, "etcdctl get a --prefx", "Why did `etcdctl get a --prefx` fail?|`--prefix`|Apart from");
-    assert!(!answer.contains("no fault"));
+    let answer = check(world, "etcdctl get a --prefx", "Why did `etcdctl get a --prefx` fail?|`--prefix`");
+    assert!(!answer.contains("has checked"));
     check(world, "cat /etc", "Why did|is a directory");
     world.run_until(world.now() + 601 * SECOND);
     assert!(ask(world, "why").contains("is a directory"));
 
-    assert!(!check(world, "true", "finds no fault").contains("Why did"));
+    assert!(!check(world, "true", "has checked").contains("Why did"));
 }
 
 #[test]

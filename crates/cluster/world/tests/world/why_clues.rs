@@ -42,7 +42,7 @@ fn a_second_scheduler_says_what_it_may_not_list() {
         kubectl run waiting --image nginx --overrides '{"spec":{"schedulerName":"second"}}'; sleep 30"#,
     );
     check(world, "kubectl logs second", "Failed to watch|failed to list *v1.StorageClass|is forbidden", "*v1.Pod:");
-    check(world, "why pod/waiting", "the scheduler second|storageclasses", "finds no fault");
+    check(world, "why pod/waiting", "the scheduler second|storageclasses", "has checked");
 }
 
 #[test]

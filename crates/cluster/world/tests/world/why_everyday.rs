@@ -33,7 +33,7 @@ fn an_error_that_it_can_only_quote_is_no_clean_result() {
     let world = &mut etcd();
     let line = "etcdctl lease grant 99999999999";
     let answer = check(world, line, "it reported|does not know the cause|etcdctl endpoint status|etcdctl --help");
-    assert!(!answer.contains("stands out") && !answer.contains("no fault"));
+    assert!(!answer.contains("has checked"));
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn deleted_keys_are_in_the_history_until_a_compaction() {
 
     check(world, "etcdctl get --prefix /shop", "deleted the keys that begin with /|etcdctl get /shop --prefix --rev 3");
     check(world, "etcdctl get /shop/open", "deleted|etcdctl get /shop/open --rev 3");
-    check(world, "etcdctl get --prefix /other", "finds no fault");
+    check(world, "etcdctl get --prefix /other", "has checked");
 
     let answer = check(world, "etcdctl compact 4; etcdctl get --prefix /shop", "deleted|compaction|snapshot");
     assert!(!answer.contains("--rev"));
@@ -111,7 +111,7 @@ EOF
 sleep 3"
         ),
     );
-    assert_eq!(lacks(&ask(world, "why pvc/books"), "finds no fault"), None);
+    assert_eq!(lacks(&ask(world, "why pvc/books"), "has checked"), None);
 
     ask(world, r#"kubectl patch pvc books -p '{"spec":{"resources":{"requests":{"storage":"2Gi"}}}}'; sleep 3"#);
     assert_eq!(

@@ -110,7 +110,7 @@ fn a_failed_request_is_explained_from_its_recorded_way() {
     ];
     for (lines, expected) in cases {
         let (_, answer) = check(cafe, lines, &format!("{expected}|{CONFIRMED}"));
-        assert!(!answer.contains("finds no fault"));
+        assert!(!answer.contains("has checked"));
     }
 
     let fill = "mkdir /site; echo hello > /site/index.html";
@@ -133,7 +133,7 @@ fn a_request_that_works_by_now_is_no_fault() {
     let cafe = &application(Nodes::FEW, CAFE);
     let scale = |replicas| format!("kubectl scale deployment cafe --replicas={replicas}; sleep 10");
 
-    let (_, answer) = check(cafe, &[&scale(0), REQUEST, &scale(1)], "finds no fault");
+    let (_, answer) = check(cafe, &[&scale(0), REQUEST, &scale(1)], "has checked");
     assert!(!answer.contains("Why did"));
 }
 
@@ -143,15 +143,15 @@ fn the_mistake_of_a_client_is_never_followed_by_no_fault() {
     let loopback = "kubectl exec tool -- wget -q -T 2 -O- http://localhost";
 
     let (_, answer) = check(cafe, &[loopback, "kubectl get pods"], "it reported|wget: |refused");
-    assert!(!answer.contains("no fault"));
-    check(cafe, &[loopback, REQUEST], "finds no fault");
+    assert!(!answer.contains("has checked"));
+    check(cafe, &[loopback, REQUEST], "has checked");
 
     let (mut world, answer) = check(cafe, &["curl http://cafe"], "Only pods can resolve|cluster IP|no address");
-    assert!(!answer.contains("no fault"));
+    assert!(!answer.contains("has checked"));
     for question in ["why service/cafe", "why http://cafe"] {
         assert_eq!(lacks(&ask(&mut world, question), "Why did `curl|Only pods can resolve"), None);
     }
-    assert_eq!(lacks(&ask(&mut world, "why pod/tool"), "finds no fault"), None);
+    assert_eq!(lacks(&ask(&mut world, "why pod/tool"), "has checked"), None);
 }
 
 #[test]
@@ -209,7 +209,7 @@ fn a_refused_command_is_repeated_without_each_change() {
 
     let expected = format!("No binding names `ana`|deleted the ClusterRoleBinding ana|{CONFIRMED}");
     let (_, answer) = check(&application(Nodes::FEW, CAFE), &lines, &expected);
-    assert!(!answer.contains("finds no fault"));
+    assert!(!answer.contains("has checked"));
 }
 
 #[test]

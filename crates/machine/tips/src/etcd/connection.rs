@@ -3,7 +3,7 @@
 use crate::declared::Call;
 use crate::finding::{Finding, closest, is_among, is_number, listed, say};
 use crate::source::quote;
-use cmd_etcd::facts::{Declaration, Reply};
+use cmd_etcd::facts::{Connection, Declaration, Reply};
 use etcd_api::rpc::{Code, Status};
 use machine_api::tips::{ConnectionCause, FailedConnection, Member, Topic};
 use protocol::Power;
@@ -122,6 +122,15 @@ fn misspelled_variable(call: &Call<'_>) -> Option<Finding> {
 fn address(call: &Call<'_>) -> Option<Finding> {
     let endpoints = setting(call, "endpoints");
     let members = &call.search.evidence.inquiry.members;
+    // The brackets of an IPv6 address end before the port.
+    if let Some(list) =
+        endpoints.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).filter(|it| !it.contains("::"))
+    {
+        let finding =
+            say!("The brackets become part of the first and the last address. Separate endpoints with commas alone.");
+        return offer_setting(call, finding.at(&endpoints), "endpoints", list);
+    }
+
     endpoints.split(',').filter(|endpoint| !endpoint.is_empty() && !endpoint.starts_with("unix")).find_map(|endpoint| {
         let instead = |finding: Finding, new: &str| {
             offer_setting(call, finding.at(endpoint), "endpoints", &endpoints.replacen(endpoint, new, 1))
@@ -420,11 +429,7 @@ fn silence(call: &Call<'_>) -> Option<Finding> {
     }
 
     let members = &call.search.evidence.inquiry.members;
-    let endpoints = setting(call, "endpoints").replace("localhost", "127.0.0.1");
-    let is_listed = |member: &&Member| {
-        endpoint_of(member).is_some_and(|own| endpoints.split(',').any(|endpoint| endpoint.ends_with(&own)))
-    };
-    let listed: Vec<&Member> = members.iter().filter(is_listed).collect();
+    let listed = asked_members(call);
     if !listed.is_empty()
         && let Some(finding) = lost_quorum(call)
     {
@@ -442,13 +447,31 @@ fn silence(call: &Call<'_>) -> Option<Finding> {
     offer_setting(call, finding, "endpoints", &endpoint_of(members.iter().find(is_working)?)?)
 }
 
-/// A request that has timed out while no member has a leader.
+/// The members among the endpoints.
+fn asked_members<'a>(call: &Call<'a>) -> Vec<&'a Member> {
+    let endpoints = setting(call, "endpoints").replace("localhost", "127.0.0.1");
+    let is_listed = |member: &&Member| {
+        endpoint_of(member).is_some_and(|own| endpoints.split(',').any(|endpoint| endpoint.ends_with(&own)))
+    };
+    call.search.evidence.inquiry.members.iter().filter(is_listed).collect()
+}
+
+/// A request that has timed out while no member has a leader, or while one of its endpoints has none.
 fn without_leader(call: &Call<'_>) -> Option<Finding> {
     let members = &call.search.evidence.inquiry.members;
-    let has_timed_out = call.run.fact::<Status>().is_some() || call.is_stuck() && call.verb() != "watch";
+    // If the client's own deadline passes first, no member has sent a status.
+    let has_given_up = call.run.code() == Some(1) && call.run.fact::<Connection>().is_some();
+    let has_timed_out =
+        has_given_up || call.run.fact::<Status>().is_some() || call.is_stuck() && call.verb() != "watch";
     let has_leader = members.iter().filter(is_working).any(|member| member.view.leader.is_some());
-    let cause = (has_timed_out && !has_leader && !members.is_empty()).then(|| call.cause(&Topic::Cluster))??;
+    let stranded = asked_members(call).into_iter().filter(is_working).find(|member| member.view.leader.is_none());
+    let is_cause = has_timed_out && !members.is_empty() && (!has_leader || stranded.is_some());
+    let cause = is_cause.then(|| call.cause(&Topic::Cluster))??;
 
-    let effect = if cause.text.contains("quorum") { "" } else { "etcd has no quorum, so it cannot answer. " };
+    let effect = match stranded {
+        Some(member) if has_leader => format!("`{}` has no leader, so it cannot answer. ", member.view.name),
+        _ if cause.text.contains("quorum") => String::new(),
+        _ => "etcd has no quorum, so it cannot answer. ".to_owned(),
+    };
     Some(Finding { text: format!("{effect}{}", cause.text), ..cause })
 }

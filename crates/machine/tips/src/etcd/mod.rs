@@ -15,7 +15,7 @@ use crate::case::Case;
 use crate::declared::Call;
 use crate::files;
 use crate::finding::{Finding, is_among, is_number, say};
-use cmd_etcd::facts::{ConflictingVariable, InvalidTransaction, Reply};
+use cmd_etcd::facts::{ConflictingVariable, InvalidTransaction, Reply, UnreadableSnapshot};
 use etcd_api::rpc::{Status, errors};
 use machine_api::tips::Topic;
 use std::rc::Rc;
@@ -103,6 +103,10 @@ fn snapshot(call: &Call<'_>) -> Option<Finding> {
         );
     }
 
+    if let Some(fact) = call.run.fact::<UnreadableSnapshot>() {
+        return Some(unreadable(file, &fact).at(file)).filter(|_| !call.is_part_of_exercise(file));
+    }
+
     let directory = Some(call.flags.text("data-dir").to_owned())
         .filter(|name| !name.is_empty())
         .unwrap_or_else(|| format!("{}.etcd", call.flags.text("name")));
@@ -114,6 +118,23 @@ fn snapshot(call: &Call<'_>) -> Option<Finding> {
         ),
         _ => restore(call, file, &directory),
     })
+}
+
+fn unreadable(file: &str, fact: &UnreadableSnapshot) -> Finding {
+    match fact {
+        UnreadableSnapshot::Compressed => {
+            say!("`{file}` is compressed, and etcd only reads the snapshot itself. Unpack it with `gunzip` first.")
+        }
+        UnreadableSnapshot::Damaged => say!(
+            "`{file}` is damaged: a part of its database is missing or overwritten. `--skip-hash-check` cannot bring \
+             that back, so you need another copy."
+        ),
+        UnreadableSnapshot::OtherFile => {
+            say!(
+                "`{file}` does not begin like a snapshot. It is another kind of file, or its beginning is overwritten."
+            )
+        }
+    }
 }
 
 /// A failed restore leaves files behind, so only a trial with another directory shows what was in the way.

@@ -50,12 +50,17 @@ pub fn separator(call: &Call<'_>) -> Option<Finding> {
     };
     // The container may run kubectl, too.
     let is_own = |word: &&str| word.split('=').next().is_some_and(|name| is_among(name, own));
-    let mut first = dash + words[dash..].iter().position(is_own).filter(|_| !words[dash..].contains(&"kubectl"))?;
+    // Many programs have `-o`, but a dry run without it prints nothing of use.
+    let lacks_output = call.flags.changed("dry-run") && !call.flags.changed("output");
+    let is_output = |word: &&str| lacks_output && (word.starts_with("-o") || word.starts_with("--output"));
+    let misplaced = words[dash..].iter().position(|word| is_own(word) || is_output(word));
+    let mut first = dash + misplaced.filter(|_| !words[dash..].contains(&"kubectl"))?;
     if first > dash + 2 && is_among(words[first - 2], "-o -n") {
         first -= 2;
     }
 
-    let effect = if call.has_succeeded() { ", and has created the object without it" } else { "" };
+    let has_created = call.has_succeeded() && !call.flags.changed("dry-run");
+    let effect = if has_created { ", and has created the object without it" } else { "" };
     let finding = say!(
         "Everything after `--` goes to the container, so kubectl has not seen `{}`{effect}. Put its flags before `--`.",
         words[first]

@@ -68,6 +68,13 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
             "The object has changed since you saved this manifest. Get it again, or remove `resourceVersion` and \
              `uid` from the file."
         )),
+        "UnsupportedMediaType" if call.verb() == "patch" && call.flags.text("type") == "strategic" => call.offer(
+            say!(
+                "By default, `patch` sends a strategic merge patch, which only built-in kinds support. For a custom \
+                 resource, add `--type=merge`."
+            ),
+            call.with_flag("type", "merge"),
+        ),
         "BadRequest" if call.flags.changed("field-selector") => Some(say!(
             "`--field-selector` only knows a few fields, by their full paths, such as `metadata.name` or a pod's \
              `status.phase` and `spec.nodeName`. For labels, use `-l`."

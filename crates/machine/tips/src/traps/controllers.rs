@@ -6,6 +6,9 @@ use super::history;
 use crate::finding::{Finding, is_among, listed, only, say};
 use json::Value;
 
+/// The annotation of a static pod's mirror.
+const MIRROR: &str = "kubernetes.io/config.mirror";
+
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 pub fn of_object(object: &Value) -> Option<Finding> {
@@ -26,6 +29,14 @@ pub fn of_change(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
 
     match change.resource.as_str() {
         "pods" if change.is_new => adopted(cluster, change),
+        "pods" if change.alters("/spec") && !change.after["metadata"]["annotations"][MIRROR].is_null() => Some(
+            say!(
+                "`{}` is a static pod, so this only changed its mirror in the API, which the kubelet does not read. \
+                 Edit its manifest on the node, usually in `/etc/kubernetes/manifests`.",
+                change.name
+            )
+            .see("kubelet"),
+        ),
         "pods" => changed_pod(cluster, change),
         "horizontalpodautoscalers" => autoscaler(cluster, change),
         "poddisruptionbudgets" => budget(cluster, change),
@@ -46,7 +57,7 @@ fn note_of(workload: &Value) -> &'static str {
 fn deletion(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
     let metadata = &change.after["metadata"];
     match change.resource.as_str() {
-        "pods" if !metadata["annotations"]["kubernetes.io/config.mirror"].is_null() => Some(
+        "pods" if !metadata["annotations"][MIRROR].is_null() => Some(
             say!(
                 "`{}` is a static pod, so this only deleted its mirror in the API: its containers keep running, and \
                  the kubelet creates the mirror again. To stop or restart it, move its manifest on the node.",
