@@ -27,7 +27,7 @@ mod vfs;
 
 pub use code::{Code, INTERPRETER, Interpreter, UTILITIES, Utilities};
 pub use grammar::{Awaits, ParseError, Statement, Token, TokenKind, is_complete, is_name, syntax_error, tokens};
-pub use gzip::{gunzip, gzip};
+pub use gzip::{MAGIC as GZIP_MAGIC, gunzip, gzip};
 pub use interp::session::{Session, SessionHandle};
 pub use io::{Aliases, CTRL_C, Capture, IoError, Link, Pty, Reader, Relay, Screen, Stream, Writer, pipe};
 pub use lazy::Lazy;
