@@ -370,7 +370,7 @@ test('Send traffic starts a paused clock', async ({ site, page }) => {
 });
 
 test('the reply of a question does not cover the way to its picture', async ({ site, page }) => {
-  await site.open('notes/container-runtime');
+  await site.open('notes/kube-proxy');
   await page.locator('.question-place').first().scrollIntoViewIfNeeded();
   const way = button(page, 'Answer in the picture');
   await way.click({ trial: true });

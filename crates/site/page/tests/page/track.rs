@@ -349,7 +349,8 @@ fn what_an_earlier_release_has_finished_stays_finished() {
     with_history(&course, &[(Kind::Learning, &learning), (Kind::Labs, "solved first-pod")], |history| {
         let summary = |slug| TrackProgress::new(course.track(slug).unwrap(), &history).summary().unwrap();
         assert!(summary(ESSENTIALS).starts_with("11 of "));
-        assert!(summary("architecture").starts_with("5 of ") && summary("architecture").ends_with(" done"));
+        assert!(summary("architecture").starts_with("3 of ") && summary("architecture").ends_with(" done"));
+        assert!(summary("cka").starts_with("2 of "), "the first commands and their lab are now in this track");
         assert!(summary("applications").starts_with("2 of "));
     });
 }
