@@ -176,7 +176,7 @@ fn every_teaching_note_is_in_a_track() {
     };
     let outside: Vec<&String> = CONTENT.notes.iter().filter(|(_, it)| !is_inside(it)).map(|(_, it)| &it.slug).collect();
 
-    let references = ["what-is-simulated", "on-your-own-computer", "etcdctl", "etcd-playground"];
+    let references = ["what-is-simulated", "on-your-own-computer", "job-controller", "etcdctl", "etcd-playground"];
     assert_eq!(outside, references, "only these references belong to no track");
 }
 
