@@ -203,6 +203,12 @@ fn the_essentials_begin_with_the_essay_and_fit_into_an_evening() {
 }
 
 #[test]
+fn the_components_fit_into_an_afternoon() {
+    let minutes = pace::of_track(&CONTENT, track("architecture").unwrap());
+    assert!(minutes <= 210, "they take {minutes} minutes");
+}
+
+#[test]
 fn the_first_three_choices_come_in_any_order_and_have_all_components() {
     let choices = Vec::from_iter(CHOICES[..3].iter().map(|slug| track(slug).unwrap()));
     for choice in &choices {

@@ -115,6 +115,19 @@ fn the_architecture_has_every_kind_of_question_with_the_picture() {
     }
 }
 
+/// A stored attempt refers to its tasks by name.
+#[test]
+fn the_architecture_keeps_the_tasks_of_e483ab0de() {
+    let trial = CONTENT.trials.iter().find(|trial| trial.track == "architecture").unwrap();
+    let released = "question:build-cluster question:trace-pod question:trace-deployment question:find-control-plane \
+        question:find-on-node pod-without-label pod-that-returns controllers-gone scheduler-manifest kubelet-stopped \
+        runtime-stopped move-key delete-range";
+
+    for name in released.split_whitespace() {
+        assert!(trial.variants.iter().any(|variant| variant.task == name), "{name}");
+    }
+}
+
 #[test]
 fn the_site_reads_a_trial_without_the_other_solutions() {
     for mut trial in CONTENT.trials.iter().cloned() {

@@ -257,6 +257,36 @@ fn the_notes_of_3d0603ae_stay_finished_although_their_steps_have_changed() {
     }
 }
 
+/// The notes on the components, each with the steps that it had in e483ab0de.
+pub const COMPONENTS_OF_E483AB0DE: [(&str, &str); 7] = [
+    ("kube-apiserver", "address anonymous invalid create url raw post conflict forbidden options on-your-own"),
+    ("kube-controller-manager", "shop delete-set reconcile idempotent lease on-your-own"),
+    ("kube-scheduler", "place cordon uncordon allocated picky reason label packer on-your-own"),
+    ("kubelet", "stop stale find-stopped start service node own-pods static mirror setting on-your-own"),
+    (
+        "container-runtime",
+        "containers sandboxes log start-pod policy stop call not-ready find-stopped start on-your-own",
+    ),
+    ("kube-proxy", "expose find shares scale ping daemon-set remove call find-stopped restore on-your-own"),
+    ("node-controller", "heartbeat stop not-ready taints evicted start on-your-own"),
+];
+
+#[test]
+fn the_components_of_e483ab0de_stay_finished_or_unfinished() {
+    for (slug, steps) in COMPONENTS_OF_E483AB0DE {
+        let steps = Vec::from_iter(steps.split(' '));
+        let standing = |levels: String| {
+            with_history(&course(), &[(Kind::Levels, &levels)], |history| history.of_page(&format!("notes/{slug}")))
+        };
+        // The last step and more than half of all steps finish a note.
+        let (first_half, second_half) = steps.split_at((steps.len() - 1) / 2);
+
+        assert_eq!(standing(finished_alone(slug, &steps.join(" "))), Standing::Alone, "{slug}");
+        assert!(standing(finished_alone(slug, &second_half.join(" "))).is_done(), "{slug}");
+        assert!(!standing(finished_alone(slug, &first_half.join(" "))).is_done(), "{slug}");
+    }
+}
+
 #[test]
 fn a_scene_keeps_its_tick_in_a_moved_note() {
     with_history(&course(), &[(Kind::Levels, "alone notes/cluster-in-brief#scene-a")], |history| {

@@ -12,6 +12,7 @@ mod outages;
 mod overview;
 mod own_versions;
 mod replies;
+mod rewritten;
 mod steps;
 mod typing;
 mod undo;
