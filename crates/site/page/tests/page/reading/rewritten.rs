@@ -6,11 +6,15 @@ use super::curious::is_chosen;
 use super::*;
 use crate::drills::CONTENT;
 use crate::moved::COMPONENTS_OF_E483AB0DE;
+use page::moved::new_address;
 
 /// A note with these steps, and without the setup that today's note has.
 fn released(slug: &str, steps: &str) -> Note {
     let step = |id| format!("```step {id}\nDo it\n--- do\necho {id} | tee -a mine.txt\n--- output\n{id}\n```\n");
-    let body = String::from_iter(steps.split(' ').map(step));
+    // Today's page cannot tick a step under an ID that it renames.
+    let is_renamed =
+        |id: &str| new_address(&note(slug), &format!("step-{id}")).is_some_and(|(_, new)| new.starts_with("step-"));
+    let body = String::from_iter(steps.split(' ').filter(|id| !is_renamed(id)).map(step));
     let text = format!("---\ntitle: T\nsummary: S.\nsection: A\nworld: kubernetes\netcd: current\n---\n{body}");
     lesson::parse_note(&format!("{slug}.md"), &text).unwrap()
 }
