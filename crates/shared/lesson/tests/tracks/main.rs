@@ -176,7 +176,7 @@ fn every_teaching_note_is_in_a_track() {
     };
     let outside: Vec<&String> = CONTENT.notes.iter().filter(|(_, it)| !is_inside(it)).map(|(_, it)| &it.slug).collect();
 
-    let references = ["what-is-simulated", "on-your-own-computer", "etcdctl", "etcd-playground"];
+    let references = ["what-is-simulated", "on-your-own-computer", "job-controller", "etcdctl", "etcd-playground"];
     assert_eq!(outside, references, "only these references belong to no track");
 }
 
@@ -200,6 +200,12 @@ fn the_essentials_begin_with_the_essay_and_fit_into_an_evening() {
     for page in essentials.pages().filter(|page| !matches!(page, Page::Trial(_))) {
         assert!(pace::of_page(&CONTENT, page).unwrap() <= 10, "{page:?}");
     }
+}
+
+#[test]
+fn the_components_fit_into_an_afternoon() {
+    let minutes = pace::of_track(&CONTENT, track("architecture").unwrap());
+    assert!(minutes <= 210, "they take {minutes} minutes");
 }
 
 #[test]
