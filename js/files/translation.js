@@ -4,10 +4,10 @@
 // created, so a clock or a counter would stand still.
 
 /** Code, and the names in pictures. A drawing has no room for longer words, and most translators skip it anyway. */
-const LITERAL = 'pre, code, kbd, samp, svg, .in-name, .in-clipped, .in-command, .in-word, .object-name, .question-part > span';
+const LITERAL = 'pre, code, kbd, samp, svg, .in-clipped, .writes-command, .in-word, .object-name, .question-part > span';
 
 /** The elements from which the names of the cluster's objects are known. */
-const OBJECT_NAME = 'svg .name, .pod-name, .object-name, .in-name';
+const OBJECT_NAME = 'svg .name, .pod-name, .object-name, .writes-object b';
 
 /** A quoted command, or a word without the punctuation after it. */
 const WORD = /`[^`]*`?|[\w/-](?:[\w./:=@-]*[\w/])?/g;

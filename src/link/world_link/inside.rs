@@ -7,7 +7,8 @@ use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::restore::RestoreChain;
 use protocol::store::DirectCall;
-use protocol::{Debrief, Inside, KeysQuery, KeysView, RaftView, Subscription, ToWorld, WatchView, Why};
+use protocol::writes::Decoded;
+use protocol::{Debrief, Inside, KeysQuery, KeysView, RaftView, Story, Subscription, ToWorld, WatchView, Why};
 use web_sys::VisibilityState;
 
 /// The signals for the views of the internals; a handle that can be copied.
@@ -21,9 +22,10 @@ pub struct InsideSignals {
     pub keys: RwSignal<Packed<KeysView>>,
     /// What the picture of the store asks for.
     pub keys_query: RwSignal<KeysQuery>,
-    /// What Follow asks the store. Meanwhile, the reports are its answers, and the picture of the store stands still.
-    pub lookup: RwSignal<Option<KeysQuery>>,
-    pub looked_up: RwSignal<Packed<KeysView>>,
+    /// The story of a followed command, as it has gone on since.
+    pub continued: RwSignal<Packed<Option<Story>>>,
+    /// The latest object that the world has written as YAML.
+    pub decoded: RwSignal<Option<Packed<Decoded>>>,
     /// Your latest command that has called anything, if that was etcd.
     pub direct_call: RwSignal<Option<DirectCall>>,
     /// The insides on the page, once for each view that shows one; `None` until the first opens.
@@ -55,8 +57,8 @@ impl InsideSignals {
             raft: RwSignal::default(),
             keys: RwSignal::default(),
             keys_query: RwSignal::default(),
-            lookup: RwSignal::default(),
-            looked_up: RwSignal::default(),
+            continued: RwSignal::default(),
+            decoded: RwSignal::default(),
             direct_call: RwSignal::default(),
             targets: RwSignal::default(),
             mechanism: RwSignal::default(),
@@ -75,7 +77,8 @@ impl InsideSignals {
     pub fn take(self, inside: Inside) {
         match inside {
             Inside::Raft(view) => self.raft.set(view),
-            Inside::Keys(view) if self.lookup.read_untracked().is_some() => self.looked_up.set(view),
+            Inside::Continued(story) => self.continued.set(story),
+            Inside::Decoded(decoded) => self.decoded.set(Some(decoded)),
             Inside::Keys(view) => self.keys.set(view),
             Inside::Decisions(report) => self.decisions.set(Some(report)),
             Inside::Mechanism(report) => self.mechanism.set(report),
@@ -94,6 +97,7 @@ impl InsideSignals {
         self.keys_query.set(KeysQuery::default());
         self.direct_call.set(None);
         self.decisions.set(None);
+        self.decoded.set(None);
         self.objects.set(Packed::default());
         self.objects_query.set(ObjectsQuery::default());
         self.why.set(None);

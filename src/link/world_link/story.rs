@@ -104,7 +104,7 @@ impl WorldLink {
         } else if let Some(command) = fallback {
             self.follow(command);
         } else {
-            let text = "Only the latest commands that reached the cluster can be followed. Run the command again to follow it.";
+            let text = "The details of this command are gone. Only the latest commands that reached the cluster can be followed, so run it again.";
             self.notify(Some(Notice::plain(text)));
         }
     }

@@ -16,7 +16,7 @@ use crate::link::world_link::WorkbenchFacet;
 use crate::views::{
     breakage::lazy_story,
     diagram::lazy_diagram,
-    etcd_view::{lazy_all_keys, lazy_etcd_view, lazy_members_diagram, lazy_raft_tables},
+    etcd_view::{lazy_all_keys, lazy_decoded, lazy_etcd_view, lazy_members_diagram, lazy_raft_tables},
     insides::{lazy_insides, lazy_lesson_inside},
     mechanism::lazy_mechanism,
     new_cluster::NewClusterButton,
@@ -236,11 +236,16 @@ fn Views(
 fn Closeups() -> impl IntoView {
     let shown = WorkbenchFacet::from_context().shown;
     let is_open = move |closeup: Closeup| move || shown.closeup.read().as_ref() == Some(&closeup);
+    let decoded = Memo::new(move |_| match shown.closeup.get() {
+        Some(Closeup::Decoded(version)) => Some(version),
+        _ => None,
+    });
 
     view! {
         <Show when=move || shown.inside.read().is_some()><Lazy view=lazy_insides /></Show>
         <Show when=is_open(Closeup::Log)><Lazy view=lazy_log /></Show>
         <Show when=is_open(Closeup::Yaml)><Lazy view=lazy_yaml /></Show>
+        {move || decoded.get().map(|version| view! { <Lazy view=move || lazy_decoded(version.clone()) /> })}
         <Show when=is_open(Closeup::Keys)><Lazy view=lazy_all_keys /></Show>
         <Show when=is_open(Closeup::Raft)><Lazy view=lazy_raft_tables /></Show>
     }
@@ -292,7 +297,7 @@ fn subscribe_to_visible_view(half: Option<ClusterView>, has_only_etcd: Signal<bo
             None
         };
 
-        match (needs_raft, objects, inside.lookup.get().or_else(|| needs_keys.then(|| inside.keys_query.get()))) {
+        match (needs_raft, objects, needs_keys.then(|| inside.keys_query.get())) {
             (true, Some(objects), keys) if names_objects => {
                 Subscription::ObjectsAndEtcd(objects, keys.unwrap_or_default())
             }

@@ -1,7 +1,9 @@
 //! The picture of etcd's store, with its controls. `picture::store` decides what it shows and says.
 
+use super::decoded::lazy_watched;
 use super::fit::fit;
 use super::rows::{StoreRows, use_command};
+use crate::base::lazy::Lazy;
 use crate::base::paint::use_painter;
 use crate::base::verbatim::verbatim;
 use crate::link::world_link::EtcdFacet;
@@ -94,7 +96,9 @@ pub fn LiveStore(shown: Signal<bool>, #[prop(optional)] extent: Extent) -> impl 
                     <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M3 5h14M6 10h8M8.5 15h3" /></svg>
                 </button>
             </div>
-            <Tables scene shown />
+            <Show when=move || extent == Extent::AllKeys fallback=move || view! { <TablesOrWatch keys scene shown /> }>
+                <Tables scene shown />
+            </Show>
             <Show when=move || !keys.read().member.is_empty()>
                 <Filters keys query />
             </Show>
@@ -111,9 +115,21 @@ pub(super) fn use_lease_time(keys: Memo<KeysView>, shown: Signal<bool>) -> Memo<
     })
 }
 
+/// A running watch on keys of Kubernetes has its events in the place of the tables.
+#[component]
+pub(super) fn TablesOrWatch(keys: Memo<KeysView>, scene: Memo<Scene>, shown: Signal<bool>) -> impl IntoView {
+    let watched = Memo::new(move |_| keys.read().watched.clone());
+
+    view! {
+        <Show when=move || watched.read().is_some() fallback=move || view! { <Tables scene shown /> }>
+            <Lazy view=move || lazy_watched(watched) />
+        </Show>
+    }
+}
+
 /// The tables, folded to the height of their place.
 #[component]
-pub(super) fn Tables(scene: Memo<Scene>, shown: Signal<bool>) -> impl IntoView {
+fn Tables(scene: Memo<Scene>, shown: Signal<bool>) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let (query, followed) = (world.inside.keys_query, world.shown.followed);
     let host = NodeRef::<Div>::new();

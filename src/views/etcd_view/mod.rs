@@ -2,6 +2,7 @@
 //! etcd.
 
 mod cash_register;
+mod decoded;
 mod figure;
 mod fit;
 mod keys;
@@ -11,6 +12,7 @@ mod restore;
 mod rows;
 mod still;
 
+pub(crate) use decoded::lazy_decoded;
 pub use keys::LiveStore;
 pub(crate) use panels::{lazy_all_keys, lazy_entry_panel, lazy_key_panel, lazy_store_panel};
 pub(crate) use raft::{lazy_members_diagram, lazy_raft_tables};

@@ -1,6 +1,6 @@
 //! The store outside of its own view: your latest call and a key in the panel, and all keys as a closeup.
 
-use super::keys::{Extent, LiveStore, Tables, use_lease_time, use_store};
+use super::keys::{Extent, LiveStore, TablesOrWatch, use_lease_time, use_store};
 use super::rows::ask;
 use crate::base::component::Family;
 use crate::base::lazy::{LazyView, wasm_split};
@@ -42,7 +42,7 @@ fn StorePanel() -> impl IntoView {
         }
     });
 
-    let (_, scene) = use_store(shown, Extent::Brief);
+    let (keys, scene) = use_store(shown, Extent::Brief);
     let (title, details) = (NodeRef::<Span>::new(), NodeRef::<Div>::new());
     use_painter(title, move || Some(vec![draw::title("span", &scene.read())]));
     use_painter(details, move || Some(Vec::from_iter(draw::details(&scene.read()))));
@@ -56,7 +56,7 @@ fn StorePanel() -> impl IntoView {
             <div class="side-store">
                 <div class="store">
                     <div node_ref=details></div>
-                    <Show when=has_tables><Tables scene shown /></Show>
+                    <Show when=has_tables><TablesOrWatch keys scene shown /></Show>
                 </div>
             </div>
         </PanelFrame>

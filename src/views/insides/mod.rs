@@ -172,7 +172,8 @@ fn LatestDecision(target: Target) -> impl IntoView {
             _ if slide.example.is_some() => Some("For example".to_owned()),
             _ => slide.age,
         };
-        Some((when, slide.sentence?.text))
+        let latest_write = inside.shown.read().as_ref().and_then(picture::insides::latest_write);
+        Some((when, latest_write.unwrap_or(slide.sentence?.text)))
     });
 
     move || words.get().map(|(when, text)| view! { <p class="panel-now"><small>{when}</small>" "{text}</p> })

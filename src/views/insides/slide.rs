@@ -2,13 +2,15 @@
 
 use super::motion::{Pace, glide};
 use super::state::Inside;
-use crate::base::shown::{Selection, ShownEvent};
+use crate::base::shown::{Closeup, Selection, ShownEvent};
 use crate::base::{
+    dom,
     flow::FlowLink,
     layout::{Layout, Pane},
     paint::{takes_as_press, use_painter},
 };
 use crate::link::world_link::InsidesFacet;
+use crate::views::hooks::in_next_frame;
 use crate::views::icon::program_icon;
 use crate::views::player::{PlayerBar, PlayerLink, SaveMenu};
 use leptos::{html, prelude::*};
@@ -94,7 +96,7 @@ pub fn Slide(
                 when=move || absence.read().is_none()
                 fallback=move || view! { <p class="in-empty">{move || absence.get()}</p> }
             >
-                <Picture inside stage=pace.stage />
+                <Picture inside player stage=pace.stage />
             </Show>
             <Show when=has_player>
                 <PlayerBar player />
@@ -139,7 +141,10 @@ fn follow_decisions(
             false if id.is_none() && last == 0 && previous.is_none() => {}
             false => player.send(Event::Go(last)),
         }
-        if !waits && id != previous && !is_scrubbing && !is_new_figure && setting.get_untracked() != Setting::InStory {
+        // The rows of etcd's table arrive by themselves.
+        let has_own_pace = setting.get_untracked() == Setting::InStory
+            || inside.target.read_untracked().as_ref().is_some_and(|target| target.component == Component::Etcd);
+        if !waits && id != previous && !is_scrubbing && !is_new_figure && !has_own_pace {
             pace.run_through();
         }
         id
@@ -184,7 +189,7 @@ fn ExampleLabel(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
 }
 
 #[component]
-fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
+fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoView {
     let world = InsidesFacet::from_context();
     let layout: Layout = expect_context();
 
@@ -201,6 +206,22 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
         Some(marked(vec![picture], &|action| Some(world.shown.is_selected(&selection_of(action)?))))
     });
 
+    // The table of writes scrolls by itself, and a figure must not scroll its note.
+    let show_open_row = move || {
+        let row = dom::query(&host.get_untracked()?.into(), ".writes-row.is-open")?;
+        let (table, details) = (row.parent_element()?, row.next_element_sibling()?);
+        let (frame, row) = (dom::area(&table), dom::area(&row));
+        let below = (dom::area(&details).bottom() - frame.bottom()).max(0.0);
+        // The head of the table covers about a row.
+        table.scroll_by_with_x_and_y(0.0, f64::from(below.min(row.y - row.h - frame.y)));
+        Some(())
+    };
+    Effect::new(move || {
+        stage.track();
+        inside.selection.get();
+        in_next_frame(move || _ = show_open_row());
+    });
+
     let press = move |event: &web_sys::Event| match painted.pressed(event) {
         Some(Action::Select(id)) => inside.selection.set(Some(id)),
         Some(Action::ChooseController(name)) => {
@@ -211,10 +232,10 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
             layout.reveal(Pane::Console);
             world.run(command);
         }
+        Some(Action::Step(stage, _)) if player.script.read_untracked().steps.len() > 1 => player.send(Event::Go(stage)),
+        Some(Action::Step(_, id)) => inside.selection.set(Some(id)),
+        Some(Action::Decode(version)) => world.shown.open(Closeup::Decoded(version)),
         Some(action) => {
-            if let Action::OpenKey(_, Some(write)) = &action {
-                inside.selection.set(Some(write.clone()));
-            }
             if let Some(selection) = selection_of(&action) {
                 world.shown.send(ShownEvent::Clicked(selection));
             }

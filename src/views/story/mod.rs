@@ -11,13 +11,16 @@ use crate::base::{
 use crate::link::world_link::{Narrator, PlayerFacet};
 use crate::views::player::{PlayerBar, PlayerLink, Seat, set_presented};
 use leptos::{html, prelude::*};
-use picture::follow::{self, Lookup};
-use protocol::Story;
+use leptos_use_interval_fn::use_interval_fn;
+use picture::follow::{self, Written};
 use protocol::decisions::{ApiRequest, Target};
+use protocol::{Story, ToWorld};
 use std::sync::Arc;
 
 /// The id of the timeline's track, which gets the focus after a story whose button is gone.
 pub const TRACK: &str = "timeline-track";
+/// How often a story that has not ended is requested again, in milliseconds.
+const CONTINUE_INTERVAL: u64 = 600;
 
 #[wasm_split(views, fallible)]
 pub(crate) fn lazy_follow(story: Arc<Story>) -> LazyView {
@@ -34,14 +37,21 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
 
     let mut now = world.kubernetes.get_untracked();
     now.take_objects(world.inside.objects.get_untracked());
-    let shots = page::follow::shots(&story, &now);
+    let (command, request) = (story.command, look_up_request(world, story.clone()));
+    let story = use_continued(world, story);
+    let shots = Memo::new(move |_| page::follow::shots(&story.read(), &now));
 
     // Without Kubernetes, the picture of the members already shows what happens inside them.
     let has_insides = world.has_api_server();
-    let (lookup, request) = (look_up_writes(world, story.clone()), look_up_request(world, story.clone()));
-    let told = story.clone();
-    let player = PlayerLink::new(Memo::new(move |_| follow::script(&told, &lookup.read(), request.read().as_ref())));
-    let target = follow_insides(world, player, follow::insides(&story));
+    let is_playing = Memo::new(move |_| world.clock.read().playing);
+    let player = PlayerLink::new(Memo::new(move |_| {
+        let mut script = follow::script(&story.read(), request.read().as_ref());
+        if !is_playing.get() {
+            script.waiting_words = "The clock is paused. Let it run to see what follows.".into();
+        }
+        script
+    }));
+    let target = follow_insides(world, player, story);
     player.take_focus();
     // On a phone's front page, you have scrolled down to the console.
     if untrack(|| layout.is_front() || layout.is_etcd()) {
@@ -50,10 +60,9 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
         });
     }
 
-    let command = story.command;
     Effect::new(move || {
         let at = player.at.get();
-        let Some(shot) = shots.get(at) else { return };
+        let Some(shot) = shots.read().get(at).cloned() else { return };
 
         world.playback.at.set(at);
         world.playback.shot.set(Some(shot.clone()));
@@ -84,7 +93,7 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
                 on_close=close
                 exits=vec!["Done"]
                 on_exit=Callback::new(move |_| close())
-                evidence=move || view! { <Evidence player lookup request /> }
+                evidence=move || view! { <Evidence player story request /> }
             >
                 <Show when=move || has_insides>
                     <button
@@ -112,32 +121,42 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
 
 /// What the visible step has written.
 #[component]
-fn Evidence(player: PlayerLink, lookup: RwSignal<Lookup>, request: Memo<Option<ApiRequest>>) -> impl IntoView {
+fn Evidence(player: PlayerLink, story: RwSignal<Arc<Story>>, request: Memo<Option<ApiRequest>>) -> impl IntoView {
     let host = NodeRef::<html::Div>::new();
     use_painter(host, move || {
-        Some(follow::draw(lookup.read().written(player.at.get()), request.read().as_ref()).into_iter().collect())
+        Some(follow::draw(Written::of(&story.read(), player.at.get()), request.read().as_ref()).into_iter().collect())
     });
     let color = move || Some(Family::of(player.script.read().steps.get(player.at.get())?.actor.as_ref()?).class());
 
     view! { <div class=color node_ref=host></div> }
 }
 
-/// Reads the revisions of all steps at once, before etcd compacts them.
-fn look_up_writes(world: PlayerFacet, story: Arc<Story>) -> RwSignal<Lookup> {
-    let inside = world.inside;
-    let lookup = RwSignal::new(Lookup::new(&story));
+/// The story, which grows until it has ended.
+fn use_continued(world: PlayerFacet, first: Arc<Story>) -> RwSignal<Arc<Story>> {
+    let (command, continued) = (first.command, world.inside.continued);
+    let story = RwSignal::new(first);
 
-    let asked = story.clone();
-    Effect::new(move || inside.lookup.set(lookup.read().query(&asked)));
-    on_cleanup(move || _ = inside.lookup.try_set(None));
-
-    let take = move || {
-        if let Some(view) = inside.looked_up.read_untracked().open() {
-            lookup.write().take(&story, &view);
+    let is_asked = StoredValue::new(false);
+    let ask = move || {
+        if story.read_untracked().awaits.is_some() && !is_asked.get_value() {
+            is_asked.set_value(true);
+            world.send(&ToWorld::Continue(command));
         }
     };
-    Effect::watch(move || inside.looked_up.track(), move |(), _, _| take(), false);
-    lookup
+    use_interval_fn(ask, CONTINUE_INTERVAL);
+
+    let take = move || {
+        is_asked.set_value(false);
+        let known = story.get_untracked();
+        // Once its details are gone, a story ends with what it has.
+        let next =
+            continued.read_untracked().open().flatten().unwrap_or_else(|| Story { awaits: None, ..(*known).clone() });
+        if next.command == command && next != *known {
+            story.set(Arc::new(next));
+        }
+    };
+    Effect::watch(move || continued.track(), move |(), _, _| take(), false);
+    story
 }
 
 /// The API server's record of a request that has written nothing.
@@ -164,8 +183,8 @@ fn end_at_next_command(world: PlayerFacet) {
 }
 
 /// The inside of the visible step's component. Once you look inside, the next step opens its own.
-fn follow_insides(world: PlayerFacet, player: PlayerLink, targets: Vec<Option<Target>>) -> Memo<Option<Target>> {
-    let current = Memo::new(move |_| targets.get(player.at.get()).cloned().flatten());
+fn follow_insides(world: PlayerFacet, player: PlayerLink, story: RwSignal<Arc<Story>>) -> Memo<Option<Target>> {
+    let current = Memo::new(move |_| follow::insides(&story.read()).get(player.at.get()).cloned().flatten());
 
     let step = move || {
         let next = world.shown.inside.get_untracked().and(current.get_untracked());

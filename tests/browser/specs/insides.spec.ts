@@ -143,7 +143,7 @@ test('each inside tells what its component does about a command, without scrolli
 
   for (const [component, command, sentence] of [
     ['apiserver', 'Ask as a stranger', 'No rule allows the user stranger to list secrets'],
-    ['etcd', 'Change a label', /you.*namespaces\/default/],
+    ['etcd', 'Change a label', 'No component calls the next'],
     ['controllers', 'Scale to 5', /wanted 5 pods for web-\w+ and saw 3, so it created 2 pods/],
     ['scheduler', 'Ask for 64 CPUs', 'No node passes the filters'],
     ['kubelet', 'Fail a probe', /fails its readiness probe.*404/],

@@ -1,6 +1,6 @@
 // What the keyboard costs: the README's three things, and the rules that keep their way short.
 import type { Locator, Page } from '@playwright/test';
-import { isAtEnd, player, playToEnd } from '../support/player';
+import { ended, isAtEnd, player, playToEnd } from '../support/player';
 import { button, door, expect, test, violations } from '../support/site';
 import { expectTask, taskBar } from '../support/task';
 
@@ -91,6 +91,7 @@ test.describe("from the top of the front page, each of the README's three things
     await typist.press('Enter');
     const bar = player(page, /^Follow kubectl scale/);
     await expect(button(page, 'Next')).toHaveAccessibleDescription(/kubectl asks the API server/);
+    await ended(bar);
     expect(await typist.play(bar)).toMatch(/etcd.*scheduler.*kubelet/s);
 
     await typist.press('Escape');

@@ -1,5 +1,5 @@
 // The README's three things to try, in a row and in one profile, and the step after each.
-import { player, playToEnd } from '../support/player';
+import { ended, player, playToEnd } from '../support/player';
 import { button, door, expect, test } from '../support/site';
 
 test("the README's three things work, and a command confirms each", { tag: '@gate' }, async ({ site, page }) => {
@@ -9,6 +9,7 @@ test("the README's three things work, and a command confirms each", { tag: '@gat
   await expect(site.log).toContainText('deployment.apps/web scaled', { timeout: 120_000 });
   expect((await site.outputOf('kubectl rollout status deployment web', 60_000)).at(-1)).toContain('successfully rolled out');
   await button(page, 'Follow: kubectl scale deployment web --replicas=4').click();
+  await ended(player(page, /^Follow kubectl scale/));
   expect(await playToEnd(player(page, /^Follow kubectl scale/))).toMatch(/etcd.*scheduler.*kubelet/s);
   await page.keyboard.press('Escape');
 

@@ -15,6 +15,12 @@ export async function next(bar: Locator) {
   await expect(current).not.toHaveAttribute('aria-label', before);
 }
 
+/** Waits until the story of a followed command has all its steps. */
+export async function ended(bar: Locator) {
+  await expect(bar).toBeVisible();
+  await expect(bar.getByRole('button', { name: /still to come$/ })).toHaveCount(0);
+}
+
 /** Whether the main button is no longer Next. */
 export async function isAtEnd(bar: Locator): Promise<boolean> {
   return (await bar.getByRole('button', { name: 'Next' }).count()) === 0;

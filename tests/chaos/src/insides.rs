@@ -15,8 +15,9 @@ type Lines = BTreeSet<String>;
 pub fn agree_with_store(world: &World) -> Result<(), String> {
     let mut writes = Vec::new();
     if let Some(Decisions::Etcd(store)) = world.inside(&Target::new(Component::Etcd)).decisions {
-        for write in store.writes {
-            let stored = world.stored(&write.key).into_iter().find(|stored| *stored.key == *write.key.as_bytes());
+        for write in store.table.chain.into_iter().chain(store.table.others) {
+            let key = &write.difference.key;
+            let stored = world.stored(key).into_iter().find(|stored| *stored.key == *key.as_bytes());
             if stored.is_some_and(|stored| stored.mod_revision < write.revision) {
                 return Err(format!("the inside of etcd is ahead of the store: {write:?}"));
             }
@@ -28,9 +29,9 @@ pub fn agree_with_store(world: &World) -> Result<(), String> {
     for request in log.requests {
         // A revision can have several keys, such as a Service and its address.
         let folder = format!("/registry/{}/", request.resource);
-        let mut of_kind = writes.iter().filter(|write| write.key.starts_with(&folder));
+        let mut of_kind = writes.iter().filter(|write| write.difference.key.starts_with(&folder));
         let write = of_kind.find(|write| request.outcome == ApiOutcome::Stored { revision: write.revision });
-        if write.is_some_and(|write| !write.key.ends_with(&request.object.name)) {
+        if write.is_some_and(|write| !write.difference.key.ends_with(&request.object.name)) {
             return Err(format!("the API server shows {request:?}, but etcd has {write:?}"));
         }
     }

@@ -13,7 +13,6 @@ use kube_runtime::connection::{ConnectError, Listener, Network, Target};
 use kube_runtime::decisions::{AccessInquiry, Inquiry};
 use kube_runtime::flags::{ETCD_PATIENCE, NO_ETCD};
 use kube_runtime::{Daemon, Invocation, Log, Msg, Note, Summary};
-use protocol::Part;
 use protocol::decisions::Decisions;
 use protocol::mechanisms::Access;
 use protocol::store::ObjectWrite;
@@ -196,10 +195,6 @@ impl Daemon for ApiServer {
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
         let in_flight = self.server.iter().flat_map(|server| server.tasks.values()).map(|task| &**task);
         Some(Decisions::ApiServer(self.request_log().report(in_flight, inquiry)))
-    }
-
-    fn writer(&self, revision: i64, key: &str) -> Option<Part> {
-        self.request_log().writer(revision, key)
     }
 
     fn access(&self, inquiry: &AccessInquiry) -> Option<Access> {

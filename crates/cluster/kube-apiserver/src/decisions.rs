@@ -1,8 +1,8 @@
-//! The record of the latest requests: how far each has come, who wrote which revision, and which watchers were told.
+//! The record of the latest requests: how far each has come, what your commands wrote, and which watchers were told.
 
 use crate::task::Task;
 use kube_api::{Request, Status, User, Verb, Words};
-use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, WORKLOADS, is_routine_key, remember};
+use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, WORKLOADS, remember};
 use net::HttpRequest;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, ObjectName};
 use protocol::store::{ObjectWrite, WriteVerb};
@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// The most requests that are kept, and the most in a report.
 const REQUESTS_MAX: usize = 96;
 const REPORTED_MAX: usize = 12;
-const WRITERS_MAX: usize = 128;
+const WRITES_MAX: usize = 128;
 const NOTIFICATIONS_MAX: usize = 32;
 /// The most characters of an error message or a path.
 const TEXT_MAX: usize = 400;
@@ -35,9 +35,7 @@ pub(crate) struct RequestLog {
     /// Whether the records are of your commands. From then on, those of components are only counted.
     has_commands: bool,
     others: u64,
-    /// The revision, the key and the client of the latest writes.
-    writers: VecDeque<(i64, String, Part)>,
-    /// Those of your commands have a list of their own, so that the components cannot push them out.
+    /// The latest writes of your commands.
     object_writes: VecDeque<ObjectWrite>,
     /// The watchers of the latest revisions, because etcd's event can arrive before its response.
     notifications: VecDeque<(i64, Vec<Words>)>,
@@ -135,9 +133,7 @@ impl RequestLog {
                 _ => WriteVerb::Change,
             };
             let write = ObjectWrite { command: task.cause.root, at: task.received().as_micros(), verb, key, revision };
-            remember(&mut self.object_writes, WRITERS_MAX, write);
-        } else if !is_routine_key(key.as_bytes()) {
-            remember(&mut self.writers, WRITERS_MAX, (revision, key, client(task)));
+            remember(&mut self.object_writes, WRITES_MAX, write);
         }
     }
 
@@ -154,14 +150,6 @@ impl RequestLog {
             Some(record) => record.watchers.extend(watchers),
             None => remember(&mut self.notifications, NOTIFICATIONS_MAX, (revision, watchers)),
         }
-    }
-
-    /// The key has to match too, because a restored etcd uses revisions again.
-    pub(crate) fn writer(&self, revision: i64, key: &str) -> Option<Part> {
-        if self.object_writes().any(|write| write.revision == revision && write.key == key) {
-            return Some(Part::Learner);
-        }
-        self.writers.iter().rfind(|write| write.0 == revision && write.1 == key).map(|(.., client)| client.clone())
     }
 
     /// The recorded requests, followed by those of your commands that are still `in_flight`.

@@ -353,7 +353,9 @@ impl ControllerManager {
             for call in step.calls {
                 let user =
                     Arc::clone(if self.uses_accounts { &self.accounts[index] } else { &self.client.settings().user });
-                let id = self.client.call_as(now, user, call.request.clone(), out);
+                let mut request = call.request.clone();
+                request.options.controller = options::controller_name(index);
+                let id = self.client.call_as(now, user, request, out);
                 self.calls.insert(id, (index, key.clone(), call));
             }
             return;
@@ -529,6 +531,6 @@ impl Daemon for ControllerManager {
     }
 
     fn summary(&self) -> Summary {
-        Summary::of(&self.log)
+        Summary::of(&self.log).with_watches(&self.client)
     }
 }

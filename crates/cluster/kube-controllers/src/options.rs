@@ -63,6 +63,11 @@ pub(super) fn controller_names() -> impl Iterator<Item = &'static str> {
     NAMES.iter().filter_map(|names| names.split(' ').next())
 }
 
+/// The main name of the controller at a position in that order.
+pub(super) fn controller_name(index: usize) -> Option<&'static str> {
+    NAMES.get(index)?.split(' ').next()
+}
+
 fn is_called(names: &str, word: &str) -> bool {
     names.split(' ').any(|name| name == word || name.strip_suffix("-controller") == Some(word))
 }

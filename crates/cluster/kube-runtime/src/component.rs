@@ -1,23 +1,26 @@
 //! The interface of all components in a world.
 
 use crate::Invocation;
+use crate::client::Client;
 use crate::connection::Listener;
 use crate::decisions::{AccessInquiry, Inquiry};
 use crate::journal::{Journal, Load};
 use crate::netfilter::Ruleset;
 use crate::{Log, Msg, Note};
 use machine_api::node::{Request, Response, RuntimeVerb};
-use protocol::Part;
 use protocol::decisions::Decisions;
 use protocol::mechanisms::Access;
 use protocol::store::ObjectWrite;
 use sim::{Actor, Input, NodeId, Out, Time};
 use std::sync::Arc;
 
+/// The most kinds that a panel names.
+const WATCHES_MAX: usize = 9;
+
 /// The contents of a component's panel: its command line and the end of its log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Summary {
-    /// The state of a component that has no inside, as pairs of name and value.
+    /// What its inside does not show, as pairs of name and value.
     pub facts: Vec<(String, String)>,
     pub command_line: Vec<String>,
     pub log: Vec<String>,
@@ -35,6 +38,22 @@ impl Summary {
         self.facts.push((name.into(), value.to_string()));
         self
     }
+
+    /// Adds what the informers of a client watch, if it has any.
+    #[must_use]
+    pub fn with_watches(self, client: &Client) -> Self {
+        let mut watched: Vec<String> = client.watched().collect();
+        if watched.len() > WATCHES_MAX {
+            let others = watched.split_off(WATCHES_MAX - 2).len();
+            watched.push(format!("{others} more kinds"));
+        }
+
+        match watched.split_last() {
+            None => self,
+            Some((only, [])) => self.with("Watches", only),
+            Some((last, others)) => self.with("Watches", format!("{} and {last}", others.join(", "))),
+        }
+    }
 }
 
 /// What nodes, tools and panels need from a component, in addition to its part in the simulation.
@@ -44,11 +63,6 @@ pub trait Daemon {
 
     /// What it has decided recently, for the picture of its inside.
     fn decisions(&self, _inquiry: &Inquiry) -> Option<Decisions> {
-        None
-    }
-
-    /// The client for which it has written a key to etcd, if it is an API server and still remembers that.
-    fn writer(&self, _revision: i64, _key: &str) -> Option<Part> {
         None
     }
 

@@ -9,7 +9,6 @@ use crate::flags::{self, Program};
 use crate::secure_port::{self, Guard};
 use crate::{Component, Daemon, Summary};
 use crate::{Msg, Note};
-use protocol::Part;
 use protocol::decisions::Decisions;
 use protocol::store::ObjectWrite;
 use sim::{Input, NodeId, Out, Time};
@@ -167,10 +166,6 @@ impl Daemon for Process {
 
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
         self.component.decisions(inquiry)
-    }
-
-    fn writer(&self, revision: i64, key: &str) -> Option<Part> {
-        self.component.writer(revision, key)
     }
 
     fn access(&self, inquiry: &crate::decisions::AccessInquiry) -> Option<protocol::mechanisms::Access> {

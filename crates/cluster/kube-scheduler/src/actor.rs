@@ -561,7 +561,7 @@ impl Daemon for Scheduler {
     }
 
     fn summary(&self) -> Summary {
-        Summary::of(&self.log)
+        Summary::of(&self.log).with_watches(&self.client)
     }
 
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {

@@ -8,6 +8,7 @@ mod mechanisms;
 mod proof;
 mod serving;
 mod stepping;
+mod story;
 mod timeline;
 mod why;
 
@@ -31,7 +32,7 @@ use protocol::objects::Packed;
 use protocol::timeline::Skipped;
 use protocol::{
     ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView, PromptState,
-    PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, ToWorld, Verdict,
+    PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, ToWorld, Verdict,
 };
 use sim::Drift;
 use std::collections::VecDeque;
@@ -268,6 +269,8 @@ impl Driver {
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(&|it| it.id == command))),
             ToWorld::ReplayNumbered(number) => out.push(FromWorld::Story(self.story(&|it| it.number == Some(number)))),
+            ToWorld::Continue(command) => out.push(self.continued_story(command)),
+            ToWorld::Decode(version) => out.extend(self.decoded(&version)),
             ToWorld::Why(subject) => self.ask_why(subject, out),
             ToWorld::Files { id, query } => {
                 self.queries.ask(self.replay.is_none().then_some(&self.world), id, query.open(), out);
@@ -289,15 +292,6 @@ impl Driver {
                     out.push(FromWorld::Verdict { id, verdict: Verdict { reached: false, says } });
                 }
             }
-        }
-    }
-
-    /// The effects of a command, step by step.
-    fn story(&self, is_wanted: &dyn Fn(&CommandView) -> bool) -> Option<Story> {
-        let view = self.world.commands().into_iter().find(is_wanted)?;
-        match self.kubernetes.filter(|_| self.reporter.is_some()) {
-            Some(kubernetes) => (kubernetes.story)(&self.world, &view),
-            None => crate::story::of(&self.world.cluster, &view),
         }
     }
 

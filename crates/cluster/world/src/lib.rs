@@ -58,6 +58,7 @@ mod view;
 mod waterfall;
 mod wire;
 mod world;
+mod writes;
 
 pub use bench::Bench;
 pub use checkpoint::Checkpoint;

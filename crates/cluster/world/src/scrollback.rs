@@ -1,6 +1,6 @@
 //! The latest output of the terminals, for a page that has not seen it.
 
-use protocol::ConsoleChunk;
+use protocol::{ConsoleChunk, Stream, TerminalId};
 use std::collections::VecDeque;
 
 /// The most output to keep, in bytes.
@@ -40,6 +40,14 @@ impl Scrollback {
 
         latest.reverse();
         latest
+    }
+
+    /// What a terminal has printed since its last typed line, the latest text first.
+    pub fn last_output(&self, terminal: TerminalId) -> impl Iterator<Item = &str> {
+        let own = self.chunks.iter().rev().filter(move |chunk| chunk.terminal == terminal);
+        let printed =
+            own.skip_while(|chunk| !chunk.stream.is_output()).take_while(|chunk| chunk.stream != Stream::Echo);
+        printed.map(|chunk| chunk.text.as_str())
     }
 
     /// Takes the oldest chunk.

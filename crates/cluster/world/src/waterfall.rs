@@ -1,20 +1,48 @@
 //! The causal tree of a command, built from the trace.
 
 use crate::{
+    World,
     cluster::{Cluster, LEARNER_NAME},
     wire,
 };
+use kube_runtime::Msg;
+use net::Message;
 use protocol::{CommandState, CommandView, Waterfall, WaterfallSpan};
 use sim::{EventId, Kind};
-use sorted::SortedMap;
+use sorted::{SortedMap, SortedSet};
 
 /// The most spans that are shown.
 const SPANS_MAX: usize = 500;
 
+impl World {
+    /// The causal tree of a command.
+    pub fn waterfall(&self, command: u64) -> Option<Waterfall> {
+        let view = self.commands().into_iter().find(|view| view.id == command)?;
+        of(&self.cluster, &view, self.now())
+    }
+}
+
+/// Whether a message only opens or closes a connection.
+fn is_transport(msg: &Msg) -> bool {
+    matches!(
+        msg,
+        Msg::Cancel { .. } | Msg::Net(Message::Dial { .. } | Message::Accepted { .. } | Message::Cancel { .. })
+    )
+}
+
 /// The tree of a command; `None` if the trace no longer contains it.
-pub(crate) fn of(cluster: &Cluster, command: &CommandView, now: u64) -> Option<Waterfall> {
+fn of(cluster: &Cluster, command: &CommandView, now: u64) -> Option<Waterfall> {
     let mut tree = Tree { spans: Vec::new(), led_to: SortedMap::new() };
-    for record in cluster.sim.trace().since(EventId(0)).filter(|record| record.cause.root == command.id) {
+    let records = || cluster.sim.trace().since(EventId(0)).filter(|record| record.cause.root == command.id);
+    // A connection that fails is all there is to say about its command.
+    let failed: SortedSet<EventId> = records()
+        .filter_map(|record| match record.kind {
+            Kind::Refused { sent, .. } | Kind::Dropped { sent, .. } | Kind::Held { sent, .. } => Some(sent),
+            _ => None,
+        })
+        .collect();
+
+    for record in records() {
         let at = record.at.as_micros();
         let component = cluster.name_of(record.node);
         let parent = tree.led_to.get(&record.cause.event).copied();
@@ -29,6 +57,12 @@ pub(crate) fn of(cluster: &Cluster, command: &CommandView, now: u64) -> Option<W
             end,
         };
         match &record.kind {
+            // Logs and files stay on their machine, and would look like calls between its programs.
+            Kind::Sent { msg, .. }
+                if wire::kind(msg).is_none() || is_transport(msg) && !failed.contains(&record.id) =>
+            {
+                tree.lead(record.cause.event, record.id);
+            }
             Kind::Sent { to, deliver_at, msg } => {
                 let to = Some(cluster.name_of(*to).into());
                 tree.add(record.id, span(to, wire::kind(msg), wire::label(msg), deliver_at.as_micros()));
@@ -97,7 +131,7 @@ impl Tree {
 
     /// Closes the span of the message that the record `sent` began.
     fn close(&mut self, sent: EventId, record: EventId, at: u64, fate: &str) {
-        self.led_to.insert(record, sent.0);
+        self.lead(sent, record);
         // A response usually follows soon, so searching from the back finds the span quickly.
         if let Some(span) = self.spans.iter_mut().rev().find(|span| span.id == sent.0) {
             span.end = at;

@@ -10,6 +10,9 @@ use raft::MessageKind;
 use sim::{EventId, Kind, Record};
 use sorted::SortedMap;
 
+/// The most characters of a request line in a label.
+const LABEL_MAX: usize = 120;
+
 /// The number of the latest record of the trace.
 pub(crate) fn last(cluster: &Cluster) -> u64 {
     cluster.sim.trace().last().0
@@ -149,6 +152,10 @@ fn kind_of_etcd(msg: &EtcdMsg) -> Option<WireKind> {
 pub(crate) fn label(msg: &Msg) -> String {
     match msg {
         Msg::Etcd(msg @ EtcdMsg::Peer(_)) => format!("{} ({msg})", msg.kind()),
+        Msg::Net(net::Message::Call { request: net::Request::Http(http), .. }) => {
+            let line = format!("{} {}", http.method, http.target.split('?').next().unwrap_or_default());
+            line.chars().take(LABEL_MAX).collect()
+        }
         other => other.to_string(),
     }
 }

@@ -10,7 +10,7 @@ use kube_runtime::Msg;
 use machine_api::{Job, Machine, MachineRequest, Maker, Network, SessionId};
 use protocol::{
     Candidate, CommandView, ConsoleChunk, Details, Input as Typed, LabSetup, MemberView, Nodes, PromptView, TerminalId,
-    Waterfall, WireMessage,
+    WireMessage,
 };
 use sim::{Cause, Input, NodeId};
 use std::sync::Arc;
@@ -55,6 +55,8 @@ pub struct World {
     pub(crate) is_fork: bool,
     /// What the learner's programs have asked of etcd, for the picture of its store.
     pub(crate) etcd_calls: crate::inside::EtcdCalls,
+    /// Every write to etcd, with its author and its cause. A fork records none.
+    pub(crate) write_log: crate::writes::WriteLog,
     pub(crate) open_calls: crate::effects::OpenCalls,
     /// What the etcd members in static pods were started with.
     pub(crate) etcd_pods: sorted::SortedMap<sim::NodeId, std::sync::Arc<kube_runtime::Invocation>>,
@@ -103,6 +105,7 @@ impl World {
             is_fork: false,
             open_calls: Default::default(),
             etcd_calls: Default::default(),
+            write_log: Default::default(),
             etcd_pods: Default::default(),
             data_changes: Default::default(),
             known_members: Default::default(),
@@ -315,6 +318,7 @@ impl World {
     /// Simulates the next event of the cluster, and delivers its messages to the learner's machine.
     fn step_cluster(&mut self) {
         self.cluster.step();
+        self.record_writes();
         if let Some(supervision) = self.supervision {
             self.cluster.sim.take_started().into_iter().for_each(|process| (supervision.publish_ports)(self, process));
         }
@@ -526,6 +530,7 @@ impl World {
             is_fork: true,
             open_calls: Default::default(),
             etcd_calls: Default::default(),
+            write_log: Default::default(),
             etcd_pods: self.etcd_pods.clone(),
             data_changes: self.data_changes.clone(),
             known_members: self.known_members.clone(),
@@ -568,12 +573,6 @@ impl World {
     /// The latest `limit` messages sent after the record `cursor`, and the number of further ones. Advances the cursor.
     pub fn wire_since(&self, cursor: &mut u64, limit: usize) -> (Vec<WireMessage>, u64) {
         wire::since(&self.cluster, cursor, limit)
-    }
-
-    /// The causal tree of a command.
-    pub fn waterfall(&self, command: u64) -> Option<Waterfall> {
-        let view = self.commands().into_iter().find(|view| view.id == command)?;
-        crate::waterfall::of(&self.cluster, &view, self.now)
     }
 
     /// Takes the pending output of the terminals, up to about `limit` bytes.

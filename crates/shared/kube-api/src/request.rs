@@ -157,6 +157,9 @@ pub struct Options {
     pub credential: Words,
     /// The address of an HTTP client; empty for a component.
     pub source: Words,
+    /// The controller in a controller manager that sends it, by its name in `--controllers`. It is only for the record
+    /// of writes, and no server reads it.
+    pub controller: Option<&'static str>,
     /// What the server still has to check. `None` for a ServiceAccount, and for a request that is already authenticated.
     pub credentials: Option<Arc<Credentials>>,
 }

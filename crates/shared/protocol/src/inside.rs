@@ -68,6 +68,10 @@ pub enum Inside {
     DirectCall(Option<DirectCall>),
     /// The answer to [`crate::ToWorld::Mechanism`].
     Mechanism(Packed<crate::mechanisms::Report>),
+    /// The answer to [`crate::ToWorld::Continue`]; `None` if the details of the command are gone.
+    Continued(Packed<Option<crate::Story>>),
+    /// The answer to [`crate::ToWorld::Decode`].
+    Decoded(Packed<crate::writes::Decoded>),
 }
 
 /// The cluster in the Raft view.

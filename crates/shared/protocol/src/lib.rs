@@ -37,6 +37,7 @@ pub mod trial;
 mod view;
 mod waterfall;
 mod why;
+pub mod writes;
 
 pub use debrief::{Cause, Debrief, Finding, Postmortem, SideEffect};
 pub use input::{Fault, Input, TERMINALS_MAX, TerminalId};
@@ -53,7 +54,7 @@ pub use release::EtcdRelease;
 pub use revision::{Quirk, Revision};
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
 pub use store::{KeysQuery, KeysView};
-pub use story::{Leg, LegKind, STEPS_MAX, StepWrite, Story, StoryStep};
+pub use story::{Leg, LegKind, STEPS_MAX, StepChange, StepEvent, StepWrite, Story, StoryStep};
 pub use view::{
     CommandState, CommandView, ConsoleChunk, Details, Elsewhere, Fact, Frame, Gist, LogEntry, MemberView, PeerView,
     Power, PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage,
@@ -114,6 +115,11 @@ pub enum ToWorld {
     Capture(capture::Request),
     /// Selects the mechanism that the page draws, so that [`Inside::Mechanism`] is sent. The default selects none.
     Mechanism(objects::Packed<mechanisms::Query>),
+    /// Requests a story again that [has not ended](Story::awaits), by [`CommandView::id`]; answered by
+    /// [`Inside::Continued`].
+    Continue(u64),
+    /// Requests an object in etcd as YAML; answered by [`Inside::Decoded`].
+    Decode(objects::Packed<writes::KeyVersion>),
 }
 
 impl ToWorld {
@@ -179,7 +185,7 @@ pub enum FromWorld {
     Fetching(bool),
     /// Changes in Kubernetes, in worlds that have it.
     Kubernetes(KubernetesNews),
-    /// The answer to [`ToWorld::Replay`]; `None` if the trace no longer contains that command, or the command reached no
+    /// The answer to [`ToWorld::Replay`]; `None` if the details of that command are gone, or the command reached no
     /// component.
     Story(Option<Story>),
     /// The answer to [`ToWorld::Why`].

@@ -3,11 +3,13 @@
 use crate::decisions::ObjectName;
 use crate::facts::RouteRule;
 use crate::objects::{ObjectsView, Packed};
+use crate::store::WriteVerb;
+use crate::writes::{Difference, Headline};
 use crate::{KubernetesNews, MemberView, Part, Subject, WireMessage};
 use serde::{Deserialize, Serialize};
 
 /// The most steps in a story; more would be hard to follow.
-pub const STEPS_MAX: usize = 9;
+pub const STEPS_MAX: usize = 10;
 
 /// A command and its effects. No step shows an effect whose cause is in a later one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,6 +25,8 @@ pub struct Story {
     pub objects: Packed<ObjectsView>,
     /// The steps in order: at least one, and at most [`STEPS_MAX`].
     pub steps: Vec<StoryStep>,
+    /// What the story waits for, in a sentence without a full stop; `None` once it has ended.
+    pub awaits: Option<String>,
 }
 
 /// One step of a [`Story`].
@@ -34,6 +38,10 @@ pub struct StoryStep {
     pub at: u64,
     /// The first of the writes to etcd that the caption describes.
     pub write: Option<StepWrite>,
+    /// What the step has done to the first of its keys.
+    pub change: Option<StepChange>,
+    /// How the component that acts has found out.
+    pub event: Option<StepEvent>,
     /// The components involved. The one that acts comes first.
     pub about: Vec<Part>,
     /// The messages that caused it, oldest first.
@@ -86,4 +94,27 @@ pub struct StepWrite {
     pub revision: i64,
     /// `None` for a deletion.
     pub object: Option<ObjectName>,
+}
+
+/// What a step has done to a key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepChange {
+    /// A kubelet reports on a pod several times until it runs.
+    pub first_revision: i64,
+    pub last_revision: i64,
+    pub difference: Difference,
+    /// Whether the step has written other keys too.
+    pub has_others: bool,
+}
+
+/// A watch event that an API server has sent to a component.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepEvent {
+    pub watcher: Part,
+    /// As the watcher sees it: a pod is new to its kubelet when it is bound.
+    pub verb: WriteVerb,
+    pub kind: String,
+    /// Those of the write that it reports.
+    pub revision: i64,
+    pub headline: Headline,
 }

@@ -3,7 +3,7 @@
 use crate::cluster::{Known, Scene};
 use lesson::spotlight::Spotlight;
 use protocol::decisions::{Focus, ObjectName};
-use protocol::{Frame, LegKind, Part, PodState, Program, Story, StoryStep, WireMessage};
+use protocol::{Frame, LegKind, Part, PodState, Program, StepEvent, Story, StoryStep, WireMessage};
 
 /// A decision on the way of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,6 +62,8 @@ pub struct Stretch {
     /// `None` for a step that happens in one place.
     pub to: Option<Part>,
     pub is_current: bool,
+    /// The watch event that has come down this arrow in the current step.
+    pub event: Option<StepEvent>,
 }
 
 /// Whether a story is only about you and etcd's members.
@@ -91,10 +93,11 @@ pub fn shots(story: &Story, now: &Known) -> Vec<Shot> {
         }
 
         for stretch in &mut way {
-            stretch.is_current = false;
+            (stretch.is_current, stretch.event) = (false, None);
         }
         for (from, to) in if calls_etcd { ends_among_members(step) } else { ends(step, &known) } {
-            let stretch = Stretch { number, from, to, is_current: true };
+            let event = step.event.clone().filter(|event| event.watcher == from);
+            let stretch = Stretch { number, from, to, is_current: true, event };
             if !way.contains(&stretch) {
                 way.push(stretch);
             }
@@ -139,11 +142,11 @@ fn ends(step: &StoryStep, known: &Known) -> Vec<(Part, Option<Part>)> {
         };
         return vec![(place, None)];
     }
-    if step.write.is_none() {
+    if step.write.is_none() && step.event.is_none() {
         return step.about.iter().take(1).map(|from| (from.clone(), step.about.get(1).cloned())).collect();
     }
 
-    // Every write passes an API server.
+    // Every write and every watch passes an API server.
     let others = step.about.iter().filter(|part| part.program() != Some(Program::ApiServer));
     others.map(|part| (part.clone(), Some(Program::ApiServer.all()))).collect()
 }
@@ -180,8 +183,8 @@ fn actor(step: &StoryStep) -> Option<Part> {
 }
 
 fn service(step: &StoryStep) -> Option<ObjectName> {
-    step.about.iter().find_map(|part| match part {
-        Part::Service { namespace, name } => Some(ObjectName::new(namespace, name)),
+    step.about.iter().cloned().chain(step.subjects.iter().map(Part::of)).find_map(|part| match part {
+        Part::Service { namespace, name } => Some(ObjectName { namespace, name }),
         _ => None,
     })
 }

@@ -58,6 +58,11 @@ impl Icon {
         self.shapes().with("transform", &format!("translate({x} {y}) scale({scale})"))
     }
 
+    /// The icon as a picture of its own.
+    pub fn among_text<A>(self) -> Node<A> {
+        el("svg", "program-icon").with("viewBox", "-4 -4 32 32").with("aria-hidden", "true").kid(self.shapes())
+    }
+
     fn shapes<A>(self) -> Node<A> {
         let sizes = [("x", "-4"), ("y", "-4"), ("width", "32"), ("height", "32"), ("rx", "9")];
         let square = sizes.into_iter().fold(el("rect", ""), |node, (name, size)| node.with(name, size));

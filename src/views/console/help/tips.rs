@@ -211,12 +211,18 @@ fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoVi
         view! { <button type="button" class="tip-more" title=title on:click=fill>"Define an alias"</button> }
     });
 
-    // An answer to a question has no error to leave in view.
-    let is_brief = summary.is_none() && tip.search.is_none();
+    let yaml = tip.binary.clone().map(|version| {
+        let open = move |_| tips.world.shown.open(Closeup::Decoded(version.clone()));
+        view! { <button type="button" class="tip-more" on:click=open>"Show as YAML"</button> }
+    });
+
+    // An answer to a question and a binary value have no error to leave in view.
+    let is_brief = summary.is_none() && tip.search.is_none() && yaml.is_none();
     let has_more = alias.is_some() || show.is_some();
     let card = view! {
         <TipCard tip is_brief has_more key="Alt-Enter" on_fill=move |command| tips.world.draft.set(Some(command))>
             {alias}
+            {yaml}
             {show}
         </TipCard>
     };

@@ -6,8 +6,9 @@ use json::Value;
 use page::breakage::Theater;
 use picture::diagram::{Planner, Sight};
 use picture::element::Node;
-use picture::follow::{self as drawn, Change, Lookup, Verb, Written, numbers};
-use protocol::{KeysQuery, Nodes, Setup, Story, Subscription, ToWorld};
+use picture::follow::{self as drawn, Written, numbers};
+use protocol::store::WriteVerb;
+use protocol::{KeysQuery, Nodes, Setup, StepChange, Story, Subscription, ToWorld};
 
 /// The value of a key at a revision.
 fn stored(page: &Page, key: &[u8], revision: i64) -> Option<String> {
@@ -24,7 +25,7 @@ fn field(value: &Value, name: &str) -> Option<String> {
     if let Some((id, rest)) = name.strip_prefix('[').and_then(|name| name.split_once(']')) {
         let items = value.as_array()?;
         let has_id = |item: &&Value| {
-            ["/name", "/addresses/0"].iter().any(|at| item.pointer(at).and_then(Value::as_str) == Some(id))
+            ["/name", "/type", "/addresses/0"].iter().any(|at| item.pointer(at).and_then(Value::as_str) == Some(id))
         };
         return field(items.iter().find(has_id).or_else(|| items.get(id.parse::<usize>().ok()?))?, rest);
     }
@@ -33,13 +34,14 @@ fn field(value: &Value, name: &str) -> Option<String> {
     field(value.get(key)?, rest)
 }
 
-fn check_lines(page: &Page, change: &Change) {
-    let [before, after] = [change.revisions.0 - 1, change.revisions.1].map(|at| stored(page, &change.key, at));
-    assert_eq!((before.is_none(), after.is_none()), (change.verb == Verb::Created, change.verb == Verb::Deleted));
-    assert!(change.verb == Verb::Deleted || change.lines.iter().any(|line| line.before != line.after), "{change:?}");
+fn check_lines(page: &Page, StepChange { first_revision, last_revision, difference: change, .. }: &StepChange) {
+    let [before, after] = [first_revision - 1, *last_revision].map(|at| stored(page, change.key.as_bytes(), at));
+    let is_deleted = change.verb == WriteVerb::Delete;
+    assert_eq!((before.is_none(), after.is_none()), (change.verb == WriteVerb::Create, is_deleted));
+    assert!(is_deleted || change.lines.iter().any(|line| line.before != line.after), "{change:?}");
 
     for line in &change.lines {
-        let read = |text: &Option<String>| match change.key.starts_with(b"/registry/") {
+        let read = |text: &Option<String>| match change.key.starts_with("/registry/") {
             true => field(&json::from_str(text.as_ref()?).expect("it is an object"), &line.name),
             false => text.clone(),
         };
@@ -63,31 +65,25 @@ fn check_numbers(page: &Page, story: &Story) {
             assert!(discs.starts_with(&earlier), "{} at {size:?}: {discs:?} after {earlier:?}", shot.caption);
             assert_eq!(discs.last().map(|(words, _)| words.clone()), Some(format!("{number}")), "{}", shot.caption);
             earlier = discs;
+
+            let has_event = story.steps[number - 1].event.is_some();
+            assert_eq!(layers[2].words().starts_with("watch: "), has_event, "{} at {size:?}", shot.caption);
         }
     }
 }
 
 /// Everything that the player says about a story, which it finds out as the page does.
 fn tell(page: &Page, story: &Story) -> String {
-    let mut lookup = Lookup::new(story);
-    while let Some(query) = lookup.query(story) {
-        send(page, ToWorld::Subscribe(Subscription::Keys(query.clone())));
-        // The world repeats a report whenever the store has changed.
-        for _ in 0..2 {
-            lookup.take(story, &page.world.borrow().keys);
-        }
-        assert_ne!(lookup.query(story), Some(query));
-    }
     let report = drawn::gatekeeper(story).map(|target| page.world.borrow().driver.world().inside(&target));
     let request = report.and_then(|report| drawn::request_in(report, story));
 
     let mut told = String::new();
-    for (index, step) in drawn::script(story, &lookup, request.as_ref()).steps.iter().enumerate() {
+    for (index, step) in drawn::script(story, request.as_ref()).steps.iter().enumerate() {
         assert!(!step.text.is_empty(), "{}", step.title);
-        if let Written::Change(change) = lookup.written(index) {
+        if let Written::Change(change) = Written::of(story, index) {
             check_lines(page, change);
         }
-        let words = drawn::draw(lookup.written(index), request.as_ref()).map(|it| it.words()).unwrap_or_default();
+        let words = drawn::draw(Written::of(story, index), request.as_ref()).map(|it| it.words()).unwrap_or_default();
         told += &format!("{}\n    {}\n", step.spoken(), words.replace("  ", " "));
     }
     told
@@ -102,7 +98,7 @@ fn check(page: &Page, number: u64, command: &str, expected: &[&str]) -> Story {
     for phrase in expected {
         rest = rest.split_once(phrase).unwrap_or_else(|| panic!("{command} lacks {phrase}")).1;
     }
-    for unwanted in ["cannot show", "resourceVersion", "managedFields", "uid", "generation"] {
+    for unwanted in ["resourceVersion", "managedFields", "uid", "generation"] {
         assert!(!told.contains(unwanted), "{command} has {unwanted}");
     }
     story
@@ -117,7 +113,7 @@ fn each_line_about_an_object_is_in_the_store_at_its_revision() {
         ),
         (
             "kubectl scale deployment web --replicas=4",
-            &["replicas: 3 → 4", "replicas: 3 → 4", "not set", "→ Running", "true"],
+            &["replicas: 3 → 4", "replicas: 3 → 4", "not set", "→ Running", "true", "adds a rule"],
         ),
         ("kubectl expose deployment web --name=second --port=80", &["clusterIP: 10.", "app: web", "ready: true"]),
         (
@@ -138,7 +134,7 @@ fn each_line_about_an_object_is_in_the_store_at_its_revision() {
 }
 
 #[test]
-fn each_line_about_a_plain_key_is_in_the_store_until_that_is_compacted() {
+fn each_line_about_a_plain_key_is_in_the_store_and_outlasts_its_compaction() {
     let page = &open(Setup::default(), Subscription::Nothing);
     pass_seconds(page);
 
@@ -149,7 +145,9 @@ fn each_line_about_a_plain_key_is_in_the_store_until_that_is_compacted() {
     check(page, 5, "etcdctl del color", &["Nothing was written"]);
 
     follow(page, 6, "etcdctl compact 4");
-    assert!(tell(page, &first).contains("revision 2, which etcd cannot show now"));
+    send(page, ToWorld::Replay(1));
+    let again = page.world.borrow_mut().story.take().expect("the trace has it");
+    assert!(again.steps.iter().map(|step| &step.change).eq(first.steps.iter().map(|step| &step.change)));
 }
 
 #[test]

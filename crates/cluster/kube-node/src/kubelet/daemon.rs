@@ -19,7 +19,7 @@ use std::sync::Arc;
 impl Daemon for Kubelet {
     fn summary(&self) -> Summary {
         let command_line = self.setup.by_hand.iter().flat_map(|invocation| invocation.arguments.clone()).collect();
-        Summary { command_line, ..Summary::of(&self.log) }
+        Summary { command_line, ..Summary::of(&self.log) }.with_watches(&self.client)
     }
 
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {

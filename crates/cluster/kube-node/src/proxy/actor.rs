@@ -251,6 +251,6 @@ impl Daemon for Proxy {
     }
 
     fn summary(&self) -> Summary {
-        Summary::of(&self.log)
+        Summary::of(&self.log).with_watches(&self.client)
     }
 }

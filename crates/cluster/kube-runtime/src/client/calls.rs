@@ -213,6 +213,11 @@ impl Client {
         self.informers.iter().map(|informer| (&informer.kind, &informer.cache))
     }
 
+    /// What each informer watches, in words.
+    pub(crate) fn watched(&self) -> impl Iterator<Item = String> {
+        self.informers.iter().filter(|informer| !informer.is_stopped()).map(Informer::scope)
+    }
+
     /// Sends a request. The response is a [`Notification::Answer`] with the returned id.
     pub fn call(&mut self, now: Time, request: Request, out: &mut Out) -> u64 {
         self.call_as(now, Arc::clone(&self.settings.user), request, out)

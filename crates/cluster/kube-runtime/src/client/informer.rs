@@ -72,6 +72,23 @@ impl Informer {
         }
     }
 
+    /// What it watches: `the pods of worker1`, `all EndpointSlices`.
+    pub(super) fn scope(&self) -> String {
+        let Kind { kind, plural, .. } = &self.kind;
+        // The plural takes its capitals from the kind.
+        let same = kind.bytes().zip(plural.bytes()).take_while(|(one, other)| one.eq_ignore_ascii_case(other)).count();
+        let objects = match (&**kind, kind.get(..same).zip(plural.get(same..))) {
+            ("Pod" | "Node" | "Namespace", _) | (_, None) => plural.to_string(),
+            (_, Some((stem, ending))) => format!("{stem}{ending}"),
+        };
+
+        match self.field_selector.strip_prefix("spec.nodeName=") {
+            Some(node) => format!("the {objects} of {node}"),
+            None if self.field_selector.is_empty() => format!("all {objects}"),
+            None => format!("the {objects} with {}", self.field_selector),
+        }
+    }
+
     pub(super) fn is_stopped(&self) -> bool {
         matches!(self.state, State::Off)
     }

@@ -1,14 +1,13 @@
 //! What an inside shows until you have acted. A component's latest decision is then about whatever the cluster has set up
 //! last, so the example is an earlier one, about a workload that a beginner knows.
 
-use super::revisions::{KEYS_MAX, WRITES_MAX};
 use super::{Reader, credit_setup};
 use crate::history::History;
-use etcd::store::{Record, Store};
 use kube_runtime::decisions::{Familiarity, Inquiry, WORKLOADS};
 use protocol::decisions::{
     ApiOutcome, Component, ControlLoop, Decisions, Example, Focus, ObjectName, Process, Report, Revisions, Target,
 };
+use protocol::writes::Since;
 use protocol::{Nodes, Part, Power, Program, Subject};
 use sim::{NodeId, Time};
 use std::cmp::Reverse;
@@ -41,16 +40,9 @@ fn is_affected(decisions: &Decisions, history: &History) -> bool {
         Decisions::Controllers(manager) => manager.loops.iter().any(has_acted),
         Decisions::Dns(names) => names.queries.iter().any(|query| query.at >= acted_at),
         Decisions::Proxy(rules) => history.has_effect || rules.ports.iter().any(|port| port.used_at >= Some(acted_at)),
-        Decisions::Etcd(store) => history.has_effect || store.writes.iter().any(|it| !it.key.starts_with("/registry/")),
+        Decisions::Etcd(store) => store.table.since != Since::Start || !store.has_kubernetes,
         Decisions::Kubelet(_) | Decisions::Runtime(_) => history.has_effect,
     }
-}
-
-/// The folder, the namespace and the name in the key of an object.
-fn place(record: &Record) -> Option<(&str, ObjectName)> {
-    let path = std::str::from_utf8(&record.kv.key).ok()?.strip_prefix("/registry/")?;
-    let (folder, rest) = path.split_once('/')?;
-    rest.split_once('/').map(|(namespace, name)| (folder, ObjectName::new(namespace, name)))
 }
 
 fn kind_of(resource: &str) -> Option<&'static str> {
@@ -97,14 +89,7 @@ impl Reader<'_> {
 
     fn candidate(&self, actor: NodeId, process: &Process) -> Option<Candidate> {
         match process.part.program() {
-            None => {
-                // The earlier store has what was compacted since, unless the cluster was still starting then.
-                let history = self.history?;
-                let stores = [history.prepared_at, self.now].map(|time| history.store_until(actor, time));
-                let latest = self.revisions(&process.instance)?;
-                let candidates = stores.into_iter().filter_map(|store| self.first_writes(store?, &latest));
-                most_familiar(candidates, |candidate| &candidate.object)
-            }
+            None => self.first_writes(actor, &process.instance),
             Some(program) if Program::ON_EVERY_NODE.contains(&program) => {
                 self.present_example(self.decisions(actor, process)?)
             }
@@ -135,40 +120,17 @@ impl Reader<'_> {
         Some(Candidate { kind, focus: Focus { at, object: Some(object.clone()), revision: None }, object, decisions })
     }
 
-    /// The first writes to a workload and to the objects that are named after it.
-    fn first_writes(&self, store: &Store, latest: &Revisions) -> Option<Candidate> {
-        let mut records: Vec<(&Record, &'static str, ObjectName)> = store
-            .records()
-            .filter_map(|record| place(record).and_then(|(folder, name)| Some((record, kind_of(folder)?, name))))
-            .collect();
+    /// The creation of a workload, and the writes that have followed from it.
+    fn first_writes(&self, member: NodeId, name: &str) -> Option<Candidate> {
+        let store = self.cluster.server(member)?.inside()?.store;
+        let (subject, table) = self.sheet(member, store, store.revision()).example()?;
+        let object = ObjectName::new(&subject.namespace, &subject.name);
 
-        let live = records.iter().filter(|(record, ..)| !record.tombstone);
-        let (first, kind, object) =
-            live.min_by_key(|(record, _, name)| (Reverse(Familiarity::of(name)), record.kv.create_revision))?.clone();
-        records.retain(|(record, _, name)| {
-            let is_later = record.kv.mod_revision >= first.kv.create_revision;
-            is_later && name.namespace == object.namespace && name.name.starts_with(&object.name)
-        });
-
-        let mut keys = Vec::new();
-        let mut writes = Vec::new();
-        for (record, ..) in records.into_iter().take(WRITES_MAX) {
-            if keys.len() < KEYS_MAX && !keys.contains(&&record.kv.key) {
-                keys.push(&record.kv.key);
-            }
-            writes.extend(keys.contains(&&record.kv.key).then(|| self.describe_write(store, record)));
-        }
-
-        let focus = Focus {
-            at: self.history?.prepared_at,
-            object: Some(object.clone()),
-            revision: Some(first.kv.mod_revision),
-        };
         Some(Candidate {
-            kind,
+            kind: WORKLOADS.into_iter().map(|(_, kind)| kind).find(|kind| *kind == subject.kind)?,
+            focus: Focus { at: self.history?.prepared_at, object: Some(object.clone()), revision: None },
             object,
-            focus,
-            decisions: Decisions::Etcd(Revisions { writes, pending: None, ..latest.clone() }),
+            decisions: Decisions::Etcd(Revisions { table, pending: None, ..self.revisions(name)? }),
         })
     }
 }

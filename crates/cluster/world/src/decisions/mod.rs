@@ -4,11 +4,13 @@ mod examples;
 mod network;
 mod revisions;
 
+pub(crate) use revisions::watched;
+
 use crate::history::{History, SAMPLE};
-use crate::{Kubernetes, World, cluster::Cluster, inside::EtcdCalls, view};
+use crate::{Kubernetes, World, cluster::Cluster, view};
 use calendar::micros::SECOND;
 use kube_runtime::decisions::Inquiry;
-use protocol::decisions::{Component, Decisions, FieldChange, Process, Report, ServiceRules, Target};
+use protocol::decisions::{Component, Decisions, Process, Report, ServiceRules, Target};
 use protocol::objects::Packed;
 use protocol::{FromWorld, Inside, Nodes, Part, Power, Program};
 use sim::{NodeId, Time};
@@ -23,9 +25,6 @@ pub(crate) trait Objects {
 
     /// Whether a process holds the Lease of its component.
     fn is_elected(&self, process: &Part) -> bool;
-
-    /// The differences between two values in etcd; `None` if they are not objects.
-    fn compare(&self, before: &[u8], after: &[u8]) -> Option<Vec<FieldChange>>;
 
     /// Adds the endpoints of each Service that have no rule.
     fn add_omitted(&self, cluster: &Cluster, rules: &mut ServiceRules);
@@ -94,17 +93,9 @@ fn credit_setup(decisions: &mut Decisions, history: &History) {
         }
     };
 
-    match decisions {
-        Decisions::ApiServer(log) => {
-            let early = log.requests.iter_mut().filter(|request| request.at < history.prepared_at);
-            early.map(|request| &mut request.client).for_each(credit);
-        }
-        Decisions::Etcd(store) => {
-            let is_early = |revision| history.prepared_revision.is_none_or(|last| revision <= last);
-            let early = store.writes.iter_mut().filter(|write| is_early(write.revision));
-            early.filter_map(|write| write.writer.as_mut()).for_each(credit);
-        }
-        _ => {}
+    if let Decisions::ApiServer(log) = decisions {
+        let early = log.requests.iter_mut().filter(|request| request.at < history.prepared_at);
+        early.map(|request| &mut request.client).for_each(credit);
     }
 }
 
@@ -124,7 +115,7 @@ pub(crate) fn state_holder(cluster: &Cluster, program: Program, node: &str) -> O
 /// Reads the state of one component, and cannot change it.
 struct Reader<'a> {
     cluster: &'a Cluster,
-    etcd_calls: &'a EtcdCalls,
+    world: &'a World,
     history: Option<&'a History>,
     objects: Option<&'a dyn Objects>,
     target: &'a Target,
@@ -138,7 +129,7 @@ impl<'a> Reader<'a> {
         let now = past.map_or(world.now(), |past| past.min(world.now()));
         Self {
             cluster: &world.cluster,
-            etcd_calls: &world.etcd_calls,
+            world,
             history: world.history.as_ref(),
             objects,
             target,

@@ -1,20 +1,24 @@
-//! The latest writes in the store of an etcd member. Only the API servers know who has asked for them.
+//! The latest writes in the store of an etcd member, and the state of its cluster.
 
 use super::Reader;
-use crate::inside::{beginning, latest_object_writes, still_raft};
-use crate::{cluster::MIRROR, view};
-use etcd::store::{Record, Store};
-use kube_runtime::decisions::is_routine_key;
-use protocol::decisions::{FieldChange, KeyWrite, PendingWrite, Revisions};
+use crate::inside::still_raft;
+use crate::writes::{Sheet, last_change};
+use crate::{World, cluster::MIRROR, view};
+use etcd::store::Store;
+use protocol::decisions::{Component, PendingWrite, Revisions, Target};
+use protocol::writes::{Since, WriteTable};
 use protocol::{MemberView, Power, RaftMember, Role};
+use sim::NodeId;
 
-/// Enough for all that scaling a Deployment by two pods writes.
-pub(super) const WRITES_MAX: usize = 28;
-pub(super) const KEYS_MAX: usize = 6;
-/// The most bytes of a plain value that are shown.
-const VALUE_MAX: usize = 40;
+/// The events of your running watch on keys of Kubernetes.
+pub(crate) fn watched(world: &World) -> Option<Revisions> {
+    let member = world.cluster.name_of(world.etcd_calls.watch_on_registry()?.member);
+    let revisions = Reader::new(world, None, &Target::new(Component::Etcd), None).revisions(member)?;
+    matches!(revisions.table.since, Since::Watch(_)).then_some(revisions)
+}
 
 impl Reader<'_> {
+    #[inline(never)] // It stays out of the first download.
     pub(super) fn revisions(&self, name: &str) -> Option<Revisions> {
         let member = self.cluster.find(name)?;
         let server = self.cluster.server(member.node)?;
@@ -47,22 +51,13 @@ impl Reader<'_> {
             other.revision = self.last_revision(&other.name).unwrap_or(0);
         }
 
-        let records = store.records().take_while(|record| record.kv.mod_revision <= revision);
-        let records: Vec<&Record> =
-            records.filter(|record| self.objects.is_none() || !is_routine_key(&record.kv.key)).collect();
-        let own = self.own_write(store, &records);
-        let mut writes = self.writes(store, &records, own);
-        for write in &mut writes {
-            write.after = self.history.and_then(|history| history.last_without(member.node, write.revision));
-        }
-
+        let sheet = self.sheet(member.node, store, revision);
         let alarms = state.alarms.iter().filter(|_| !self.is_past);
         let advertised = server.config().advertise_client_urls.first().cloned();
         Some(Revisions {
             revision,
-            key_count: store.key_count(),
-            writes,
-            own_revision: own.map(|record| record.kv.mod_revision),
+            table: self.table(&sheet),
+            has_kubernetes: sheet.writes.is_some_and(|writes| writes.has_kubernetes),
             pending: self.pending_write(name, &members).filter(|_| self.target.focus.is_none()),
             members,
             voters,
@@ -93,71 +88,33 @@ impl Reader<'_> {
         Some(PendingWrite { description: entry.text.clone(), holders })
     }
 
-    /// Your latest write in Kubernetes, unless a story has chosen another.
-    fn own_write<'a>(&self, store: &Store, records: &[&'a Record]) -> Option<&'a Record> {
-        if self.objects.is_none() || self.target.focus.is_some() {
-            return None;
-        }
-
-        let through_api = latest_object_writes(self.cluster, self.history, store, self.now);
-        records.iter().copied().rfind(|record| {
-            let (key, revision) = (&*record.kv.key, record.kv.mod_revision);
-            through_api.iter().any(|write| write.revision == revision && write.key.as_bytes() == key)
-                || self.etcd_calls.has_written(key, revision)
-        })
-    }
-
-    /// The last of the records, and your `own` however many have followed it.
-    fn writes(&self, store: &Store, records: &[&Record], own: Option<&Record>) -> Vec<KeyWrite> {
-        let mut latest: Vec<&Record> = records.iter().copied().rev().take(WRITES_MAX).collect();
-        let mut keys = Vec::new();
-        if let Some(own) = own {
-            keys.push(&own.kv.key);
-            // Other keys of its revision, such as the address of a Service, must not be taken for it.
-            latest.retain(|record| record.kv.mod_revision != own.kv.mod_revision);
-            latest.truncate(WRITES_MAX - 1);
-            latest.insert(latest.partition_point(|record| record.kv.mod_revision > own.kv.mod_revision), own);
-        }
-
-        let mut writes = Vec::new();
-        for record in latest {
-            if keys.len() < KEYS_MAX && !keys.contains(&&record.kv.key) {
-                keys.push(&record.kv.key);
-            }
-            if keys.contains(&&record.kv.key) {
-                writes.push(self.describe_write(store, record));
-            }
-        }
-        writes.reverse();
-        writes
-    }
-
-    pub(super) fn describe_write(&self, store: &Store, record: &Record) -> KeyWrite {
-        let key = String::from_utf8_lossy(&record.kv.key).into_owned();
-        let revision = record.kv.mod_revision;
-
-        let mut components = self.cluster.components().iter();
-        let writer = components.find_map(|it| self.cluster.sim.actor(it.node)?.component()?.writer(revision, &key));
-
-        let before = store.change_of(record).prev.map(|previous| &*previous.kv.value);
-        let changes = match self.objects.filter(|_| key.starts_with("/registry/")) {
-            _ if record.tombstone => Vec::new(),
-            Some(objects) => before.and_then(|before| objects.compare(before, &record.kv.value)).unwrap_or_default(),
-            None => {
-                let excerpt = |value: &[u8]| beginning(value, VALUE_MAX);
-                let after = Some(excerpt(&record.kv.value));
-                vec![FieldChange { path: vec!["value".into()], before: before.map(excerpt), after }]
-            }
-        };
-
-        KeyWrite {
-            key,
+    pub(super) fn sheet<'a>(&'a self, member: NodeId, store: &'a Store, revision: i64) -> Sheet<'a> {
+        Sheet {
+            cluster: self.cluster,
+            writes: self.world.write_log.of_member(member),
+            store,
             revision,
-            after: None,
-            version: record.kv.version,
-            writer,
-            changes,
-            is_compacted: revision < store.compact_revision(),
+            now: self.now,
+            prepared_at: self.history.map_or(0, |history| history.prepared_at),
         }
+    }
+
+    fn table(&self, sheet: &Sheet) -> WriteTable {
+        if !sheet.writes.is_some_and(|writes| writes.has_kubernetes) {
+            return sheet.latest();
+        }
+        if let Some(watch) = self.world.etcd_calls.watch_on_registry().filter(|_| !self.is_past) {
+            return sheet.watched(watch.span, watch.events.iter(), watch.count);
+        }
+
+        // A step of a story is about its own command, even if you have given others since.
+        let focused = self.target.focus.as_ref().and_then(|focus| sheet.writes?.at(focus.revision?));
+        let command = focused.and_then(|write| self.world.commands().into_iter().find(|it| it.id == write.command()));
+        let command = command.map(|command| (command.started_at, Since::Command(command.text.trim().to_owned())));
+
+        // While etcd stores nothing, not even heartbeats, the table stays as it was.
+        let beginning = command.or_else(|| last_change(self.world, sheet.last_time()));
+        let (began_at, since) = beginning.unwrap_or((sheet.prepared_at + 1, Since::Start));
+        sheet.since(began_at, since)
     }
 }

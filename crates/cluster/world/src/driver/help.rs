@@ -1,7 +1,7 @@
 //! What a driver does for tips and word-by-word explanations. It works between two frames, so a prompt comes first.
 
 use super::Driver;
-use crate::{Told, World};
+use crate::{Told, World, scrollback::Scrollback, writes::binary_tip};
 use calendar::micros::SECOND;
 use machine_api::tips::{LineState, Tact, TypedLine};
 use protocol::help::{Answer, LineTips, Request, Tip};
@@ -31,6 +31,8 @@ pub(super) struct Help {
     /// By the ids of the lines.
     examined: SortedMap<u64, Examined>,
     told: Told,
+    /// The number of the last binary value that has had its turn for a tip.
+    explained_read: u64,
     /// Tips that wait for the output of their lines to be sent, each with the id of the latest line in its `repeats`.
     found: Vec<(u64, LineTips)>,
     /// How long code has been loading, in microseconds of wall time.
@@ -55,6 +57,7 @@ impl Help {
             wants_tips: None,
             examined: SortedMap::new(),
             told: Told::default(),
+            explained_read: 0,
             found: Vec::new(),
             loading_time: None,
         }
@@ -119,6 +122,30 @@ impl Help {
         true
     }
 
+    /// Explains the bytes of Kubernetes' objects that a line has printed, once it has ended.
+    fn offer_yaml(&mut self, world: &World, output: &Scrollback) {
+        let Some(read) = world.etcd_calls.latest_binary().filter(|read| read.number > self.explained_read) else {
+            return;
+        };
+        let lines = world.typed_lines(0);
+        let line = lines.iter().rfind(|line| line.command == read.command && line.started_at <= read.at);
+        if line.is_some_and(|line| line.state == LineState::Running) {
+            return;
+        }
+        self.explained_read = read.number;
+
+        let is_wanted = |line: &&TypedLine| self.wants_tips == Some(true) && line.started_at >= self.ready_at;
+        let Some((line, terminal)) = line.filter(is_wanted).and_then(|line| Some((line, line.terminal?))) else {
+            return;
+        };
+        // A pipe or a file may have taken the bytes, and `--keys-only` leaves them out.
+        if output.last_output(terminal).any(|text| text.contains("k8s\0") || text.contains("k8s:enc:")) {
+            let tips = vec![binary_tip(&read.pair)];
+            self.found.push((line.id, LineTips { terminal, repeats: 0, line: line.text.clone(), tips }));
+            self.count_repeats(&lines);
+        }
+    }
+
     /// Links to the note that teaches the cause in an answer of `why`.
     fn offer_note(&mut self, line: TypedLine, note: String) {
         let is_wanted = self.wants_tips == Some(true) && line.started_at >= self.ready_at;
@@ -167,6 +194,7 @@ impl Driver {
             if let Some((line, note)) = self.world.note_of_answer.take() {
                 self.help.offer_note(line, note);
             }
+            self.help.offer_yaml(&self.world, &self.shown);
             self.help.examine_next(&self.world);
             out.extend(self.help.found.drain(..).map(|(_, found)| message(&Answer::Tips(found))));
         }

@@ -61,9 +61,8 @@ pub(crate) struct History {
     /// The time of the next sample.
     pub due: u64,
     pub nodes: nodes::NodeRecord,
-    /// When the preparation ended, and the lowest revision since then. What came before is not your work.
+    /// When the preparation ended. What came before is not your work.
     pub prepared_at: u64,
-    pub prepared_revision: Option<i64>,
     /// The time of your first command or fault, whether there was a fault, and whether anything was stored since.
     pub acted_at: Option<u64>,
     pub has_fault: bool,
@@ -103,7 +102,6 @@ impl History {
             nodes: nodes::NodeRecord::default(),
             due: (world.now() / SAMPLE + 1) * SAMPLE,
             prepared_at: world.now(),
-            prepared_revision: first.store.as_ref().map(|store| store.revision()),
             acted_at: None,
             has_fault: false,
             has_effect: false,
@@ -139,12 +137,6 @@ impl History {
         self.moments.iter().rev().filter(|moment| moment.at <= time).find_map(|moment| moment.stores.get(&member))
     }
 
-    /// The last time at which a member had not reached a revision.
-    pub fn last_without(&self, member: sim::NodeId, revision: i64) -> Option<u64> {
-        let lacks_it = |moment: &Moment| moment.stores.get(&member).is_some_and(|store| store.revision() < revision);
-        self.moments.iter().rfind(|moment| lacks_it(moment)).map(|moment| moment.at)
-    }
-
     /// Whether a member was the leader at the last sample.
     pub fn is_leader(&self, member: &str) -> bool {
         self.leader.as_deref() == Some(member)
@@ -174,8 +166,6 @@ impl History {
         self.keep(cluster, at);
         let moment = self.moment(at);
         let leader = leader(&moment);
-        let revision = moment.store.as_ref().map(|store| store.revision());
-        self.prepared_revision = self.prepared_revision.into_iter().chain(revision).min();
 
         // A single member has no election worth a mark.
         if std::mem::replace(&mut self.leader, leader.clone()) != leader && moment.members.len() > 1 {

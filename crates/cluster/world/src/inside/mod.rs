@@ -11,7 +11,7 @@ use protocol::objects::Packed;
 use protocol::store::DirectCall;
 use protocol::{FromWorld, Inside, KeysView, RaftView, Subscription, WatchView};
 
-pub(crate) use keys::{EtcdCalls, beginning, latest_object_writes};
+pub(crate) use keys::{EtcdCalls, beginning};
 pub(crate) use message_faults::{MessageFault, message, outcome, redirect};
 pub(crate) use raft::{held_raft, is_caught, spread, still_raft};
 

@@ -5,8 +5,7 @@ use super::registry::{Registry, stored};
 use crate::cluster::Cluster;
 use crate::decisions::{Objects, ask};
 use kube_api::Object;
-use kube_runtime::decisions::field_changes;
-use protocol::decisions::{ApiRequest, Component, Decisions, FieldChange, ServicePort, ServiceRules};
+use protocol::decisions::{ApiRequest, Component, Decisions, ServicePort, ServiceRules};
 use protocol::{Election, Part, Program};
 
 /// Whether a scheduler or a controller manager is idle, as after a restart, when the Lease still names its predecessor.
@@ -28,12 +27,6 @@ impl Objects for Registry {
 
     fn is_elected(&self, process: &Part) -> bool {
         self.election(process) == Some(Election::Active)
-    }
-
-    fn compare(&self, before: &[u8], after: &[u8]) -> Option<Vec<FieldChange>> {
-        let before = object(before)?;
-        let after = object(after)?;
-        Some(field_changes(&before, &after))
     }
 
     fn add_omitted(&self, cluster: &Cluster, rules: &mut ServiceRules) {

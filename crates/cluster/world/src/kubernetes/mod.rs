@@ -90,7 +90,7 @@ impl Kubernetes {
             last_write: |world, record| written(&world.cluster, record),
             generated_names: names::generated_names,
             complete: completion::names,
-            story: |world, command| story::of(&world.cluster, command),
+            story: story::of,
             witness: || Box::new(witness::Sample::default()),
             survey: survey::of,
             give_names: names::set_names,

@@ -4,12 +4,15 @@ mod etcd;
 mod members;
 
 use crate::{
+    World,
     cluster::{Cluster, LEARNER_NAME},
     wire,
 };
 use kube_runtime::{Msg, Note};
 use protocol::objects::{ObjectsView, Packed};
-use protocol::{CommandView, Leg, STEPS_MAX, StepWrite, Story, StoryStep, Subject, WireKind, WireMessage};
+use protocol::{
+    CommandView, Leg, STEPS_MAX, StepChange, StepEvent, StepWrite, Story, StoryStep, Subject, WireKind, WireMessage,
+};
 use sim::Record;
 
 /// The most messages in a step; more at once cannot be followed.
@@ -24,6 +27,8 @@ pub(crate) struct Step {
     /// The time up to which the members' logs are shown, in microseconds.
     pub until: u64,
     pub write: Option<StepWrite>,
+    pub change: Option<StepChange>,
+    pub event: Option<StepEvent>,
     pub subjects: Vec<Subject>,
     pub objects: Packed<ObjectsView>,
     pub leg: Option<Leg>,
@@ -51,10 +56,36 @@ impl Step {
 }
 
 /// The story of a command in an etcd cluster; `None` if it reached no member, or the trace no longer contains it.
-pub(crate) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
-    let steps = etcd::steps(cluster, command);
+pub(crate) fn of(world: &World, command: &CommandView) -> Option<Story> {
+    let cluster = &world.cluster;
+    let mut steps = etcd::steps(cluster, command);
+    add_changes(world, command, &mut steps);
+
     let news = steps.iter().map(|_| protocol::KubernetesNews::default()).collect();
     finish(cluster, command, steps, protocol::KubernetesNews::default(), news)
+}
+
+/// Gives each write of a command to the step in which a member first applies it.
+fn add_changes(world: &World, command: &CommandView, steps: &mut [Step]) {
+    // A story has lost the first requests of a long command.
+    let began_at = steps.first().and_then(|step| step.wire.first()).map_or(0, |message| message.sent_at);
+    let own = world.write_log.all().filter(|write| write.is_yours() && write.command() == command.id);
+
+    for write in own.filter(|write| write.at >= began_at) {
+        let Some(step) = steps.iter_mut().find(|step| step.until >= write.at) else { continue };
+        match &mut step.change {
+            Some(change) => change.has_others = true,
+            None => {
+                let (revision, difference) = (write.revision, write.description().difference.clone());
+                step.change = Some(StepChange {
+                    first_revision: revision,
+                    last_revision: revision,
+                    difference,
+                    has_others: false,
+                });
+            }
+        }
+    }
 }
 
 /// Combines steps and views; `None` if there are no steps.
@@ -78,6 +109,8 @@ pub(crate) fn finish(
         caption: step.caption,
         at: step.until,
         write: step.write,
+        change: step.change,
+        event: step.event,
         about: step.about.iter().map(|actor| actor.as_str().into()).collect(),
         wire: step.wire,
         news,
@@ -93,6 +126,7 @@ pub(crate) fn finish(
         before,
         objects: Packed::default(),
         steps: story_steps.collect(),
+        awaits: None,
     };
     (!story.steps.is_empty()).then_some(story)
 }

@@ -3,6 +3,7 @@
 use crate::stored::Page;
 use calendar::micros::SECOND;
 use protocol::decisions::{COMPONENTS, Decisions, Example, Target};
+use protocol::writes::{Author, Headline};
 use protocol::{Fault, Input, Nodes, Session, Setup};
 
 fn examples(page: &Page) -> Vec<(&'static str, Example)> {
@@ -49,8 +50,12 @@ fn the_example_is_the_first_workload_until_a_component_has_work_from_you() {
                 assert_ne!(state.cycles[0].feasible[0].scores, state.cycles[0].feasible[1].scores)
             }
             Decisions::Etcd(store) => {
-                assert_eq!((&*store.writes[0].key, store.writes[0].version), ("/registry/deployments/default/web", 1));
-                assert!(store.writes.iter().all(|write| write.writer.is_some()), "{:?}", store.writes);
+                let chain = store.table.chain;
+                assert_eq!(
+                    (&*chain[0].difference.key, &chain[0].author),
+                    ("/registry/deployments/default/web", &Author::Setup)
+                );
+                assert!(chain.iter().any(|row| matches!(row.difference.headline, Headline::Bound(_))), "{chain:?}");
             }
             _ => {}
         }

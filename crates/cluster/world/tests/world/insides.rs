@@ -5,7 +5,8 @@ use calendar::micros::SECOND;
 use protocol::decisions::*;
 use protocol::objects::Packed;
 use protocol::timeline::TimelineRequest;
-use protocol::{Fault, FromWorld, Input, Inside, KeysQuery, Nodes, Part, Program, Session, Setup, ToWorld};
+use protocol::writes::{Author, Headline};
+use protocol::{Fault, FromWorld, Input, Inside, KeysQuery, Nodes, Program, Session, Setup, ToWorld};
 
 fn cluster() -> Page {
     Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)))
@@ -59,11 +60,11 @@ fn a_request_records_its_role_its_mutations_its_revision_and_its_watchers() {
     assert!(request.watchers.iter().all(|part| part.program() != Some(Program::Kubelet)), "it has no node yet");
 
     let Decisions::Etcd(store) = look(&mut page, Component::Etcd, None) else { panic!() };
-    let writes: Vec<_> = store.writes.iter().filter(|write| write.key == "/registry/pods/default/cart").collect();
-    let writers: Vec<_> = writes.iter().take(3).flat_map(|write| write.writer.clone()).collect();
-    assert_eq!(writers, [Part::Learner, Program::Scheduler.all(), Program::Kubelet.all()]);
-    assert_eq!(writes[0].revision, revision);
-    assert_eq!(writes[1].changes[0].path, ["spec", "nodeName"]);
+    let writes = store.table.chain;
+    let writers: Vec<_> = writes.iter().map(|write| write.author.part().and_then(|part| part.program())).collect();
+    assert_eq!(writers, [None, Some(Program::Scheduler), Some(Program::Kubelet)]);
+    assert_eq!((writes[0].revision, &writes[0].author), (revision, &Author::You));
+    assert_eq!(writes[1].difference.lines[0].name, "spec.nodeName");
 }
 
 #[test]
@@ -82,8 +83,11 @@ fn etcd_keeps_your_write_however_many_follow_it() {
     assert_eq!(own_keys(&page), [key]);
 
     let Decisions::Etcd(store) = look(&mut page, Component::Etcd, None) else { panic!() };
-    let own = store.writes.iter().find(|write| Some(write.revision) == store.own_revision).expect("your write");
-    assert_eq!((own.key.as_str(), own.version, &own.writer), (key, 1, &Some(Part::Learner)));
+    let own = &store.table.chain[0];
+    assert_eq!(
+        (own.difference.key.as_str(), &own.difference.headline, &own.author),
+        (key, &Headline::Created, &Author::You)
+    );
     assert!(store.revision > own.revision + 128, "{store:?}");
 }
 
@@ -209,7 +213,7 @@ fn the_timeline_and_a_focus_show_each_inside_as_it_was() {
     // Without the counters and timers that keep running.
     let content = |decisions| match decisions {
         Decisions::ApiServer(log) => format!("{:?}", log.requests),
-        Decisions::Etcd(store) => format!("{:?}", store.writes),
+        Decisions::Etcd(store) => format!("{:?}", store.table),
         Decisions::Kubelet(workers) => format!("{:?}", workers.pods),
         Decisions::Dns(names) => format!("{:?}", names.queries),
         Decisions::Controllers(manager) => {
@@ -245,12 +249,13 @@ fn the_timeline_and_a_focus_show_each_inside_as_it_was() {
 fn a_stopped_kubelet_and_a_stopped_etcd_show_their_last_state() {
     let mut page = cluster();
     stop(&mut page, "kubelet worker1");
+    page.run("kubectl create configmap last");
     stop(&mut page, "controlplane");
     page.wait(2 * SECOND);
 
     let kubelet = look(&mut page, Component::Program(Program::Kubelet), Some("worker1"));
     assert!(matches!(kubelet, Decisions::Kubelet(workers) if !workers.pods.is_empty()));
-    assert!(matches!(look(&mut page, Component::Etcd, None), Decisions::Etcd(store) if !store.writes.is_empty()));
+    assert!(matches!(look(&mut page, Component::Etcd, None), Decisions::Etcd(store) if !store.table.chain.is_empty()));
 }
 
 #[test]
@@ -262,7 +267,7 @@ fn a_write_without_a_majority_stays_in_the_log_of_the_leader() {
     page.run("etcdctl put color green");
 
     let Decisions::Etcd(store) = look(&mut page, Component::Etcd, None) else { panic!() };
-    let change = &store.writes.last().expect("a write").changes[0];
+    let change = &store.table.chain.last().expect("a write").difference.lines[0];
     assert_eq!((change.before.as_deref(), change.after.as_deref()), (Some("red"), Some("blue")));
     assert_eq!(store.voters, 3);
     assert_eq!(store.pending, Some(PendingWrite { description: "put color".into(), holders: vec!["etcd-0".into()] }));

@@ -53,3 +53,4 @@ mod why_clues;
 mod why_damage;
 mod why_everyday;
 mod why_experiments;
+mod writes;

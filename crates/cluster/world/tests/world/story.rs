@@ -30,7 +30,7 @@ fn check_order(story: &Story) {
         for pod in &news.pods {
             let now = (!pod.node.is_empty(), pod.status == "Running");
             let (bound, _) = pods.insert(pod.part(), now).unwrap_or((begins, begins));
-            let is_rest = story.steps.len() == STEPS_MAX;
+            let is_rest = story.steps.iter().any(|step| step.caption.starts_with("These steps repeat"));
             assert!(begins || is_rest || bound || !now.1, "{} runs before it has a node: {}", pod.name, story.text);
         }
     };
@@ -65,6 +65,7 @@ fn the_story_of_kubectl_leads_from_the_request_to_the_containers() {
             "kubectl asks the API server to create the Service api",
             "etcd stores it, and the API server answers",
             "The EndpointSlice controller finds two ready pods for the Service api",
+            "kube-proxy on three nodes adds rules for two pods",
         ],
     );
     check(
@@ -83,6 +84,41 @@ fn the_story_of_kubectl_leads_from_the_request_to_the_containers() {
         check_order(&story(&mut page, line).unwrap_or_else(|| panic!("{line} reaches the cluster")));
     }
     assert_eq!(story(&mut page, "echo hello"), None, "a command that reaches nobody has no story");
+}
+
+fn story_of(page: &mut Page, command: u64) -> Option<Story> {
+    let mut out = Vec::new();
+    page.driver.handle(ToWorld::Replay(command), &mut out);
+    let [FromWorld::Story(story)] = out.as_slice() else { panic!("{out:?}") };
+    story.clone()
+}
+
+#[test]
+fn a_story_waits_for_a_stopped_scheduler_and_ends_with_the_new_rule() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    page.give(Input::Fault { component: "kube-scheduler".into(), fault: Fault::Stop });
+    page.wait(3_000_000);
+    let waiting = story(&mut page, "kubectl scale deployment web --replicas=4").expect("it has written");
+    assert_eq!(waiting.awaits.as_deref(), Some("Waiting for a scheduler to pick a node"));
+
+    page.give(Input::Fault { component: "kube-scheduler".into(), fault: Fault::Restart });
+    page.wait(60_000_000);
+    let ended = story_of(&mut page, waiting.command).expect("it goes on");
+    let events: Vec<_> = ended.steps.iter().filter_map(|step| Some(step.event.as_ref()?.kind.as_str())).collect();
+    assert_eq!(events, ["Deployment", "ReplicaSet", "Pod", "Pod", "Pod", "EndpointSlice"]);
+    let last = &ended.steps.last().expect("it has steps").caption;
+    assert!(ended.awaits.is_none() && last.starts_with("kube-proxy on three nodes adds a rule for 10.244."), "{last}");
+}
+
+#[test]
+fn a_command_whose_writes_are_gone_has_no_story() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    page.run("head -c 900000 /dev/zero | tr '\\0' a > large");
+    let first = story(&mut page, "kubectl scale deployment web --replicas=4").expect("it has written");
+
+    page.run("for n in $(seq 15); do kubectl create configmap a --from-file=large; kubectl delete configmap a; done");
+    assert!(page.driver.world().waterfall(first.command).is_some(), "the trace could still tell of its requests");
+    assert_eq!(story_of(&mut page, first.command), None);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The decisions of the API server, etcd, the scheduler and the controllers.
 
 use super::{FieldChange, ObjectName};
+use crate::writes::WriteTable;
 use crate::{MemberView, Part};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -82,14 +83,13 @@ pub enum ApiOutcome {
     },
 }
 
-/// The latest changes in the store of an etcd member, without Leases and Events.
+/// The latest changes in the store of an etcd member.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Revisions {
     pub revision: i64,
-    pub key_count: u64,
-    pub writes: Vec<KeyWrite>,
-    /// In Kubernetes, where components write too: the revision of your latest write, which stays among the writes.
-    pub own_revision: Option<i64>,
+    pub table: WriteTable,
+    /// Whether an API server keeps its objects there.
+    pub has_kubernetes: bool,
     /// The members of its cluster that have been started, and the number of all that vote.
     pub members: Vec<MemberView>,
     pub voters: usize,
@@ -108,22 +108,6 @@ pub struct PendingWrite {
     pub description: String,
     /// The members that have it in their logs.
     pub holders: Vec<String>,
-}
-
-/// One version of a key.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KeyWrite {
-    pub key: String,
-    pub revision: i64,
-    /// The last recorded time at which the member did not have it yet; `None` if it is older than the timeline.
-    pub after: Option<u64>,
-    /// Counts from 1 since the key was created; 0 for a deletion.
-    pub version: i64,
-    /// Who has asked an API server for it, if one remembers that.
-    pub writer: Option<Part>,
-    /// Empty if the previous version is compacted. A plain value is the field `value`.
-    pub changes: Vec<FieldChange>,
-    pub is_compacted: bool,
 }
 
 /// The state of a scheduler.

@@ -74,6 +74,8 @@ pub struct KeysView {
     pub is_command_current: bool,
     /// Without such a command: what the learner has last written through an API server, oldest first.
     pub object_writes: Vec<ObjectWrite>,
+    /// The events of the learner's latest running watch on keys of Kubernetes.
+    pub watched: Option<Box<crate::decisions::Revisions>>,
 }
 
 /// A write that an API server has made for a command of the learner.

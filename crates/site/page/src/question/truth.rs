@@ -3,7 +3,7 @@
 use super::answer::{Answer, Call, Diagram, Zone};
 use crate::cluster::Scene;
 use lesson::spotlight::is_meant;
-use protocol::{Nodes, Part, Power, Program, ServiceView, Story, StoryStep, Waterfall, WireKind};
+use protocol::{Nodes, Part, Power, Program, Story, StoryStep, Waterfall, WireKind};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -143,7 +143,6 @@ impl Way {
     /// `chosen` only decides between parts that act at the same time.
     pub(super) fn of(parts: &[Part], story: &Story, chosen: &[usize]) -> Self {
         let mut way = Self::default();
-        let mut services = story.before.services.clone();
 
         for step in &story.steps {
             way.add_recorded(parts, step);
@@ -151,11 +150,6 @@ impl Way {
                 let call = call_between(parts, Program::Kubelet, Program::Runtime);
                 way.add_on_node(parts, Program::Runtime, call, "The runtime does this work for the kubelet");
             }
-            if step.news.services.iter().any(|service| has_new_endpoints(service, &services)) {
-                let call = call_between(parts, Program::KubeProxy, Program::ApiServer);
-                way.add_on_node(parts, Program::KubeProxy, call, "kube-proxy updates the rules on each node");
-            }
-            services.extend(step.news.services.iter().cloned());
         }
 
         way.turns.sort_by_key(|turn| (turn.rank, chosen.iter().position(|part| *part == turn.part)));
@@ -216,12 +210,6 @@ impl Way {
         mistakes.extend(left_out.map(|turn| Mistake::LeftOut(turn.part)));
         mistakes
     }
-}
-
-/// Whether a Service has other ready pods than in the latest of its earlier states. kube-proxy's rules follow these.
-fn has_new_endpoints(service: &ServiceView, earlier: &[ServiceView]) -> bool {
-    let before = earlier.iter().rfind(|other| other.part() == service.part());
-    before.map_or(!service.pods.is_empty(), |before| before.pods != service.pods)
 }
 
 impl Truth {

@@ -3,7 +3,7 @@
 use super::ClusterView;
 use crate::breakage::Breakage;
 use lesson::spotlight::Spotlight;
-use protocol::{Part, Story, decisions::Target, mechanisms::Mechanism};
+use protocol::{Part, Story, decisions::Target, mechanisms::Mechanism, writes::KeyVersion};
 use std::sync::Arc;
 
 /// A line of the diagram that explains itself.
@@ -90,6 +90,8 @@ pub enum Closeup {
     Log,
     /// The YAML of the selected object.
     Yaml,
+    /// That of an object in etcd, at a revision.
+    Decoded(KeyVersion),
     /// All keys of etcd.
     Keys,
     /// Its members, logs and messages as tables.

@@ -1,12 +1,10 @@
 //! What Follow adds to a picture and its captions: numbered arrows, why each step happened, and what it wrote.
 
-mod fields;
 pub mod numbers;
 mod reasons;
 mod writes;
 
-pub use fields::Line;
-pub use writes::{Change, Lookup, Verb, Written};
+pub use writes::Written;
 
 use crate::component::target_of;
 use crate::element::{Node, el};
@@ -14,7 +12,9 @@ use crate::labels::cut;
 use page::follow::hops;
 use page::player::{Script, Step};
 use protocol::decisions::{ApiOutcome, ApiRequest, Decisions, Report, Target};
-use protocol::{Program, Story};
+use protocol::store::WriteVerb;
+use protocol::writes::{Headline, Line};
+use protocol::{Program, StepChange, StepEvent, Story};
 
 /// The most characters of a key or a value.
 const LETTERS_MAX: usize = 80;
@@ -41,21 +41,43 @@ pub fn request_in(report: Report, story: &Story) -> Option<ApiRequest> {
 }
 
 /// The captions of a story, each with its reason.
-pub fn script(story: &Story, lookup: &Lookup, request: Option<&ApiRequest>) -> Script {
+pub fn script(story: &Story, request: Option<&ApiRequest>) -> Script {
     let mut steps = Vec::new();
     for (index, step) in story.steps.iter().enumerate() {
         steps.push(Step {
             title: step.caption.clone(),
-            text: reasons::of(story, index, lookup.written(index), request),
+            text: reasons::of(story, index, request),
             actor: step.about.first().cloned(),
             ..Step::default()
         });
     }
-    Script::complete(format!("Follow {}", story.text), steps)
+    Script {
+        steps_to_come: usize::from(story.awaits.is_some()),
+        waiting_words: story.awaits.as_ref().map(|words| format!("{words}…")).unwrap_or_default(),
+        ..Script::complete(format!("Follow {}", story.text), steps)
+    }
+}
+
+/// The two lines of a watch event's label.
+pub fn event_label(event: &StepEvent) -> [String; 2] {
+    let verb = match event.verb {
+        WriteVerb::Create => "added",
+        WriteVerb::Change => "changed",
+        WriteVerb::Delete => "deleted",
+    };
+    let news = match &event.headline {
+        Headline::CreatedWithoutNode => "without a node".to_owned(),
+        Headline::Bound(node) => format!("nodeName: {node}"),
+        Headline::MarkedForDeletion => "marked for deletion".to_owned(),
+        Headline::Field(Line { name, after: Some(after), .. }) => format!("{name}: {after}"),
+        Headline::Field(Line { name, after: None, .. }) => format!("{name}: gone"),
+        Headline::Created | Headline::Deleted | Headline::Rewritten => format!("revision {}", event.revision),
+    };
+    [format!("watch: {} {verb}", event.kind), news]
 }
 
 /// What a step has done to the store; `None` if there is nothing to say.
-pub fn draw(written: &Written, request: Option<&ApiRequest>) -> Option<Node> {
+pub fn draw(written: Written<'_>, request: Option<&ApiRequest>) -> Option<Node> {
     let note = |words: &str| Some(el("p", "follow-write follow-source").text(words));
     // etcd may still commit a write whose answer has not come.
     let is_open = |request: &ApiRequest| {
@@ -63,36 +85,35 @@ pub fn draw(written: &Written, request: Option<&ApiRequest>) -> Option<Node> {
     };
 
     match written {
-        Written::Untold | Written::Awaited(_) => None,
+        Written::Untold => None,
         Written::Nothing if request.is_some_and(is_open) => note("etcd has confirmed no write."),
         Written::Nothing => note("Nothing was written to the store."),
-        Written::Unreadable(revision) => note(&format!("This is revision {revision}, which etcd cannot show now.")),
         Written::Change(change) => Some(draw_change(change)),
     }
 }
 
-fn draw_change(change: &Change) -> Node {
-    let verb = match change.verb {
-        Verb::Created => "creates",
-        Verb::Changed => "changes",
-        Verb::Deleted => "deletes",
+fn draw_change(change: &StepChange) -> Node {
+    let difference = &change.difference;
+    let verb = match difference.verb {
+        WriteVerb::Create => "creates",
+        WriteVerb::Change => "changes",
+        WriteVerb::Delete => "deletes",
     };
-    let what = match change.revisions {
+    let what = match (change.first_revision, change.last_revision) {
         (first, last) if first == last => format!("Revision {first} {verb} "),
-        (first, last) => format!("Revisions {first} to {last} change "),
+        (first, last) => format!("Revisions {first} to {last} {} ", verb.trim_end_matches('s')),
     };
-    let key = el("code", "").with("translate", "no").text(&cut(&String::from_utf8_lossy(&change.key), LETTERS_MAX));
-    let others = (change.keys > 1).then(|| el("span", "").text(", among others"));
+    let key = el("code", "").with("translate", "no").text(&cut(&difference.key, LETTERS_MAX));
+    let others = change.has_others.then(|| el("span", "").text(", among others"));
     let source = el("p", "follow-source").kid(el("span", "").text(&what)).kid(key).kids_after(others);
 
     let mut figure = el("div", "follow-write").kid(source);
-    figure.kids.extend(change.lines.iter().map(draw_line));
-    figure.kids_after(
-        (change.omitted > 0).then(|| el("p", "follow-source").text(&format!("and {} more", change.omitted))),
-    )
+    figure.kids.extend(difference.lines.iter().map(draw_line));
+    let omitted = difference.omitted;
+    figure.kids_after((omitted > 0).then(|| el("p", "follow-source").text(&format!("and {omitted} more"))))
 }
 
-fn draw_line(line: &Line) -> Node {
+pub(crate) fn draw_line<A>(line: &Line) -> Node<A> {
     let value = |tag, value: &str| el(tag, "").text(&cut(value, LETTERS_MAX));
     let (class, sign, values) = match (&line.before, &line.after) {
         (None, None) => ("", "", vec![value("i", "not set")]),

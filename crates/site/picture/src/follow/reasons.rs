@@ -1,15 +1,16 @@
 //! Why a step has happened, from who acts in it, its messages, and the object that it has written.
 
-use super::writes::{Change, Verb, Written};
 use crate::insides::api_server;
 use page::follow::is_among_members;
 use protocol::decisions::ApiRequest;
+use protocol::store::WriteVerb;
+use protocol::writes::{Difference, Headline, WrittenObject};
 use protocol::{LegKind, Part, Program, Story, StoryStep, WireKind};
 
 const WATCHES: &str = "It watches the API server, and has seen that the current state differs from the desired state.";
 
-/// One or two sentences. They are empty while the write that they depend on is being read.
-pub(super) fn of(story: &Story, index: usize, written: &Written, request: Option<&ApiRequest>) -> String {
+/// One or two sentences.
+pub(super) fn of(story: &Story, index: usize, request: Option<&ApiRequest>) -> String {
     let step = &story.steps[index];
     if is_among_members(story) {
         return among_members(&story.steps[..index], step).into();
@@ -21,7 +22,10 @@ pub(super) fn of(story: &Story, index: usize, written: &Written, request: Option
         return api_server::sentence(request);
     }
 
-    match (&step.about[..], written) {
+    match (&step.about[..], step.change.as_ref().map(|change| &change.difference)) {
+        ([Part::Process(Program::KubeProxy, _), ..], None) if step.event.is_some() => {
+            "It watches Services and their endpoints. The rules go into its node's kernel, so it writes nothing to etcd."
+        }
         ([Part::Learner, ..], _) if index > 0 => "Your command sends a request of its own for each change.",
         ([Part::Learner, ..], _) => {
             "Every request goes to the API server, which first checks who you are and whether you may do this."
@@ -31,73 +35,68 @@ pub(super) fn of(story: &Story, index: usize, written: &Written, request: Option
             "The API server has a cache, but only etcd knows the latest state."
         }
         _ if step.write.is_none() => "Logs and processes are not in etcd, so the request has to go to where they are.",
-        ([Part::Member(_), ..], Written::Change(change))
-            if change.verb == Verb::Changed && change.object.is_ending() =>
-        {
+        ([Part::Member(_), ..], Some(Difference { headline: Headline::MarkedForDeletion, .. })) => {
             "The object is only marked for now. It stays in etcd until the cluster has cleaned up after it."
         }
         ([Part::Member(_), ..], _) => "A change only counts once etcd has it. So far, nothing else has happened.",
         ([first, others @ ..], _) if others.iter().any(|other| other.program() != first.program()) => {
             "Each write wakes the component that watches for it. This is the first of the remaining writes."
         }
-        ([actor, ..], Written::Change(change)) => return of_component(actor, change),
-        (_, Written::Awaited(_)) => "",
+        ([actor, ..], Some(change @ Difference { object: Some(object), .. })) => return of_component(actor, change, object),
         _ => WATCHES,
     }
     .into()
 }
 
-fn of_component(actor: &Part, change: &Change) -> String {
-    let object = &change.object;
-    match (actor.program(), object.kind()) {
-        (Some(Program::ControllerManager), _) => return of_controller(change),
-        (Some(Program::Scheduler), "Pod") if object.is_ending() || change.verb == Verb::Deleted => {
+fn of_component(actor: &Part, change: &Difference, object: &WrittenObject) -> String {
+    match (actor.program(), object.subject.kind.as_str()) {
+        (Some(Program::ControllerManager), _) => return of_controller(change, object),
+        (Some(Program::Scheduler), "Pod") if object.is_ending || change.verb == WriteVerb::Delete => {
             "A pod with a higher priority fits on no node, so the scheduler makes room for it."
         }
         (Some(Program::Scheduler), "Pod")
-            if change.lines.iter().any(|it| it.name == "spec.nodeName" && it.before != it.after) =>
+            if matches!(change.headline, Headline::Bound(_)) =>
         {
             "Nobody called the scheduler. It watches for pods without a node, and writes its choice into the pod."
         }
         (Some(Program::Scheduler), "Pod") => {
             "The scheduler watches for pods without a node, and has found no node that fits."
         }
-        (Some(Program::Kubelet), "Pod") if change.verb == Verb::Deleted => {
+        (Some(Program::Kubelet), "Pod") if change.verb == WriteVerb::Delete => {
             "The containers are gone, so the kubelet has the API server delete the pod for good."
         }
-        (Some(Program::Kubelet), "Pod") if object.is_ending() => {
+        (Some(Program::Kubelet), "Pod") if object.is_ending => {
             "The kubelet sees that one of its pods is marked for deletion, and has the runtime stop it."
         }
         (Some(Program::Kubelet), "Pod") => {
-            "A kubelet watches for pods assigned to its node. It has the runtime run them, and reports how that goes."
+            "Nobody called the kubelet. It watches the pods of its node, has the runtime run them, and reports how that goes."
         }
         _ => WATCHES,
     }
     .into()
 }
 
-fn of_controller(change: &Change) -> String {
-    let object = &change.object;
-    let verb = if object.is_ending() { Verb::Deleted } else { change.verb };
+fn of_controller(change: &Difference, object: &WrittenObject) -> String {
+    let verb = if object.is_ending { WriteVerb::Delete } else { change.verb };
 
-    match (object.kind(), verb, object.owner_kind()) {
-        ("EndpointSlice", Verb::Created | Verb::Changed, _) => {
+    match (object.subject.kind.as_str(), verb, object.owner.as_ref().map(|owner| owner.kind.as_str())) {
+        ("EndpointSlice", WriteVerb::Create | WriteVerb::Change, _) => {
             "It watches the pods that a Service selects, and lists their addresses. kube-proxy sends traffic to the ready ones."
                 .into()
         }
-        ("ReplicaSet", Verb::Created, Some("Deployment")) => {
+        ("ReplicaSet", WriteVerb::Create, Some("Deployment")) => {
             "It watches Deployments, and this one has no ReplicaSet for its current pod template.".into()
         }
-        ("ReplicaSet", Verb::Changed, Some("Deployment")) => {
+        ("ReplicaSet", WriteVerb::Change, Some("Deployment")) => {
             "It never touches a pod itself. To get what the Deployment wants, it changes what a ReplicaSet wants.".into()
         }
-        ("Pod", Verb::Created, Some(owner)) => {
+        ("Pod", WriteVerb::Create, Some(owner)) => {
             format!("It counts fewer pods than the {owner} wants. A new pod is only a record, so nothing runs yet.")
         }
-        ("Pod", Verb::Deleted, _) if change.verb == Verb::Changed => {
+        ("Pod", WriteVerb::Delete, _) if change.verb == WriteVerb::Change => {
             "The pod is no longer wanted here. A controller only marks it, and leaves stopping it to the kubelet.".into()
         }
-        (kind, Verb::Created, Some(owner)) => format!("It watches the {owner}, which needs this {kind}."),
+        (kind, WriteVerb::Create, Some(owner)) => format!("It watches the {owner}, which needs this {kind}."),
         _ => WATCHES.into(),
     }
 }

@@ -2,16 +2,13 @@
 
 use super::{Action, Node, profile::profile};
 use crate::component::Family;
-use crate::element::{button, el};
+use crate::element::el;
 use crate::objects::look::{Mark, Style};
 use calendar::micros::SECOND;
 use page::{cluster::Known, shown::Selection, words};
-use protocol::decisions::{Component, FieldChange, ObjectName};
+use protocol::decisions::{Component, ObjectName};
 use protocol::{Part, Subject};
 
-/// A name of more characters may have to be shortened. It keeps its tail, in which generated names differ.
-const SHORT_NAME_MAX: usize = 18;
-const TAIL_LENGTH: usize = 6;
 /// The key of the element with an object's icon.
 const ICON: u64 = 1;
 
@@ -118,14 +115,6 @@ pub fn client_chip(client: &Part, words: &str) -> Node {
     pressable(span(&format!("in-swatch {}", Family::of(client).class()), words), Action::Open(client.clone()))
 }
 
-/// A button with a name that may be too long.
-pub fn selector(class: &str, action: Action, text: &str) -> Node {
-    let tail = text.char_indices().nth_back(TAIL_LENGTH - 1).filter(|_| text.chars().count() > SHORT_NAME_MAX);
-    let (head, tail) = text.split_at(tail.map_or(text.len(), |(at, _)| at));
-
-    button(class, action, "").with("aria-label", text).kids(vec![span("in-clipped", head), span("", tail)])
-}
-
 /// A stacked bar of segments, each with its class and its amount. What exceeds `total` is cut off.
 pub fn bar(segments: &[(&str, i64)], total: i64) -> Node {
     let mut bar =
@@ -176,15 +165,5 @@ pub fn client_name(client: &Part) -> String {
         Part::Learner | Part::Kubectl => "you".into(),
         Part::Process(program, _) => profile(Component::Program(*program)).short_name.into(),
         other => other.to_string(),
-    }
-}
-
-/// `spec.replicas: 3 → 5`, with the last `depth` names of the path.
-pub fn field_change(change: &FieldChange, depth: usize) -> String {
-    let path = change.path[change.path.len().saturating_sub(depth)..].join(".");
-    match (&change.before, &change.after) {
-        (Some(before), Some(after)) => format!("{path}: {before} → {after}"),
-        (None, Some(after)) => format!("+ {path}: {after}"),
-        (_, None) => format!("− {path}"),
     }
 }

@@ -65,9 +65,7 @@ impl Lesson {
                 }
             }
             Some(Decisions::Etcd(store)) if etcd::trouble(store).is_none() => {
-                store.writes.retain(|it| it.after >= Some(began_at));
-                // The components of Kubernetes keep writing without you.
-                if !store.writes.iter().any(|it| Some(it.revision) == store.own_revision || !etcd::is_object(it)) {
+                if store.table.chain.is_empty() || store.table.began_at < began_at {
                     return Err("When a command of yours changes something, you see here how etcd stores it.");
                 }
             }

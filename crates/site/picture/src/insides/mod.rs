@@ -20,6 +20,7 @@ pub mod suggestions;
 mod tests;
 
 pub use elements::{add_status_dots, split_at_names};
+pub use etcd::watch;
 pub use lesson::Lesson;
 
 use crate::element::{self, el};
@@ -43,8 +44,12 @@ pub enum Action {
     Open(Part),
     OpenPod(String),
     Explain(std::sync::Arc<Brief>),
-    /// Opens the panel of a key and, with an id, shows that write of it.
-    OpenKey(String, Option<String>),
+    /// Opens the panel of a key.
+    OpenKey(String),
+    /// Goes to a stage. Without a player, it selects this id instead.
+    Step(usize, String),
+    /// Shows an object in etcd as YAML.
+    Decode(protocol::writes::KeyVersion),
 }
 
 impl Action {
@@ -57,8 +62,8 @@ impl Action {
                 Some(Selection::Part(Part::pod(namespace, name)))
             }
             Self::Explain(brief) => Some(Selection::Brief(brief.clone())),
-            Self::OpenKey(key, _) => Some(Selection::Key(key.clone().into_bytes())),
-            Self::Select(_) | Self::ChooseController(_) | Self::Run(_) => None,
+            Self::OpenKey(key) => Some(Selection::Key(key.clone().into_bytes())),
+            Self::Select(_) | Self::ChooseController(_) | Self::Run(_) | Self::Step(..) | Self::Decode(_) => None,
         }
     }
 }
@@ -120,7 +125,9 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
             Picture::forgotten()
         }
         Decisions::ApiServer(requests) => api_server::draw(requests, report, selection, stage),
-        Decisions::Etcd(revisions) => etcd::draw(revisions, selection, stage),
+        Decisions::Etcd(revisions) => {
+            etcd::draw(revisions, selection, report.target.focus.as_ref().and_then(|focus| focus.revision), stage)
+        }
         Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, is_live, selection, stage),
         Decisions::Controllers(loops) => controllers::draw(loops, selection, stage),
         Decisions::Kubelet(workers) => kubelet::draw(workers, report, is_live, selection, stage),
@@ -130,6 +137,14 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
     };
     names::shorten(&mut picture);
     Some(picture)
+}
+
+/// What etcd has last stored. The last sentence of its picture is about the whole table.
+pub fn latest_write(report: &Report) -> Option<String> {
+    let Some(Decisions::Etcd(store)) = &report.decisions else { return None };
+    let mut picture = Picture { sentence: etcd::latest(store)?, ..Picture::default() };
+    names::shorten(&mut picture);
+    Some(picture.sentence)
 }
 
 /// The id of the decision that a focus selects.
@@ -150,11 +165,8 @@ fn focused_id(decisions: &Decisions, focus: &Focus) -> Option<String> {
             ports.max_by_key(|port| proxy::relevance(port)).map(proxy::id)
         }
         Decisions::Dns(names) if names.queries.is_empty() => object.map(elements::qualified),
-        Decisions::Etcd(store) => {
-            store.writes.iter().rfind(|write| Some(write.revision) == focus.revision).map(etcd::id)
-        }
-        // Its report ends with it.
-        Decisions::Dns(_) => None,
+        // The report of CoreDNS ends with it, and the table of etcd finds its revision.
+        Decisions::Dns(_) | Decisions::Etcd(_) => None,
     }
 }
 

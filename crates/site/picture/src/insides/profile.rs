@@ -27,7 +27,7 @@ pub fn profile(component: Component) -> Profile {
         Component::Etcd => [
             "etcd",
             "etcd",
-            "stores values under keys",
+            "stores whole values under keys",
             "nothing can be stored or reliably read. The data stays on disk.",
         ],
         Component::Dns => [

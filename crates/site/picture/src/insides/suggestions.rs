@@ -185,6 +185,7 @@ fn for_kubernetes(report: &Report, has_web: bool) -> Vec<Suggestion> {
             ("Send a bad name", "kubectl run Bad_Name --image=nginx".into()),
         ],
         Component::Etcd => vec![
+            if has_web { ("Scale to 4", scale(4)) } else { deploy_website() },
             ("Create a pod", run("pod", "nginx")),
             ("Change a label", format!("kubectl label namespace default demo={second} --overwrite")),
         ],

@@ -8,8 +8,9 @@ use etcd::rpc::{self, Code, Request, Response, Status};
 use machine_api::tips::{LineState, TypedLine};
 use machine_api::{Arrival, Machine, Message, Outside, Sending};
 use protocol::store::{
-    Action, Client, Deed, DirectCall, LastCommand, Operation, Progress, Refusal, ToolReport, UserAction,
+    Action, Client, Deed, DirectCall, LastCommand, Operation, Progress, REGISTRY, Refusal, Span, ToolReport, UserAction,
 };
+use protocol::writes::Encoding;
 use protocol::{CommandState, TerminalId};
 use sim::NodeId;
 use sorted::SortedMap;
@@ -21,8 +22,10 @@ const COMMANDS_MAX: usize = 16;
 const DEEDS_MAX: usize = 32;
 /// The most calls that wait for responses.
 const OPEN_MAX: usize = 1_024;
-/// The most claims of locks, and the most tokens.
+/// The most claims of locks, tokens, and binary values.
 const REMEMBERED_MAX: usize = 64;
+/// The most events of a watch.
+const EVENTS_MAX: usize = 60;
 /// A part of the paths of kubeadm's pods for etcd.
 const ETCD_PODS: &str = "/namespaces/kube-system/pods/etcd-";
 
@@ -38,6 +41,26 @@ pub(crate) struct EtcdCalls {
     exec: Option<(u64, u64)>,
     /// Tokens, each with its user.
     logins: VecDeque<(String, String)>,
+    /// The last one is that of the latest response.
+    binaries: VecDeque<BinaryRead>,
+}
+
+/// The last value in a response that is an object of Kubernetes in a binary form.
+pub(crate) struct BinaryRead {
+    /// Counts from 1.
+    pub number: u64,
+    pub command: u64,
+    pub at: u64,
+    pub pair: rpc::KeyValue,
+}
+
+/// A watch on keys of Kubernetes that runs in a terminal.
+pub(crate) struct RunningWatch<'a> {
+    pub member: NodeId,
+    pub span: Span,
+    /// The latest events, and the number of all.
+    pub events: &'a VecDeque<rpc::Event>,
+    pub count: u64,
 }
 
 /// The state of a member that decides which way a request takes.
@@ -97,6 +120,9 @@ struct OpenCall {
     request: Option<Request>,
     /// Of the latest event of a watch.
     latest_revision: i64,
+    /// The latest events of a watch in a terminal, and the number of all.
+    events: VecDeque<rpc::Event>,
+    event_count: u64,
 }
 
 impl World {
@@ -195,7 +221,15 @@ impl EtcdCalls {
 
         self.open.insert(
             call,
-            OpenCall { command: command.id, terminal: command.terminal, to, request, latest_revision: 0 },
+            OpenCall {
+                command: command.id,
+                terminal: command.terminal,
+                to,
+                request,
+                latest_revision: 0,
+                events: VecDeque::new(),
+                event_count: 0,
+            },
         );
         if self.open.len() > OPEN_MAX {
             self.open.pop_first();
@@ -239,6 +273,17 @@ impl EtcdCalls {
         if let Ok(Response::Watch(news)) = result {
             call.latest_revision = news.events.last().map_or(call.latest_revision, |event| event.kv.mod_revision);
             error = actions::watch_error(news);
+            for event in news.events.iter().filter(|_| call.terminal.is_some()) {
+                push_bounded(&mut call.events, event.clone(), EVENTS_MAX);
+                call.event_count += 1;
+            }
+        }
+        if let Some(pair) = result.ok().filter(|_| call.terminal.is_some()).and_then(last_binary) {
+            let number = self.binaries.back().map_or(1, |last| last.number + 1);
+            let (command, at) = (call.command, cluster.sim.now().as_micros());
+            // A watch must not push out what other commands have read.
+            self.binaries.pop_back_if(|last| last.command == command && matches!(result, Ok(Response::Watch(_))));
+            push_bounded(&mut self.binaries, BinaryRead { number, command, at, pair: pair.clone() }, REMEMBERED_MAX);
         }
 
         let Some((request, server)) = call.request.as_ref().zip(cluster.server(call.to)) else { return };
@@ -281,17 +326,28 @@ impl EtcdCalls {
         Some(DirectCall { command: latest.id, member: latest.requests.back()?.deed.member.clone() })
     }
 
-    /// Whether one of the learner's latest requests has written or deleted a key at a revision.
-    pub fn has_written(&self, key: &[u8], revision: i64) -> bool {
-        let writes = |operation: &Operation| !matches!(operation, Operation::Read(_)) && operation.span().contains(key);
-        let deeds = self.commands.iter().flat_map(|command| &command.requests).map(|sent| &sent.deed);
-
-        deeds.filter(|deed| deed.progress == Progress::Done(revision)).any(|deed| match &deed.action {
-            Action::Keys(operation) => writes(operation),
-            Action::Transaction { succeeded: true, success, .. } => success.iter().any(writes),
-            Action::Transaction { failure, .. } => failure.iter().any(writes),
-            _ => false,
+    /// The latest watch in a terminal whose keys begin with `/registry`.
+    pub fn watch_on_registry(&self) -> Option<RunningWatch<'_>> {
+        self.open.values().rev().filter(|call| call.terminal.is_some()).find_map(|call| {
+            let Some(Request::Watch(rpc::WatchRequest::Create(watch))) = &call.request else { return None };
+            let is_on_registry = watch.key.starts_with(&REGISTRY[..REGISTRY.len() - 1]);
+            is_on_registry.then(|| RunningWatch {
+                member: call.to,
+                span: super::values::span(&watch.key, &watch.range_end),
+                events: &call.events,
+                count: call.event_count,
+            })
         })
+    }
+
+    pub fn latest_binary(&self) -> Option<&BinaryRead> {
+        self.binaries.back()
+    }
+
+    /// A binary value that a terminal has got, as it was then.
+    pub fn binary_value(&self, key: &[u8], revision: i64) -> Option<etcd::Bytes> {
+        let read = self.binaries.iter().rfind(|read| *read.pair.key == *key && read.pair.mod_revision == revision)?;
+        Some(read.pair.value.clone())
     }
 
     /// Who reads a stream, and the revision of its latest event; `None` if the program has closed it.
@@ -342,6 +398,16 @@ impl EtcdCalls {
         };
         let is_shown = past.is_none_or(|at| has_ended_by(world, line.command, at) && needs_only_keys(&last));
         is_shown.then_some((last, asked))
+    }
+}
+
+fn last_binary(response: &Response) -> Option<&rpc::KeyValue> {
+    let is_binary = |pair: &&rpc::KeyValue| crate::writes::encoding(&pair.value) != Encoding::Plain;
+    match response {
+        Response::Range(range) => range.kvs.iter().rfind(is_binary),
+        Response::DeleteRange(deletion) => deletion.prev_kvs.iter().rfind(is_binary),
+        Response::Watch(news) => news.events.iter().map(|event| &event.kv).rfind(is_binary),
+        _ => None,
     }
 }
 

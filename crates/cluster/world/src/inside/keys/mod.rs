@@ -12,7 +12,6 @@ mod values;
 
 pub(super) use actions::listed;
 pub(crate) use calls::EtcdCalls;
-pub(crate) use objects::latest_object_writes;
 pub(crate) use values::beginning;
 pub(super) use values::span_of;
 
@@ -85,7 +84,7 @@ impl KeysCache {
         }
         if view.command.is_none() {
             let until = looked_at.unwrap_or(world.now());
-            view.object_writes = latest_object_writes(cluster, world.history.as_ref(), store, until);
+            view.object_writes = objects::latest_object_writes(cluster, world.history.as_ref(), store, until);
         }
         self.read_store(store, member.node, query, &mut view);
 
@@ -99,6 +98,7 @@ impl KeysCache {
             (view.leases, view.leases_skipped) =
                 clients::leases(cluster, inside.lessor, leader(cluster, &peers), &view);
             view.watchers = clients::watchers(world, &peers);
+            view.watched = crate::decisions::watched(world).map(Box::new);
             view.queues = clients::queues(world, store, inside.lessor, &view.leases);
         }
         view

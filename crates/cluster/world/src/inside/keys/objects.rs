@@ -6,7 +6,7 @@ use etcd::store::Store;
 use protocol::store::{ObjectWrite, WriteVerb};
 
 /// The writes of the last command that has stored anything by a world time, oldest first.
-pub(crate) fn latest_object_writes(
+pub(super) fn latest_object_writes(
     cluster: &Cluster,
     history: Option<&History>,
     store: &Store,

@@ -3,6 +3,7 @@
 
 mod reads;
 mod requests;
+mod rules;
 mod words;
 mod writes;
 
@@ -11,17 +12,17 @@ use super::graph::{self, Stock};
 use super::registry::{FOLDERS, Registry, StoredObjects, store, stored_objects};
 use super::routing::Rules;
 use crate::{
+    World,
     cluster::{Cluster, LEARNER_NAME},
     story::{Step, finish, is_learner, number, program, sentence},
+    writes::{ClusterWrites, Trigger, Write, difference},
 };
-use etcd::{
-    Bytes,
-    rpc::KeyValue,
-    store::{KeyRange, RangeOptions, Store},
+use etcd::{Bytes, rpc::KeyValue, store::Store};
+use kube_api::EventKind;
+use protocol::store::WriteVerb;
+use protocol::{
+    CommandView, KubernetesNews, Part, PodView, STEPS_MAX, ServiceView, StepChange, StepEvent, Story, Subject,
 };
-use kube_api::{Object, built_in};
-use protocol::{CommandView, KubernetesNews, Part, PodView, STEPS_MAX, ServiceView, Story, Subject};
-use sim::Kind;
 use sorted::SortedMap;
 use words::{Action, ObjectChange};
 use writes::EtcdWrite;
@@ -31,7 +32,7 @@ const SUBJECTS_MAX: usize = 12;
 
 /// Writes that form one step.
 struct StepDraft {
-    /// The component without its node, and its account.
+    /// The component without its node, and its controller or user agent.
     actor: (String, String),
     action: Action,
     changes: Vec<ObjectChange>,
@@ -42,33 +43,58 @@ struct StepDraft {
     is_rest: bool,
 }
 
-/// The story of a command; `None` if it reached no component, or the trace no longer contains it.
-pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
-    let (revision, writes) = writes::of(cluster, command);
-    if writes.is_empty() {
-        let steps = requests::complete(cluster, command, reads::steps(cluster, command));
-        if steps.is_empty() {
-            return crate::story::of(cluster, command);
-        }
-        let (store, rules) = (store(cluster)?, Rules::of(cluster));
-        let now = update(&mut Registry::default(), stored_objects(store, 0), (store, 0), &rules);
-        let news = steps.iter().map(|_| KubernetesNews::default()).collect();
-        let objects = graph::still(&Stock::at(store, 0), &rules);
-        return finish(cluster, command, steps, now, news).map(|story| Story { objects, ..story });
+/// The story of a command; `None` if it reached no component, or its details are gone.
+pub(super) fn of(world: &World, command: &CommandView) -> Option<Story> {
+    let cluster = &world.cluster;
+    let Some(record) = world.write_log.of_kubernetes() else { return without_writes(world, command) };
+    // What is left of its writes would tell another story.
+    if record.lacks_until >= Some(command.started_at) {
+        return None;
     }
-    let store = store(cluster)?;
-    let drafts = group_writes(cluster, store, revision, &writes);
+    let writes::Course { writes, awaits } = writes::of(record, command, world.now());
+    let drafts = group_writes(cluster, &writes);
+    if drafts.is_empty() {
+        return without_writes(world, command);
+    }
+
+    let present = store(cluster).or_else(|| world.history.as_ref()?.last_store())?;
+    let store = &writes::store_before(present, record, writes.first()?.recorded.revision);
+    let story = of_writes(cluster, command, record, store, (&drafts, &writes))?;
+    Some(Story { awaits: awaits.map(str::to_owned), ..story })
+}
+
+/// The story of a command that reads objects, calls an application, or calls etcd itself.
+fn without_writes(world: &World, command: &CommandView) -> Option<Story> {
+    let cluster = &world.cluster;
+    let steps = requests::complete(cluster, command, reads::steps(cluster, command));
+    if steps.is_empty() {
+        return crate::story::of(world, command);
+    }
+    let (store, rules) = (store(cluster)?, Rules::of(cluster));
+    let now = update(&mut Registry::default(), stored_objects(store, 0), store, &rules);
+    let news = steps.iter().map(|_| KubernetesNews::default()).collect();
+    let objects = graph::still(&Stock::at(store, 0), &rules);
+    finish(cluster, command, steps, now, news).map(|story| Story { objects, ..story })
+}
+
+/// `store` has the objects as they were before the first write.
+fn of_writes(
+    cluster: &Cluster,
+    command: &CommandView,
+    record: &ClusterWrites,
+    store: &Store,
+    (drafts, writes): (&[StepDraft], &[EtcdWrite]),
+) -> Option<Story> {
     let mut registry = Registry::default();
-    let mut stored = stored_objects(store, revision);
+    let mut stored = stored_objects(store, 0);
     // The trace does not have the rules. Those of a working kube-proxy have followed the endpoints.
     let rules = Some(Rules::of(cluster)).filter(|rules| rules.are_frozen(cluster)).unwrap_or_default();
-    let before = update(&mut registry, stored.clone(), (store, revision), &rules);
-    let mut stock = Stock::at(store, revision);
+    let before = update(&mut registry, stored.clone(), store, &rules);
+    let mut stock = Stock::at(store, 0);
     let objects = graph::still(&stock, &rules);
 
     let (mut steps, mut news, mut deleted) = (Vec::new(), Vec::new(), Vec::new());
-    let resources = built_in();
-    for draft in &drafts {
+    for draft in drafts {
         let by_learner = draft.actor.0 == LEARNER_NAME;
         let own = || draft.writes.iter().filter(|(_, told)| *told).filter_map(|(write, _)| writes.get(*write));
         let mut step =
@@ -80,13 +106,14 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
         } else if draft.is_rest {
             step.caption = "These steps repeat until the current state matches the desired state".into();
         } else {
-            let actor = words::subject(&resources, &draft.actor.0, &draft.actor.1, &draft.nodes);
+            let actor = words::subject(&draft.actor.0, &draft.actor.1, &draft.nodes);
+            step.event = own().next().and_then(|write| heard_by(cluster, record, write));
             step.caption = sentence(&format!("{actor} {}", words::predicate(&draft.changes, draft.nodes.len() > 1)));
         }
         for write in own() {
-            step.add_component(cluster.name_of(write.by));
-            step.until = step.until.max(write.until);
-            for record in write.path.iter().filter_map(|record| cluster.sim.trace().get(*record)) {
+            step.add_component(cluster.name_of(write.origin.sender));
+            step.until = step.until.max(write.origin.answered_at);
+            for record in write.origin.path.iter().filter_map(|record| cluster.sim.trace().get(*record)) {
                 let is_asking = is_learner(cluster, record.node);
                 // The learner's request is one step, and storing its result is the next one.
                 if !by_learner || is_asking {
@@ -95,19 +122,21 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
             }
         }
         if by_learner && steps.is_empty() {
-            let written = own().filter_map(|write| cluster.sim.trace().get(write.written));
-            step.until = written.map(|record| record.at.as_micros()).min().unwrap_or(0);
-            step.add_component(&server_of(cluster, own().next()));
+            step.until = own().map(|write| write.origin.asked_at).min().unwrap_or(0);
+            let server = own().next().and_then(|write| write.origin.server);
+            server.into_iter().for_each(|server| step.add_component(cluster.name_of(server)));
             steps.push(step);
             news.push(KubernetesNews::default());
             step = Step { subjects: subjects(draft), ..storage_step(cluster, command, own()) };
         }
-        for write in draft.writes.iter().filter_map(|(write, _)| writes.get(*write)) {
+        step.change = change(&own().collect::<Vec<_>>());
+        for write in draft.writes.iter().filter_map(|(write, _)| Some(writes.get(*write)?.recorded)) {
             put(&mut stored, write);
-            stock.put(&write.key, write.value.as_ref(), write.revision);
+            // What the story creates is newer than all that the copy of the store has.
+            stock.put(&write.key, write.after.as_ref(), store.revision() + write.revision);
         }
         step.objects = graph::still(&stock, &rules);
-        let changes = update(&mut registry, stored.clone(), (store, revision), &rules);
+        let changes = update(&mut registry, stored.clone(), store, &rules);
         if by_learner {
             let is_named = |pod: &&PodView| step.subjects.iter().any(|subject| Part::of(subject) == pod.part());
             deleted.extend(registry.ending.iter().filter(is_named).cloned());
@@ -116,13 +145,51 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
         steps.push(step);
         news.push(KubernetesNews { deleted: deleted.clone(), ..changes });
     }
+    if let Some(step) = rules::step(cluster, writes) {
+        steps.push(step);
+        news.push(KubernetesNews { deleted, ..KubernetesNews::default() });
+    }
     finish(cluster, command, steps, before, news).map(|story| Story { objects, ..story })
 }
 
-/// The changes that lead to some stored objects, with the events of a store at a revision.
-fn update(registry: &mut Registry, stored: StoredObjects, events: (&Store, i64), rules: &Rules) -> KubernetesNews {
+/// What the writes of a step have done to the first of their keys.
+fn change(writes: &[&EtcdWrite]) -> Option<StepChange> {
+    let first = writes.first()?.recorded;
+    let last = writes.iter().rfind(|write| write.recorded.key == first.key)?.recorded;
+    Some(StepChange {
+        first_revision: first.revision,
+        last_revision: last.revision,
+        difference: difference(&first.key, first.before.as_deref(), last.after.as_deref()),
+        has_others: writes.iter().any(|write| write.recorded.key != first.key),
+    })
+}
+
+/// The event that has made the author of a write act.
+fn heard_by(cluster: &Cluster, record: &ClusterWrites, write: &EtcdWrite) -> Option<StepEvent> {
+    let Trigger::Write { revision, event } = write.origin.trigger else { return None };
+    Some(event_of(record.at(revision)?, cluster.name_of(write.origin.sender).into(), event))
+}
+
+/// The event for a write. A watch with a selector can see it as another `kind` of change than etcd does.
+fn event_of(write: &Write, watcher: Part, kind: Option<EventKind>) -> StepEvent {
+    let difference = &write.description().difference;
+    StepEvent {
+        watcher,
+        verb: match kind {
+            Some(EventKind::Added) => WriteVerb::Create,
+            Some(EventKind::Deleted) => WriteVerb::Delete,
+            _ => difference.verb,
+        },
+        kind: difference.object.as_ref().map_or("Object", |object| &object.subject.kind).to_owned(),
+        revision: write.revision,
+        headline: difference.headline.clone(),
+    }
+}
+
+/// The changes that lead to some stored objects, with the events in a store.
+fn update(registry: &mut Registry, stored: StoredObjects, events: &Store, rules: &Rules) -> KubernetesNews {
     let before = rules.services(registry, &[]);
-    let news = registry.update(stored, events.0, events.1).unwrap_or_default();
+    let news = registry.update(stored, events, 0).unwrap_or_default();
     let services = rules.services(registry, &[]);
     let is_news = |service: &ServiceView| !before.contains(service);
     KubernetesNews { services: services.into_iter().filter(is_news).collect(), ..news }
@@ -142,24 +209,16 @@ fn subjects(draft: &StepDraft) -> Vec<Subject> {
     subjects
 }
 
-/// The API server that handled a write.
-fn server_of(cluster: &Cluster, write: Option<&EtcdWrite>) -> String {
-    let record = write.and_then(|write| cluster.sim.trace().get(write.written));
-    record.map_or_else(String::new, |record| cluster.name_of(record.node).to_owned())
-}
-
 /// The step in which etcd stores the result of the learner's request.
-fn storage_step<'a>(cluster: &Cluster, command: &CommandView, writes: impl Iterator<Item = &'a EtcdWrite>) -> Step {
+fn storage_step<'a>(cluster: &Cluster, command: &CommandView, writes: impl Iterator<Item = &'a EtcdWrite<'a>>) -> Step {
     let mut step = Step::default();
     let members = cluster.members().len();
     let (mut first, mut last) = (u64::MAX, 0);
     for write in writes {
-        let Some(record) = cluster.sim.trace().get(write.written) else { continue };
         step.write.get_or_insert_with(|| write.summary());
-        (first, last) = (first.min(record.id.0), last.max(write.until));
-        if let Kind::Sent { to, .. } = record.kind {
-            step.add_component(cluster.name_of(to));
-        }
+        let request = write.origin.path.first().map_or(u64::MAX, |request| request.0);
+        (first, last) = (first.min(request), last.max(write.origin.answered_at));
+        step.add_component(cluster.name_of(write.origin.member));
     }
     // The messages between members until the write is acknowledged.
     let of_command = |record: &&sim::Record<_, _>| record.cause.root == command.id && record.at.as_micros() <= last;
@@ -175,13 +234,13 @@ fn storage_step<'a>(cluster: &Cluster, command: &CommandView, writes: impl Itera
 }
 
 /// Applies a write to the stored objects.
-fn put((folders, _): &mut StoredObjects, write: &EtcdWrite) {
+fn put((folders, _): &mut StoredObjects, write: &Write) {
     let Some(at) = FOLDERS.iter().position(|folder| write.key.as_slice().starts_with(folder.as_bytes())) else {
         return;
     };
     let entries = &mut folders[at];
     let place = entries.binary_search_by(|kv| kv.key.cmp(&write.key));
-    match (place, &write.value) {
+    match (place, &write.after) {
         (Ok(at), Some(value)) => {
             entries[at].value = value.clone();
             // Any other revision marks the object as changed.
@@ -200,14 +259,15 @@ fn put((folders, _): &mut StoredObjects, write: &EtcdWrite) {
 
 /// Groups the writes by component and action. A write belongs to a later step than the write that triggered it, and
 /// never to an earlier one than the previous write to the same object.
-fn group_writes(cluster: &Cluster, store: &Store, revision: i64, writes: &[EtcdWrite]) -> Vec<StepDraft> {
+fn group_writes(cluster: &Cluster, writes: &[EtcdWrite]) -> Vec<StepDraft> {
     let mut drafts: Vec<StepDraft> = Vec::new();
-    let mut places: Vec<Option<usize>> = Vec::new();
-    let mut objects: SortedMap<Bytes, (Option<Object>, Option<usize>)> = SortedMap::default();
+    // The step of each revision, and that of the last write to each key.
+    let mut places: SortedMap<i64, Option<usize>> = SortedMap::default();
+    let mut objects: SortedMap<Bytes, Option<usize>> = SortedMap::default();
     for (index, write) in writes.iter().enumerate() {
-        let (old, touched) =
-            objects.remove(&write.key).unwrap_or_else(|| (object_at(store, &write.key, revision), None));
-        let cause = write.after.and_then(|after| places[after]);
+        let touched = objects.get(&write.recorded.key).copied().flatten();
+        let cause = write.recorded.cause().and_then(|cause| *places.get(&cause)?);
+        let old = write.recorded.before.as_ref().and_then(|value| super::objects::object(value));
         let change = words::compare(old.as_ref(), write.object.as_ref());
         let is_told = change.is_some();
         let place = change.map_or_else(
@@ -218,15 +278,10 @@ fn group_writes(cluster: &Cluster, store: &Store, revision: i64, writes: &[EtcdW
         if let Some(draft) = drafts.get_mut(place.unwrap_or(0)) {
             draft.writes.push((index, is_told));
         }
-        places.push(place);
-        objects.insert(write.key.clone(), (write.object.clone(), place));
+        places.entry(write.recorded.revision).or_insert(place);
+        objects.insert(write.recorded.key.clone(), place);
     }
     drafts
-}
-
-fn object_at(store: &Store, key: &Bytes, revision: i64) -> Option<Object> {
-    let found = store.range(&KeyRange::single(key), RangeOptions { revision, ..RangeOptions::default() }).ok()?;
-    super::objects::object(&found.kvs.first()?.value)
 }
 
 /// The step of a write, which may be a new one. When the maximum is reached, the last step takes the rest.
@@ -238,17 +293,17 @@ fn place(
     cause: Option<usize>,
     touched: Option<usize>,
 ) -> usize {
-    let name = cluster.name_of(write.by);
+    let name = cluster.name_of(write.origin.sender);
     let (program, node) = name.split_once(' ').unwrap_or((name, ""));
-    let actor = (program.to_owned(), if program == "kubelet" { String::new() } else { write.account.clone() });
+    let actor = (program.to_owned(), write.origin.name.to_string());
     let fits = |draft: &StepDraft| draft.actor == actor && draft.action == change.action;
     // A component that continues the same work with another object stays in the same step.
     let after = |cause: usize| if drafts.get(cause).is_some_and(fits) { cause } else { cause + 1 };
     let earliest = cause.map_or(0, after).max(touched.unwrap_or(0));
     let found = (earliest..drafts.len()).find(|at| fits(&drafts[*at]));
-    // The learner's first request takes two steps.
+    // The learner's first request takes two steps, and the last one is kube-proxy's.
     let at = found.unwrap_or_else(|| {
-        if drafts.len() < STEPS_MAX - 1 {
+        if drafts.len() < STEPS_MAX - 2 {
             let (changes, nodes, writes) = (Vec::new(), Vec::new(), Vec::new());
             drafts.push(StepDraft { actor, action: change.action, changes, nodes, writes, is_rest: false });
         } else if let Some(last) = drafts.last_mut() {

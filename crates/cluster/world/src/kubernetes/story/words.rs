@@ -2,8 +2,8 @@
 
 use super::super::objects;
 use crate::story::{list, number};
-use json::Value;
-use kube_api::{Object, Resource, find};
+use crate::writes::controller_title;
+use kube_api::Object;
 
 /// The kind of change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub(super) struct ObjectChange {
 }
 
 /// Kinds whose writes add nothing to a story.
-const SILENT: [&str; 5] = ["Event", "Lease", "Endpoints", "ControllerRevision", "Binding"];
+const SILENT: [&str; 6] = ["Event", "Lease", "Endpoints", "ControllerRevision", "Binding", "IPAddress"];
 
 /// Describes the effect of a write on an object; `None` if it is not worth mentioning.
 pub(super) fn compare(old: Option<&Object>, new: Option<&Object>) -> Option<ObjectChange> {
@@ -52,10 +52,7 @@ pub(super) fn compare(old: Option<&Object>, new: Option<&Object>) -> Option<Obje
     let action = match (old, new) {
         _ if kind == "EndpointSlice" => {
             object.label("kubernetes.io/service-name").unwrap_or_default().clone_into(&mut name);
-            let ready = |object: &Object| {
-                let is_ready = |endpoint: &&Value| endpoint.pointer("/conditions/ready") != Some(&Value::Bool(false));
-                object.list("/endpoints").iter().filter(is_ready).count()
-            };
+            let ready = |slice: &Object| ready_addresses(slice).count();
             let (before, now) = (old.map_or(0, ready), new.map_or(0, ready));
             detail = now.to_string();
             if before == now {
@@ -83,6 +80,12 @@ pub(super) fn compare(old: Option<&Object>, new: Option<&Object>) -> Option<Obje
     };
     let is_named = object.text("/metadata/generateName").is_empty() && object.controller().is_none();
     Some(ObjectChange { action, kind: kind.into(), namespace: object.namespace().into(), name, detail, is_named })
+}
+
+/// The addresses in an EndpointSlice that get traffic.
+pub(super) fn ready_addresses(slice: &Object) -> impl Iterator<Item = String> {
+    let ready = slice.list("/endpoints").iter().filter(|endpoint| endpoint["conditions"]["ready"] != false);
+    ready.map(|endpoint| endpoint["addresses"][0].text().to_owned())
 }
 
 /// The noun for a kind: common ones are plain words, others keep the kind's name.
@@ -187,19 +190,13 @@ pub(super) fn component(name: &str) -> String {
 }
 
 /// The subject of a sentence: `the Deployment controller`, `the kubelets on worker1 and worker2`.
-pub(super) fn subject(resources: &[Resource], program: &str, account: &str, nodes: &[String]) -> String {
+pub(super) fn subject(program: &str, controller: &str, nodes: &[String]) -> String {
     match program {
         "kubelet" if nodes.len() > 3 => format!("the kubelets on {} nodes", number(nodes.len())),
         "kubelet" if nodes.len() > 1 => format!("the kubelets on {}", list(nodes)),
         "kubelet" => format!("the kubelet on {}", list(nodes)),
-        "kube-controller-manager" => {
-            let name = account.rsplit(':').next().unwrap_or_default();
-            let words = name.strip_suffix("-controller").unwrap_or(name);
-            match find(resources, &words.replace('-', "")) {
-                Some(resource) => format!("the {} controller", resource.kind),
-                None => format!("the {}", name.replace('-', " ").replace("generic ", "")),
-            }
-        }
+        "kube-controller-manager" if controller.is_empty() => "the controller manager".into(),
+        "kube-controller-manager" => format!("the {}", controller_title(controller)),
         _ => component(program),
     }
 }

@@ -1,149 +1,124 @@
-//! The writes to etcd that a command caused, with the client that requested each and the earlier write that triggered
-//! it.
+//! The recorded writes that belong to the story of a command, and whether more are to come.
 
-use super::super::objects::object;
-use crate::cluster::Cluster;
-use etcd::{
-    Bytes,
-    rpc::{Request as EtcdRequest, RequestOp, Response as EtcdResponse},
-};
+use super::super::objects::{object, pod_state, pod_status};
+use crate::writes::{ClusterWrites, Origin, RuleUpdate, Write};
+use calendar::micros::SECOND;
+use etcd::{Bytes, store::Store};
 use kube_api::Object;
-use kube_runtime::{Msg, Note};
-use protocol::{CommandView, StepWrite, decisions::ObjectName};
-use sim::{EventId, Kind, NodeId, Record};
+use protocol::decisions::ObjectName;
+use protocol::{CommandState, CommandView, PodState, StepWrite};
 use sorted::SortedMap;
 
 /// The most writes that are examined. A story shows the effects of the first ones.
 const WRITES_MAX: usize = 2_000;
-/// The most causes to follow from a write back to the previous one.
-const CAUSES_MAX: usize = 60;
+/// A story ends after this long without a write, unless an object still waits for something. kube-proxy can take a second.
+const QUIET: u64 = 3 * SECOND / 2;
 
-/// One write to etcd.
-#[derive(Clone, Debug)]
-pub(super) struct EtcdWrite {
-    /// The component that requested it.
-    pub by: NodeId,
-    /// The account of the controller, or the program on the learner's machine.
-    pub account: String,
-    pub key: Bytes,
-    /// The written value, and its time; `None` if the write deleted the key.
-    pub value: Option<Bytes>,
+/// A write through an API server.
+pub(super) struct EtcdWrite<'a> {
+    pub recorded: &'a Write,
+    pub origin: &'a Origin,
+    /// `None` if the write has deleted the key, or its value is encrypted.
     pub object: Option<Object>,
-    pub until: u64,
-    pub revision: i64,
-    /// The write that triggered it, by index.
-    pub after: Option<usize>,
-    /// The records of the messages between the two writes.
-    pub path: Vec<EventId>,
-    /// The record of the request to etcd.
-    pub written: EventId,
 }
 
-impl EtcdWrite {
+impl EtcdWrite<'_> {
     pub fn summary(&self) -> StepWrite {
         let object = self.object.as_ref().map(|object| ObjectName::new(object.namespace(), object.name()));
-        StepWrite { at: self.until, revision: self.revision, object }
+        StepWrite { at: self.origin.answered_at, revision: self.recorded.revision, object }
+    }
+
+    /// The changes of rules that have followed it while its story lasted.
+    pub fn rule_updates(&self) -> impl Iterator<Item = &RuleUpdate> {
+        let updates = self.recorded.rule_updates.iter();
+        updates.filter(|update| update.at <= self.recorded.at + QUIET && self.recorded.description().is_telling)
     }
 }
 
-/// The revision before the first write, and all writes in order.
-pub(super) fn of(cluster: &Cluster, command: &CommandView) -> (i64, Vec<EtcdWrite>) {
-    let trace = cluster.sim.trace();
-    let mut writes: Vec<EtcdWrite> = Vec::new();
-    // Unanswered requests to etcd, by client and id.
-    let mut open: SortedMap<(NodeId, u64), EventId> = SortedMap::default();
-    // Writes by the revision they created.
-    let mut revisions: SortedMap<i64, usize> = SortedMap::default();
-    for record in trace.since(EventId(0)).filter(|record| record.cause.root == command.id) {
-        let Kind::Sent { to, msg, .. } = &record.kind else { continue };
-        let Msg::Net(msg) = &**msg else { continue };
-        match msg {
-            net::Message::Call { id, request: net::Request::Etcd(EtcdRequest::Txn(_)), .. } => {
-                open.insert((record.node, *id), record.id);
-            }
-            net::Message::Reply { id, result: Ok(net::Response::Etcd(EtcdResponse::Txn(done))) }
-                if done.succeeded && writes.len() < WRITES_MAX =>
-            {
-                let Some(request) = open.remove(&(*to, *id)).and_then(|sent| trace.get(sent)) else { continue };
-                let Some((key, value)) = written(request) else { continue };
-                let origin = Origin::of(cluster, request, &revisions);
-                revisions.insert(done.header.revision, writes.len());
-                writes.push(EtcdWrite {
-                    by: origin.by,
-                    account: origin.account,
-                    object: value.as_ref().and_then(|value| object(value)),
-                    key,
-                    value,
-                    until: record.at.as_micros(),
-                    revision: done.header.revision,
-                    after: origin.after,
-                    path: origin.path,
-                    written: request.id,
-                });
-            }
-            _ => {}
+/// The writes of a story, in order.
+pub(super) struct Course<'a> {
+    pub writes: Vec<EtcdWrite<'a>>,
+    /// See [`protocol::Story::awaits`].
+    pub awaits: Option<&'static str>,
+}
+
+/// What a command has led to. Whatever comes after the end of its story, such as the restarts of a crashing container, is
+/// left out, so that the story stays the same.
+pub(super) fn of<'a>(record: &'a ClusterWrites, command: &CommandView, now: u64) -> Course<'a> {
+    let mut writes = Vec::new();
+    let mut waiting: SortedMap<&Bytes, &'static str> = SortedMap::new();
+    let mut active_at = if let CommandState::Ended { at, .. } = command.state { at } else { now };
+
+    let later = record.iter().filter(|write| write.at >= command.started_at);
+    for write in later.filter(|write| !write.is_routine()) {
+        let origin = write.origin.as_ref().filter(|origin| origin.command == command.id && origin.server.is_some());
+        if origin.is_none() && !waiting.contains_key(&&write.key) {
+            continue;
         }
-    }
-    let first = revisions.first_key_value().map_or(0, |(revision, _)| revision - 1);
-    (first, writes)
-}
+        if writes.len() == WRITES_MAX || waiting.is_empty() && write.at > active_at + QUIET {
+            return Course { writes, awaits: None };
+        }
 
-/// The key and the value that a transaction of the API server writes; the value is `None` for a deletion.
-fn written(record: &Record<Msg, Note>) -> Option<(Bytes, Option<Bytes>)> {
-    let Kind::Sent { msg, .. } = &record.kind else { return None };
-    let Msg::Net(net::Message::Call { request: net::Request::Etcd(EtcdRequest::Txn(txn)), .. }) = &**msg else {
-        return None;
+        active_at = active_at.max(write.at);
+        let object = write.after.as_ref().and_then(|value| object(value));
+        match object.as_ref().and_then(awaited) {
+            Some(words) => waiting.insert(&write.key, words),
+            None => waiting.remove(&&write.key),
+        };
+        writes.extend(origin.map(|origin| EtcdWrite { recorded: write, origin, object }));
+    }
+
+    let pause = match command.state {
+        CommandState::Running => Some("Waiting for your command to end"),
+        CommandState::Ended { .. } => (now <= active_at + QUIET).then_some("Waiting for the cluster to react"),
     };
-    txn.success.iter().find_map(|op| match op {
-        RequestOp::Put(put) => Some((put.key.clone(), Some(put.value.clone()))),
-        RequestOp::DeleteRange(range) => Some((range.key.clone(), None)),
-        _ => None,
-    })
+    Course { writes, awaits: waiting.values().next().copied().or(pause) }
 }
 
-/// The origin of a request to etcd.
-struct Origin {
-    by: NodeId,
-    account: String,
-    after: Option<usize>,
-    path: Vec<EventId>,
-}
-
-impl Origin {
-    /// Follows the causes back to the client of the API server, and on to the write that triggered the client.
-    fn of(cluster: &Cluster, request: &Record<Msg, Note>, revisions: &SortedMap<i64, usize>) -> Self {
-        let trace = cluster.sim.trace();
-        let mut origin = Self { by: request.node, account: String::new(), after: None, path: vec![request.id] };
-        let (mut cause, mut found) = (request.cause.event, false);
-        for _ in 0..CAUSES_MAX {
-            let Some(record) = trace.get(cause) else { break };
-            cause = record.cause.event;
-            let Kind::Delivered { sent, .. } = record.kind else { continue };
-            let Some(sent) = trace.get(sent) else { break };
-            cause = sent.cause.event;
-            let Kind::Sent { msg, .. } = &sent.kind else { break };
-            let cause_write = match &**msg {
-                Msg::Call { request, .. } if !found => {
-                    (origin.by, origin.account, found) = (sent.node, request.user.name.clone(), true);
-                    None
-                }
-                Msg::Net(net::Message::Call { request: net::Request::Http(http), .. }) if !found => {
-                    let agent = http.header("User-Agent").unwrap_or_default();
-                    (origin.by, found) = (sent.node, true);
-                    agent.split('/').next().unwrap_or_default().clone_into(&mut origin.account);
-                    None
-                }
-                Msg::Event { object, .. } | Msg::Answer { result: Ok(object), .. } if found => {
-                    revisions.get(&object.revision()).copied()
-                }
-                _ => None,
-            };
-            origin.path.push(sent.id);
-            if cause_write.is_some() {
-                origin.after = cause_write;
-                break;
+/// What an object waits for; `None` if it has reached a state in which it can stay.
+fn awaited(object: &Object) -> Option<&'static str> {
+    let number = |field| object.number(field).unwrap_or(0);
+    match object.kind() {
+        "Pod" => match pod_state(object, &pod_status(object)) {
+            PodState::Terminating => Some("Waiting for a kubelet to stop its pod"),
+            PodState::Starting if object.text("/spec/nodeName").is_empty() => {
+                Some("Waiting for a scheduler to pick a node")
             }
+            PodState::Starting => Some("Waiting for a kubelet to start its pod"),
+            PodState::NotReady => Some("Waiting for a pod to become ready"),
+            PodState::Ready if object.controller().is_some_and(|owner| owner["kind"] == "Job") => {
+                Some("Waiting for the pod of a Job to end")
+            }
+            _ => None,
+        },
+        _ if object.is_terminating() => Some("Waiting for a controller to finish the deletion"),
+        "Deployment" | "ReplicaSet" | "StatefulSet" | "DaemonSet"
+            if number("/metadata/generation") > number("/status/observedGeneration") =>
+        {
+            Some("Waiting for a controller to see the change")
         }
-        origin
+        "ReplicaSet" if number("/status/readyReplicas") > number("/status/availableReplicas") => {
+            Some("Waiting for a pod to stay ready for minReadySeconds")
+        }
+        _ => None,
     }
+}
+
+/// A copy of a store with the objects as they were before a revision. The record has what etcd may have compacted.
+pub(super) fn store_before(store: &Store, record: &ClusterWrites, revision: i64) -> Store {
+    let mut earlier: SortedMap<&Bytes, Option<&Bytes>> = SortedMap::new();
+    for write in record.since(revision).filter(|write| !write.is_heartbeat()) {
+        earlier.entry(&write.key).or_insert(write.before.as_ref());
+    }
+
+    let mut store = store.clone();
+    let mut txn = store.write();
+    for (key, value) in earlier {
+        match value {
+            Some(value) => _ = txn.put(key, value.clone(), 0),
+            None => _ = txn.delete_range(&etcd::store::KeyRange::single(key)),
+        }
+    }
+    txn.end();
+    store
 }

@@ -3,6 +3,8 @@
 use super::*;
 use crate::insides::Action;
 use crate::poster::healthy_member;
+use protocol::store::WriteVerb;
+use protocol::writes::{Author, Difference, Encoding, Headline, Since, WriteCause, WriteRow, WriteTable};
 use protocol::{MemberView, Part};
 
 pub fn creation() -> ApiRequest {
@@ -81,21 +83,37 @@ pub fn store(stopped: usize) -> Revisions {
         revision: 3,
         ..healthy_member()
     };
-    let write = |revision, version| KeyWrite {
-        key: "my color".into(),
+    let write = |revision, verb, headline| WriteRow {
         revision,
-        version,
-        after: None,
-        writer: None,
-        changes: Vec::new(),
+        difference: Difference {
+            key: "my color".into(),
+            verb,
+            encoding: Encoding::Plain,
+            object: None,
+            headline,
+            lines: Vec::new(),
+            omitted: 0,
+        },
+        author: Author::Unknown,
+        is_direct: true,
+        cause: WriteCause::Unknown,
+        next: Vec::new(),
+        similar: 0,
         is_compacted: false,
     };
+    let chain = vec![write(2, WriteVerb::Create, Headline::Created), write(3, WriteVerb::Delete, Headline::Deleted)];
 
     Revisions {
         revision: 3,
-        key_count: 0,
-        writes: vec![write(2, 1), write(3, 0)],
-        own_revision: None,
+        table: WriteTable {
+            since: Since::Start,
+            began_at: 0,
+            chain,
+            others: Vec::new(),
+            other_count: 0,
+            is_cut: false,
+        },
+        has_kubernetes: false,
         members: (0..3).map(member).collect(),
         voters: 3,
         pending: None,
@@ -111,27 +129,29 @@ fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
     let read = Action::Run("etcdctl get 'my color' --rev=2 --endpoints=localhost:2379".into());
 
     assert_answers(&picture, &[("etcd-1", Action::Open(Part::Member("etcd-1".into())))]);
-    assert_shows(&picture, &["Revision 3 deleted", "Committed: needs 2 of 3"]);
+    assert_shows(&picture, &["3 my color deleted a client", "Committed: needs 2 of 3"]);
     assert_eq!(picture.sentence, "A client deleted my color. etcd committed the write once a majority had it.");
     assert!(picture.body.actions().contains(&&read));
 }
 
 #[test]
-fn etcd_stays_on_your_write_when_others_follow() {
-    let pending = Some(PendingWrite { description: "put size".into(), holders: Vec::new() });
-    let picture = picture(Decisions::Etcd(Revisions { own_revision: Some(2), pending, ..store(0) }));
-    assert_shows(&picture, &["Revision 2 created"]);
+fn a_row_of_etcd_opens_its_write() {
+    let report = report(Decisions::Etcd(store(0)));
+    let latest = picture(Decisions::Etcd(store(0)));
+    let row = latest.body.actions().into_iter().find(|action| matches!(action, Action::Select(_)));
+    let Some(Action::Select(first_row)) = row else { panic!("each write has a row") };
+
+    let selected = draw(&report, Some(first_row), LAST_STAGE).expect("etcd runs");
+    assert!(selected.sentence.starts_with("A client created my color."), "{}", selected.sentence);
 }
 
 #[test]
-fn a_dot_of_etcd_selects_its_write() {
-    let report = report(Decisions::Etcd(store(0)));
-    let latest = picture(Decisions::Etcd(store(0)));
-    let dot = latest.body.actions().into_iter().find(|action| matches!(action, Action::Select(_)));
-    let Some(Action::Select(first_dot)) = dot else { panic!("each write has a dot") };
-
-    let selected = draw(&report, Some(first_dot), LAST_STAGE).expect("etcd runs");
-    assert_shows(&selected, &["Revision 2 created"]);
+fn an_empty_table_of_writes_has_a_reason_and_a_command() {
+    for (has_kubernetes, expected) in [(false, "No writes yet"), (true, "Nothing has been written")] {
+        let mut store = Revisions { has_kubernetes, ..store(0) };
+        store.table.chain.clear();
+        assert_shows(&picture(Decisions::Etcd(store)), &[expected, if has_kubernetes { "kubectl" } else { "etcdctl" }]);
+    }
 }
 
 #[test]
@@ -150,7 +170,7 @@ fn without_a_majority_a_write_stays_uncommitted() {
     let picture = picture(Decisions::Etcd(Revisions { pending, ..store(2) }));
 
     assert_looks_like("etcd", &picture);
-    assert_shows(&picture, &["put size", "no revision yet", "✓ etcd-0 leader ✕ etcd-1 stopped", "Not committed"]);
+    assert_shows(&picture, &["put size: no revision yet", "✓ etcd-0 leader ✕ etcd-1 stopped", "Not committed"]);
     assert_eq!(picture.sentence, "No majority of the members is reachable, so etcd commits no more writes.");
     assert!(picture.is_trouble);
 }

@@ -14,7 +14,7 @@ fn about_web(at: u64) -> [Decisions; 4] {
         Reconciliation { at, kind: "Pod".into(), object: object("web"), comparison, latest, reason, actions, error };
     let collector = ControlLoop { name: "garbage-collector-controller".into(), is_enabled: true, pass: Some(pass) };
     let mut store = control_plane::store(0);
-    store.writes.iter_mut().for_each(|write| write.after = Some(at));
+    store.table.began_at = at;
 
     [
         Decisions::Kubelet(PodWorkers { pods: vec![pod], heartbeat_at: None, has_runtime: true }),

@@ -1,0 +1,72 @@
+//! The last step of a story: kube-proxy follows the Services and their endpoints, and writes nothing to etcd.
+
+use super::writes::EtcdWrite;
+use super::{super::objects::object, event_of, words};
+use crate::cluster::Cluster;
+use crate::story::{Step, number};
+use kube_api::Object;
+use protocol::{Part, Subject};
+use sorted::SortedSet;
+
+/// The step in which the nodes get new rules; `None` if none has.
+pub(super) fn step(cluster: &Cluster, writes: &[EtcdWrite]) -> Option<Step> {
+    let routed: Vec<&EtcdWrite> = writes.iter().filter(|write| write.rule_updates().next().is_some()).collect();
+    let last = routed.last()?;
+    let proxies: SortedSet<_> = routed.iter().flat_map(|write| write.rule_updates()).map(|it| it.proxy).collect();
+    let parts: Vec<Part> = proxies.iter().map(|proxy| cluster.name_of(*proxy).into()).collect();
+
+    let place = match &parts[..] {
+        [only] => only.node()?.to_owned(),
+        all => format!("{} nodes", number(all.len())),
+    };
+    let mut step = Step { subjects: services(&routed), ..Step::default() };
+    step.caption = format!("kube-proxy on {place} {}", deed(&routed, &step.subjects));
+    step.event = Some(event_of(last.recorded, parts.first()?.clone(), None));
+
+    proxies.iter().for_each(|proxy| step.add_component(cluster.name_of(*proxy)));
+    for update in last.rule_updates() {
+        step.until = step.until.max(update.at);
+        cluster.sim.trace().get(update.event).into_iter().for_each(|event| step.add_message(cluster, event));
+    }
+    Some(step)
+}
+
+/// The Services that some writes are about.
+fn services(writes: &[&EtcdWrite]) -> Vec<Subject> {
+    let mut services = Vec::new();
+    for write in writes {
+        let Some(object) = write.object.clone().or_else(|| object(write.recorded.before.as_ref()?)) else { continue };
+        let name = object.label("kubernetes.io/service-name").unwrap_or(object.name());
+        let service = Subject { kind: "Service".into(), namespace: object.namespace().into(), name: name.into() };
+        if !services.contains(&service) {
+            services.push(service);
+        }
+    }
+    services
+}
+
+/// What has become of the rules, from the first state of each EndpointSlice to its last.
+fn deed(writes: &[&EtcdWrite], services: &[Subject]) -> String {
+    let ready = |slice: Option<&Object>| slice.into_iter().flat_map(words::ready_addresses).collect::<Vec<_>>();
+    let (mut added, mut removed) = (Vec::new(), Vec::new());
+    for write in writes {
+        let before = ready(write.recorded.before.as_ref().and_then(|value| object(value)).as_ref());
+        let after = ready(write.object.as_ref());
+        added.extend(
+            after.iter().filter(|it| !before.contains(it) && !added.contains(*it)).cloned().collect::<Vec<_>>(),
+        );
+        removed
+            .extend(before.into_iter().filter(|it| !after.contains(it) && !removed.contains(it)).collect::<Vec<_>>());
+    }
+
+    let rules = |addresses: &[String], one: &str| match addresses {
+        [address] => format!("{one} for {address}"),
+        all => format!("rules for {} pods", number(all.len())),
+    };
+    match (&added[..], &removed[..], services) {
+        ([_, ..], [], _) => format!("adds {}", rules(&added, "a rule")),
+        ([], [_, ..], _) => format!("removes {}", rules(&removed, "the rule")),
+        (.., [service]) => format!("updates the rules for the Service {}", service.name),
+        _ => format!("updates the rules for {} Services", number(services.len())),
+    }
+}

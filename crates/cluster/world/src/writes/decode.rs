@@ -1,0 +1,57 @@
+//! Makes the binary values of Kubernetes readable.
+
+use super::encoding;
+use crate::World;
+use etcd::Bytes;
+use etcd::rpc::KeyValue;
+use etcd::store::{KeyRange, RangeOptions};
+use protocol::help::Tip;
+use protocol::writes::{Decoded, Encoding, KeyVersion, Undecodable};
+
+impl World {
+    /// An object as it was stored at a revision.
+    #[inline(never)] // It stays out of the first download.
+    pub fn decode(&self, version: KeyVersion) -> Decoded {
+        let yaml = self.value_at(&version).ok_or(Undecodable::Gone).and_then(|value| {
+            if encoding(&value) == Encoding::Encrypted {
+                return Err(Undecodable::Encrypted);
+            }
+            let mut object = kube_api::stored::read(&value).ok_or(Undecodable::NotAnObject)?;
+            // As in `kubectl get -o yaml`.
+            if let Some(metadata) = object.get_mut("metadata").and_then(json::Value::as_object_mut) {
+                metadata.remove("managedFields");
+            }
+            object.sort_all_objects();
+            Ok(yaml::write(&object))
+        });
+        Decoded { version, yaml }
+    }
+
+    fn value_at(&self, KeyVersion { key, revision }: &KeyVersion) -> Option<Bytes> {
+        let read = || self.etcd_calls.binary_value(key.as_bytes(), *revision);
+        let recorded = || {
+            let writes = self.write_log.of_kubernetes()?;
+            let after = writes.find(key.as_bytes(), *revision).and_then(|write| write.after.clone());
+            after.or_else(|| writes.find(key.as_bytes(), revision.checked_add(1)?)?.before.clone())
+        };
+        let stored = || {
+            let options = RangeOptions { revision: *revision, ..RangeOptions::default() };
+            let found =
+                crate::kubernetes::store(&self.cluster)?.range(&KeyRange::single(&key.as_str().into()), options);
+            Some(found.ok()?.kvs.pop()?.value)
+        };
+        read().or_else(recorded).or_else(stored)
+    }
+}
+
+/// The tip for a line that has printed the bytes of an object.
+pub(crate) fn binary_tip(pair: &KeyValue) -> Tip {
+    let key = pair.key.to_lossy();
+    if encoding(&pair.value) == Encoding::Encrypted {
+        let text = format!("The value of `{key}` is encrypted, so only an API server with the right key can read it.");
+        return Tip { text, ..Tip::default() };
+    }
+
+    let text = format!("The value of `{key}` is protobuf, the binary format in which Kubernetes stores most objects.");
+    Tip { text, binary: Some(KeyVersion { key, revision: pair.mod_revision }), ..Tip::default() }
+}

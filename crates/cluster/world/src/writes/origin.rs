@@ -1,0 +1,276 @@
+//! Who has asked for a write, and why. Both are found by following the causes in the trace back from the request to etcd.
+
+use super::{ClusterWrites, Write};
+use crate::cluster::Cluster;
+use calendar::micros::SECOND;
+use kube_api::{EventKind, Request, Words, built_in, find as find_resource};
+use kube_runtime::{Msg, Note};
+use machine_api::LEARNER;
+use protocol::writes::{Author, WriteCause};
+use protocol::{Part, Program};
+use sim::{EventId, Kind, NodeId, Record};
+use std::sync::Arc;
+
+/// The most causes to follow.
+const CAUSES_MAX: usize = 200;
+/// A controller that acts this long after an event has waited for a timer, such as a toleration's or a schedule's.
+const REACTION_MAX: u64 = 4 * SECOND;
+
+/// The request behind a write.
+#[derive(Clone, Debug)]
+pub(crate) struct Origin {
+    /// The process that has asked for it.
+    pub sender: NodeId,
+    /// The controller in that process, or the user agent of an HTTP client; otherwise empty.
+    pub name: Words,
+    /// The API server between the sender and etcd.
+    pub server: Option<NodeId>,
+    pub member: NodeId,
+    /// The command that it follows from; 0 for none.
+    pub command: u64,
+    pub trigger: Trigger,
+    /// The world times of the request to etcd, and of the response.
+    pub asked_at: u64,
+    pub answered_at: u64,
+    /// The messages from the request to etcd back to the trigger.
+    pub path: Vec<EventId>,
+}
+
+/// What has made a sender ask.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Trigger {
+    Command,
+    /// It has heard of a write. `event` is `None` if another controller in its process has got the response to that
+    /// write before the watch event, because they share a cache.
+    Write {
+        revision: i64,
+        event: Option<EventKind>,
+    },
+    Timer,
+    Node,
+    Unknown,
+}
+
+/// A message, with the record of its sending.
+#[derive(Clone, Copy)]
+struct Message<'a> {
+    sent: &'a Record<Msg, Note>,
+    content: &'a Msg,
+}
+
+/// The messages that have led to a record, the latest first.
+fn messages_before<'a>(
+    cluster: &'a Cluster,
+    record: &Record<Msg, Note>,
+) -> impl Iterator<Item = Message<'a>> + use<'a> {
+    let trace = cluster.sim.trace();
+    let causes = std::iter::successors(trace.get(record.cause.event), |record| trace.get(record.cause.event));
+    causes.take(CAUSES_MAX).filter_map(|sent| match &sent.kind {
+        Kind::Sent { msg, .. } => Some(Message { sent, content: msg }),
+        _ => None,
+    })
+}
+
+/// The revision in the watch event that has led to a record, and the record of that event.
+pub(super) fn last_event(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<(i64, EventId)> {
+    let message = messages_before(cluster, record).next()?;
+    let Msg::Event { object, .. } = message.content else { return None };
+    Some((object.revision(), message.sent.id))
+}
+
+/// Whether the second message is the one that a load balancer has forwarded as the first.
+fn is_forwarded(message: &Msg, earlier: &Msg) -> bool {
+    use net::{Message::Call, Request::Http};
+    match (message, earlier) {
+        (Msg::Call { request, .. }, Msg::Call { request: earlier, .. }) => Arc::ptr_eq(request, earlier),
+        (Msg::Event { object, .. }, Msg::Event { object: earlier, .. }) => object.is(earlier),
+        (Msg::Net(Call { request: Http(_), .. }), Msg::Net(Call { request: Http(_), .. })) => true,
+        _ => false,
+    }
+}
+
+/// The origin of the writes with a revision.
+pub(super) fn find(
+    cluster: &Cluster,
+    writes: &mut ClusterWrites,
+    request: &Record<Msg, Note>,
+    reply: &Record<Msg, Note>,
+    revision: i64,
+) -> Origin {
+    let mut origin = Origin {
+        sender: request.node,
+        name: Words::default(),
+        server: cluster.api_servers.contains(&request.node).then_some(request.node),
+        member: reply.node,
+        command: request.cause.root,
+        trigger: Trigger::Unknown,
+        asked_at: request.at.as_micros(),
+        answered_at: reply.at.as_micros(),
+        path: vec![request.id],
+    };
+
+    match origin.server.and_then(|_| origin.find_client(cluster, request)) {
+        Some(Message { sent, content: Msg::Call { request, .. } }) => {
+            origin.name = controller_of(request);
+            origin.trigger = match writes.at(revision).is_some_and(Write::is_heartbeat) {
+                true => Trigger::Timer,
+                false => origin.find_trigger(cluster, sent),
+            };
+            origin.review_trigger(writes, request);
+        }
+        Some(Message { content: Msg::Net(net::Message::Call { request: net::Request::Http(http), .. }), .. }) => {
+            let agent = http.header("User-Agent").unwrap_or_default();
+            origin.name = agent.chars().take_while(|letter| *letter != '/').take(40).collect::<String>().into();
+        }
+        _ => {}
+    }
+    if origin.sender == LEARNER && origin.command != 0 {
+        origin.trigger = Trigger::Command;
+    }
+
+    // etcd commits several writes at once, and the trace has only one root for all that follows.
+    if let Trigger::Write { revision, .. } = origin.trigger
+        && let Some(cause) = writes.at(revision)
+    {
+        origin.command = cause.command();
+    }
+    origin
+}
+
+/// An Event leaves through the client's own queue, and names its controller itself.
+fn controller_of(request: &Request) -> Words {
+    let is_event = request.resource == "events" && request.agent == Program::ControllerManager.name();
+    match (request.options.controller, request.body.as_ref().filter(|_| is_event)) {
+        (Some(name), _) => name.into(),
+        (None, Some(event)) => event.text("/source/component").to_owned().into(),
+        (None, None) => Words::default(),
+    }
+}
+
+/// Whether a kubelet's request reports a pod that is ready, or whose containers have run before.
+fn reports_start(request: &Request) -> bool {
+    let Some(pod) = request.body.as_ref().filter(|pod| !pod.is_terminating()) else { return false };
+    pod.list("/status/conditions").iter().any(|it| it["type"] == "Ready" && it["status"] == "True")
+        || pod.list("/status/containerStatuses").iter().any(|it| it["state"]["terminated"].is_object())
+}
+
+impl Origin {
+    /// The request of a client that an API server has carried out; `None` if the server has acted by itself.
+    fn find_client<'a>(&mut self, cluster: &'a Cluster, request: &Record<Msg, Note>) -> Option<Message<'a>> {
+        use net::{Message as Net, Request::Http, Response::Etcd};
+        self.trigger = Trigger::Timer;
+
+        for message in messages_before(cluster, request) {
+            match message.content {
+                Msg::Call { .. } | Msg::Net(Net::Call { request: Http(_), .. }) => {
+                    let first = self.add_to_path(cluster, message);
+                    (self.sender, self.trigger) = (first.sent.node, Trigger::Unknown);
+                    return Some(first);
+                }
+                Msg::Net(Net::StreamItem { response: Etcd(etcd::rpc::Response::Watch(news)), .. }) => {
+                    if let Some(event) = news.events.last() {
+                        self.trigger = Trigger::Write { revision: event.kv.mod_revision, event: None };
+                    }
+                    return None;
+                }
+                Msg::Net(Net::Reply { result: Ok(Etcd(_)), .. }) => return None,
+                _ => {}
+            }
+        }
+        None
+    }
+
+    /// Adds a message, with its other half if a load balancer has forwarded it. Returns the one that was sent first.
+    fn add_to_path<'a>(&mut self, cluster: &'a Cluster, message: Message<'a>) -> Message<'a> {
+        self.path.push(message.sent.id);
+        let earlier = messages_before(cluster, message.sent).next();
+        let earlier = earlier.filter(|earlier| is_forwarded(message.content, earlier.content));
+        self.path.extend(earlier.map(|earlier| earlier.sent.id));
+        earlier.unwrap_or(message)
+    }
+
+    /// What has made a component send a request. The responses to its own earlier requests only continue that work.
+    fn find_trigger(&mut self, cluster: &Cluster, call: &Record<Msg, Note>) -> Trigger {
+        let mut answered = None;
+        for message in messages_before(cluster, call) {
+            let has_waited = message.sent.at.as_micros() + REACTION_MAX < self.asked_at;
+            match message.content {
+                _ if has_waited && !self.name.is_empty() => break,
+                Msg::Event { kind: EventKind::Bookmark, .. } => break,
+                Msg::Event { kind, object, .. } => {
+                    self.add_to_path(cluster, message);
+                    return Trigger::Write { revision: object.revision(), event: Some(*kind) };
+                }
+                Msg::Answer { result, .. } => answered = result.as_ref().ok().map(kube_api::Object::revision),
+                Msg::Call { request, .. } if request.resource == "leases" => break,
+                Msg::Call { request, .. } if request.options.controller.is_some_and(|other| other != self.name) => {
+                    if let Some(revision) = answered.filter(|revision| *revision > 0) {
+                        return Trigger::Write { revision, event: None };
+                    }
+                }
+                Msg::Call { .. } => {}
+                // Nothing before it has reached the component.
+                _ => break,
+            }
+        }
+        Trigger::Timer
+    }
+
+    /// A kubelet keeps the event that has brought it a pod as the cause of all its work on that pod. Once the pod has
+    /// started, further news come from the node.
+    fn review_trigger(&mut self, writes: &mut ClusterWrites, request: &Request) {
+        if request.agent != Program::Kubelet.name() || request.resource != "pods" {
+            return;
+        }
+        let Trigger::Write { revision, .. } = self.trigger else { return self.trigger = Trigger::Node };
+
+        if let Some(cause) = writes.all_at(revision).next() {
+            if cause.is_carried_out {
+                (self.trigger, self.command) = (Trigger::Node, cause.command());
+            }
+            cause.is_carried_out |= reports_start(request);
+        }
+    }
+}
+
+impl Write {
+    /// Who has asked for it. `prepared_at` is the world time before which no command is yours.
+    pub fn author(&self, cluster: &Cluster, prepared_at: u64) -> Author {
+        let Some(origin) = &self.origin else {
+            return if self.lease != 0 && self.after.is_none() { Author::Lease } else { Author::Unknown };
+        };
+
+        match Part::from(cluster.name_of(origin.sender)) {
+            Part::Process(Program::ControllerManager, _) if !origin.name.is_empty() => {
+                Author::Controller { name: origin.name.to_string(), title: controller_title(&origin.name) }
+            }
+            process @ Part::Process(..) => Author::Process(process),
+            _ if self.at <= prepared_at => Author::Setup,
+            _ if self.is_yours() => Author::You,
+            _ if origin.name.is_empty() => Author::Unknown,
+            _ => Author::Client(origin.name.to_string()),
+        }
+    }
+
+    /// What has made its author write.
+    pub fn write_cause(&self) -> WriteCause {
+        match self.origin.as_ref().map(|origin| origin.trigger) {
+            Some(Trigger::Command) => WriteCause::Command,
+            Some(Trigger::Write { revision, .. }) => WriteCause::Write(revision),
+            Some(Trigger::Timer) => WriteCause::Timer,
+            Some(Trigger::Node) => WriteCause::Node,
+            None if self.lease != 0 && self.after.is_none() => WriteCause::Timer,
+            Some(Trigger::Unknown) | None => WriteCause::Unknown,
+        }
+    }
+}
+
+/// `ReplicaSet controller`, `node lifecycle controller`, `garbage collector`
+pub(crate) fn controller_title(name: &str) -> String {
+    let words = name.strip_suffix("-controller").unwrap_or(name);
+    match find_resource(&built_in(), &words.replace('-', "")) {
+        Some(resource) => format!("{} controller", resource.kind),
+        None if words.ends_with("-collector") => words.replace('-', " "),
+        None => format!("{} controller", words.replace('-', " ")),
+    }
+}
