@@ -16,6 +16,7 @@ use leptos::{
     prelude::*,
 };
 use page::shown::{Selection, StoreEntry};
+use picture::element::el;
 use picture::raft::{self, members::Clusters};
 use picture::store::{Press, briefs, draw, history, with_all_keys};
 use protocol::KeysQuery;
@@ -44,8 +45,16 @@ fn StorePanel() -> impl IntoView {
 
     let (keys, scene) = use_store(shown, Extent::Brief);
     let (title, details) = (NodeRef::<Span>::new(), NodeRef::<Div>::new());
-    use_painter(title, move || Some(vec![draw::title("span", &scene.read())]));
-    use_painter(details, move || Some(Vec::from_iter(draw::details(&scene.read()))));
+    // While you watch Kubernetes, the panel is about that, and not about the commands that cause the events.
+    let is_watching = Memo::new(move |_| keys.read().watched.is_some());
+    use_painter(title, move || {
+        Some(vec![if is_watching.get() {
+            el("span", "").text("What you watch")
+        } else {
+            draw::title("span", &scene.read())
+        }])
+    });
+    use_painter(details, move || Some(Vec::from_iter(draw::details(&scene.read()).filter(|_| !is_watching.get()))));
     // The world reports one table at a time.
     let has_tables = move || world.shown.closeup.get() != Some(Closeup::Keys);
 

@@ -143,7 +143,7 @@ test('each inside tells what its component does about a command, without scrolli
 
   for (const [component, command, sentence] of [
     ['apiserver', 'Ask as a stranger', 'No rule allows the user stranger to list secrets'],
-    ['etcd', 'Change a label', 'No component calls the next'],
+    ['etcd', 'Change a label', 'All components watch the API server'],
     ['controllers', 'Scale to 5', /wanted 5 pods for web-\w+ and saw 3, so it created 2 pods/],
     ['scheduler', 'Ask for 64 CPUs', 'No node passes the filters'],
     ['kubelet', 'Fail a probe', /fails its readiness probe.*404/],
@@ -154,6 +154,7 @@ test('each inside tells what its component does about a command, without scrolli
     await turnTo(site, component);
     await button(page, command).click();
     await expect(caption(page)).toContainText(sentence, SLOW);
+    if (component === 'etcd') await expect(site.inside).toContainText(/Namespace.*default.*demo.*You/);
 
     const picture = site.inside.getByRole('group', { name: 'Its decision' });
     expect(await picture.evaluate((it) => it.scrollHeight - it.clientHeight), component).toBe(0);

@@ -14,7 +14,9 @@ test('each write shows who made it and who acted next, in a watch, in Follow and
   await expect(table).toContainText('None of these keys has changed yet');
   await site.useTool('New terminal');
   await site.run(SCALE);
-  await expect(table.getByRole('row', { name: /nodeName: worker\d.*scheduler/ })).toBeVisible();
+  await expect(table.getByRole('row', { name: /nodeName: worker\d.*scheduler/ })).toBeAttached();
+  await expect(table.getByRole('row', { name: / Ready: False True/ }).first()).toBeAttached();
+  await expect(table.getByRole('row').last()).toBeInViewport();
   await page.getByRole('tab', { name: /1/ }).first().click();
   await site.input.press('Control+c');
   await expect(table).toBeHidden();

@@ -1,14 +1,14 @@
 //! Compares the lines that Follow shows with what the store has at their revisions.
 
 use crate::session::SIZES;
-use crate::stories::{Page, follow, open, pass_seconds, send};
+use crate::stories::{Page, follow, open, pass_seconds, story_of};
 use json::Value;
 use page::breakage::Theater;
 use picture::diagram::{Planner, Sight};
 use picture::element::Node;
 use picture::follow::{self as drawn, Written, numbers};
 use protocol::store::WriteVerb;
-use protocol::{KeysQuery, Nodes, Setup, StepChange, Story, Subscription, ToWorld};
+use protocol::{KeysQuery, Nodes, Setup, StepChange, Story, Subscription};
 
 /// The value of a key at a revision.
 fn stored(page: &Page, key: &[u8], revision: i64) -> Option<String> {
@@ -145,8 +145,7 @@ fn each_line_about_a_plain_key_is_in_the_store_and_outlasts_its_compaction() {
     check(page, 5, "etcdctl del color", &["Nothing was written"]);
 
     follow(page, 6, "etcdctl compact 4");
-    send(page, ToWorld::Replay(1));
-    let again = page.world.borrow_mut().story.take().expect("the trace has it");
+    let again = story_of(page, 1);
     assert!(again.steps.iter().map(|step| &step.change).eq(first.steps.iter().map(|step| &step.change)));
 }
 

@@ -174,6 +174,10 @@ pub fn pass_seconds(page: &Page) {
 pub fn follow(page: &Page, number: u64, command: &str) -> Story {
     page.carry_out(Effect::Submit(command.into()));
     pass_seconds(page);
+    story_of(page, number)
+}
+
+pub fn story_of(page: &Page, number: u64) -> Story {
     send(page, ToWorld::Replay(number));
     page.world.borrow_mut().story.take().expect("it has reached the cluster")
 }

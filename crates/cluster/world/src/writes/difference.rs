@@ -145,13 +145,16 @@ fn headline(old: Option<&Object>, new: &Object, lines: &[Line]) -> Option<Headli
             let is_news = |line: &Line| [&line.before, &line.after].into_iter().flatten().any(|it| it == "True");
             compare("status", &outcome).filter(|line| line.after.is_some()).or_else(|| ready().filter(is_news))
         }
-        "Node" => ready().or_else(|| compare("unschedulable", &cordon)).or_else(|| compare("taints", &taints)),
+        "Node" => ready().or_else(|| compare("unschedulable", &cordon)).or_else(|| taints(old, new)),
         "PersistentVolume" | "PersistentVolumeClaim" => {
             compare("phase", &|object| object.at("/status/phase").as_str().map(cut))
         }
         "EndpointSlice" => {
             let is_ready = |line: &&Line| [&line.before, &line.after].into_iter().flatten().any(|it| it == "true");
-            return changed.find(is_ready).map(|line| Headline::Field(short(line)));
+            return changed
+                .filter(|line| line.name.ends_with(".ready"))
+                .find(is_ready)
+                .map(|line| Headline::Field(short(line)));
         }
         _ => None,
     };
@@ -180,12 +183,20 @@ fn cordon(node: &Object) -> Option<String> {
     node.flag("/spec/unschedulable").then(|| "true".into())
 }
 
-fn taints(node: &Object) -> Option<String> {
-    let name = |taint: &Value| {
-        format!("{}:{}", taint["key"].text().rsplit('/').next().unwrap_or_default(), taint["effect"].text())
+/// The taints that a node has lost and got.
+fn taints(old: &Object, new: &Object) -> Option<Line> {
+    let names = |node: &Object| -> Vec<String> {
+        let key = |taint: &Value| taint["key"].text().rsplit('/').next().unwrap_or_default().to_owned();
+        node.list("/spec/taints").iter().map(|taint| format!("{}:{}", key(taint), taint["effect"].text())).collect()
     };
-    let names: Vec<String> = node.list("/spec/taints").iter().map(name).collect();
-    (!names.is_empty()).then(|| cut(&names.join(", ")))
+    let only_in = |node, other| {
+        let (mut own, others) = (names(node), names(other));
+        own.retain(|name| !others.contains(name));
+        (!own.is_empty()).then(|| cut(&own.join(", ")))
+    };
+
+    let (before, after) = (only_in(old, new), only_in(new, old));
+    (before != after).then(|| Line { name: "taints".into(), before, after })
 }
 
 #[cfg(test)]

@@ -28,6 +28,8 @@ const TELLING: [&str; 8] = [
     "status.containerStatuses[].state.terminated.reason",
     "endpoints[].conditions.ready",
 ];
+/// What says most about a write that has changed none of these.
+const OF_STATUS: [&str; 3] = ["status.replicas.", "status.readyReplicas.", "status.conditions[].status."];
 /// These change along with others, and explain nothing even if there is nothing else to show.
 const NOISE: [&str; 4] = ["managedFields", "generation", "lastTransitionTime", "lastUpdateTime"];
 /// Where there is room, these are shown even if they stay as they are, so that you see them arrive.
@@ -108,7 +110,9 @@ pub(super) fn compare(old: &Fields, new: &Fields) -> Vec<Line> {
         fields.extend(new.telling().chain(old.telling()).filter(differs));
     }
     if fields.is_empty() && !old.0.is_empty() {
-        fields.extend(new.0.iter().chain(&old.0).filter(differs));
+        // A condition has its type in its name.
+        fields.extend(new.0.iter().chain(&old.0).filter(differs).filter(|field| !field.shape.ends_with("[].type.")));
+        fields.sort_by_key(|field| !OF_STATUS.iter().any(|shape| field.shape == *shape));
     }
 
     let mut names: Vec<&str> = fields.iter().map(|field| field.name.as_str()).collect();

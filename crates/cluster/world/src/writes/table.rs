@@ -53,7 +53,7 @@ pub(crate) struct Sheet<'a> {
 #[derive(PartialEq)]
 struct Likeness<'a> {
     author: Option<&'a str>,
-    /// The kind, and the name of the object or of a pod's owner.
+    /// The kind, and the name of the object or of a pod's workload.
     family: (&'a str, &'a str),
     change: String,
 }
@@ -63,7 +63,7 @@ impl<'a> Likeness<'a> {
         let difference = &write.description().difference;
         let family = match &difference.object {
             Some(object) => {
-                let owner = object.owner.as_ref().filter(|_| object.subject.kind == "Pod");
+                let owner = object.owner.as_ref().filter(|owner| object.subject.kind == "Pod" && owner.kind != "Node");
                 (object.subject.kind.as_str(), owner.unwrap_or(&object.subject).name.as_str())
             }
             None => ("", difference.key.as_str()),
@@ -177,12 +177,13 @@ impl<'a> Sheet<'a> {
     }
 
     fn row(&self, write: &Write, next: Vec<Author>) -> WriteRow {
+        let author = write.author(self.cluster, self.prepared_at);
         WriteRow {
             revision: write.revision,
             difference: write.description().difference.clone(),
-            author: write.author(self.cluster, self.prepared_at),
             is_direct: write.origin.as_ref().is_none_or(|origin| origin.server.is_none()),
-            cause: write.write_cause(),
+            cause: if author == Author::Setup { WriteCause::Command } else { write.write_cause() },
+            author,
             next,
             similar: 0,
             is_compacted: write.revision <= self.store.compact_revision(),

@@ -1,5 +1,6 @@
 //! What Follow adds to a picture and its captions: numbered arrows, why each step happened, and what it wrote.
 
+mod event;
 pub mod numbers;
 mod reasons;
 mod writes;
@@ -13,8 +14,8 @@ use page::follow::hops;
 use page::player::{Script, Step};
 use protocol::decisions::{ApiOutcome, ApiRequest, Decisions, Report, Target};
 use protocol::store::WriteVerb;
-use protocol::writes::{Headline, Line};
-use protocol::{Program, StepChange, StepEvent, Story};
+use protocol::writes::Line;
+use protocol::{Program, StepChange, Story};
 
 /// The most characters of a key or a value.
 const LETTERS_MAX: usize = 80;
@@ -56,24 +57,6 @@ pub fn script(story: &Story, request: Option<&ApiRequest>) -> Script {
         waiting_words: story.awaits.as_ref().map(|words| format!("{words}…")).unwrap_or_default(),
         ..Script::complete(format!("Follow {}", story.text), steps)
     }
-}
-
-/// The two lines of a watch event's label.
-pub fn event_label(event: &StepEvent) -> [String; 2] {
-    let verb = match event.verb {
-        WriteVerb::Create => "added",
-        WriteVerb::Change => "changed",
-        WriteVerb::Delete => "deleted",
-    };
-    let news = match &event.headline {
-        Headline::CreatedWithoutNode => "without a node".to_owned(),
-        Headline::Bound(node) => format!("nodeName: {node}"),
-        Headline::MarkedForDeletion => "marked for deletion".to_owned(),
-        Headline::Field(Line { name, after: Some(after), .. }) => format!("{name}: {after}"),
-        Headline::Field(Line { name, after: None, .. }) => format!("{name}: gone"),
-        Headline::Created | Headline::Deleted | Headline::Rewritten => format!("revision {}", event.revision),
-    };
-    [format!("watch: {} {verb}", event.kind), news]
 }
 
 /// What a step has done to the store; `None` if there is nothing to say.

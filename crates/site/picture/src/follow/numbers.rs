@@ -3,17 +3,13 @@
 use crate::arrows;
 use crate::component::{Family, is_meant};
 use crate::element::{Node, el};
-use crate::labels::{crosses, cut, width};
+use crate::labels::crosses;
 use crate::layout::{Edge, Look, Picture, Placed, Point, Rect, along, tenths};
 use page::follow::Stretch;
-use protocol::{Part, StepEvent};
+use protocol::{Part, Program};
 
 /// The width of a number's disc.
 pub const SIZE: f32 = 19.0;
-/// The size of the text in the label of an event, and the most characters of a line.
-const TEXT_SIZE: f32 = 13.0;
-const LETTERS_MAX: usize = 34;
-const LINE_HEIGHT: f32 = 15.0;
 
 /// The way so far, as a layer of the diagram.
 pub fn draw<A>(picture: &Picture, way: &[Stretch]) -> Vec<Node<A>> {
@@ -24,6 +20,11 @@ pub fn draw<A>(picture: &Picture, way: &[Stretch]) -> Vec<Node<A>> {
 
     for stretch in way {
         let edge = edge_of(picture, stretch);
+        // The control plane's own kube-proxy is folded away, and its siblings have the number.
+        let has_arrow = |other: &Stretch| other.number == stretch.number && edge_of(picture, other).is_some();
+        if edge.is_none() && stretch.from.program() == Some(Program::KubeProxy) && way.iter().any(has_arrow) {
+            continue;
+        }
         let points = match (edge, picture.stands(&stretch.from)) {
             (Some(edge), _) => edge.points.clone(),
             (None, Some(Placed { rect, look, .. })) => {
@@ -48,40 +49,11 @@ pub fn draw<A>(picture: &Picture, way: &[Stretch]) -> Vec<Node<A>> {
         let place = free_place(picture, &points, &taken);
         taken.push(place);
         discs.push(disc(stretch, place.center()));
-        heard = stretch.event.as_ref().map(|event| (event, along(&points, 0.5))).or(heard);
+        heard = stretch.event.as_ref().map(|event| (event, edge, along(&points, 0.5))).or(heard);
     }
 
-    let label = heard.map(|(event, arrow)| label(picture, event, arrow, &taken));
+    let label = heard.map(|(event, edge, middle)| super::event::draw(picture, event, edge, middle, &taken));
     vec![el("g", "").kids(lines), el("g", "").kids(discs), el("g", "").kids_after(label)]
-}
-
-/// The watch event that has come down an arrow, in the nearest place that covers little, with a line to that arrow.
-fn label<A>(picture: &Picture, event: &StepEvent, (x, y): Point, taken: &[Rect]) -> Node<A> {
-    let lines = super::event_label(event).map(|line| cut(&line, LETTERS_MAX));
-    let wide = lines.iter().map(|line| width(line, TEXT_SIZE)).fold(0.0, f32::max) + 20.0;
-    let high = 2.0 * LINE_HEIGHT + 8.0;
-
-    let mut best = (f32::MAX, Rect::centered((x, y), wide, high));
-    for (column, row) in (-16..=16_i8).flat_map(|column| (-10..=10_i8).map(move |row| (column, row))) {
-        let (right, down) = (f32::from(column) * 12.0, f32::from(row) * 10.0);
-        let place = Rect::centered((x + right, y + down), wide, high);
-        let gap = (right.abs() - wide / 2.0).max(0.0).hypot((down.abs() - high / 2.0).max(0.0));
-        let cost = gap / SIZE + harm(picture, place, taken);
-        if cost < best.0 {
-            best = (cost, place);
-        }
-    }
-
-    let (place, (middle, center)) = (best.1, best.1.center());
-    let text = |line: &str, class, offset: f32| {
-        el("text", class).with("x", &tenths(middle)).with("y", &tenths(place.y + offset)).text(line)
-    };
-    let sizes = [("x", place.x), ("y", place.y), ("width", place.w), ("height", place.h), ("rx", 8.0)];
-    el("g", "follow-event c-apiserver")
-        .kid(el("path", "").with("d", &format!("M{} {}L{} {}", tenths(x), tenths(y), tenths(middle), tenths(center))))
-        .kid(sizes.into_iter().fold(el("rect", ""), |rect, (name, size)| rect.with(name, &tenths(size))))
-        .kid(text(&lines[0], "follow-source", LINE_HEIGHT))
-        .kid(text(&lines[1], "", 2.0 * LINE_HEIGHT))
 }
 
 fn class(name: &str, stretch: &Stretch) -> String {

@@ -81,20 +81,22 @@ fn of_controller(change: &Difference, object: &WrittenObject) -> String {
 
     match (object.subject.kind.as_str(), verb, object.owner.as_ref().map(|owner| owner.kind.as_str())) {
         ("EndpointSlice", WriteVerb::Create | WriteVerb::Change, _) => {
-            "It watches the pods that a Service selects, and lists their addresses. kube-proxy sends traffic to the ready ones."
+            "It watches the pods that a Service selects, and lists their addresses. Only the ready ones get traffic."
                 .into()
         }
         ("ReplicaSet", WriteVerb::Create, Some("Deployment")) => {
             "It watches Deployments, and this one has no ReplicaSet for its current pod template.".into()
         }
         ("ReplicaSet", WriteVerb::Change, Some("Deployment")) => {
-            "It never touches a pod itself. To get what the Deployment wants, it changes what a ReplicaSet wants.".into()
+            "It never touches a pod itself. To get what the Deployment wants, it changes what a ReplicaSet wants."
+                .into()
         }
         ("Pod", WriteVerb::Create, Some(owner)) => {
             format!("It counts fewer pods than the {owner} wants. A new pod is only a record, so nothing runs yet.")
         }
         ("Pod", WriteVerb::Delete, _) if change.verb == WriteVerb::Change => {
-            "The pod is no longer wanted here. A controller only marks it, and leaves stopping it to the kubelet.".into()
+            "The pod is no longer wanted here. A controller only marks it, and leaves stopping it to the kubelet."
+                .into()
         }
         (kind, WriteVerb::Create, Some(owner)) => format!("It watches the {owner}, which needs this {kind}."),
         _ => WATCHES.into(),

@@ -60,6 +60,9 @@ pub(super) fn of(world: &World, command: &CommandView) -> Option<Story> {
     let present = store(cluster).or_else(|| world.history.as_ref()?.last_store())?;
     let store = &writes::store_before(present, record, writes.first()?.recorded.revision);
     let story = of_writes(cluster, command, record, store, (&drafts, &writes))?;
+    // In a lab, finding out which component does not act is your task.
+    let is_lab = world.history.as_ref().is_some_and(|history| history.is_lab);
+    let awaits = awaits.map(|words| if is_lab { writes::REACTION } else { words });
     Some(Story { awaits: awaits.map(str::to_owned), ..story })
 }
 

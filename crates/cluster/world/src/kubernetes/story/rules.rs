@@ -21,7 +21,7 @@ pub(super) fn step(cluster: &Cluster, writes: &[EtcdWrite]) -> Option<Step> {
     };
     let mut step = Step { subjects: services(&routed), ..Step::default() };
     step.caption = format!("kube-proxy on {place} {}", deed(&routed, &step.subjects));
-    step.event = Some(event_of(last.recorded, parts.first()?.clone(), None));
+    step.event = Some(event_of(last.recorded, parts.last()?.clone(), None));
 
     proxies.iter().for_each(|proxy| step.add_component(cluster.name_of(*proxy)));
     for update in last.rule_updates() {

@@ -13,6 +13,8 @@ use sorted::SortedMap;
 const WRITES_MAX: usize = 2_000;
 /// A story ends after this long without a write, unless an object still waits for something. kube-proxy can take a second.
 const QUIET: u64 = 3 * SECOND / 2;
+/// What a story waits for, without a component.
+pub(super) const REACTION: &str = "Waiting for the cluster to react";
 
 /// A write through an API server.
 pub(super) struct EtcdWrite<'a> {
@@ -70,7 +72,7 @@ pub(super) fn of<'a>(record: &'a ClusterWrites, command: &CommandView, now: u64)
 
     let pause = match command.state {
         CommandState::Running => Some("Waiting for your command to end"),
-        CommandState::Ended { .. } => (now <= active_at + QUIET).then_some("Waiting for the cluster to react"),
+        CommandState::Ended { .. } => (now <= active_at + QUIET).then_some(REACTION),
     };
     Course { writes, awaits: waiting.values().next().copied().or(pause) }
 }

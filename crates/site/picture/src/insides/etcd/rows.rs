@@ -147,10 +147,13 @@ fn change(difference: &Difference) -> Vec<Node> {
 }
 
 fn field(Line { name, before, after }: &Line) -> Vec<Node> {
+    // Green would make good news of these.
+    let is_setback = matches!(name.as_str(), "status" | "taints")
+        || after.as_deref().is_some_and(|it| matches!(it, "False" | "false" | "Unknown"));
     let value = |tag, value: &String| [span("", " "), el(tag, "").text(&cut(value, VALUE_MAX))];
     let mut parts = vec![span("", &format!("{name}:"))];
     parts.extend(before.iter().flat_map(|before| value("del", before)));
-    parts.extend(after.iter().flat_map(|after| value("ins", after)));
+    parts.extend(after.iter().flat_map(|after| value(if is_setback { "mark" } else { "ins" }, after)));
     vec![el("code", "").kids(parts)]
 }
 

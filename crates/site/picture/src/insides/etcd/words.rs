@@ -6,11 +6,11 @@ use crate::store::words::{keys, list};
 use crate::timeline::words::sentence;
 use protocol::decisions::Revisions;
 use protocol::store::WriteVerb;
-use protocol::writes::{Author, Headline, Since, WriteCause, WriteRow};
+use protocol::writes::{Author, Headline, Line, Since, WriteCause, WriteRow};
 use protocol::{Part, Program};
 
-pub const ANNOTATION: &str = "No component calls the next: each watches the API server, and only that talks to etcd. \
-    etcd stores whole values under keys, so the changes and the authors are our annotation.";
+pub const ANNOTATION: &str = "All components watch the API server, which alone talks to etcd. \
+    etcd stores whole values: the changes and the authors are our annotation.";
 
 /// The heading of the table, with code between backticks.
 pub fn beginning(store: &Revisions) -> String {
@@ -175,7 +175,7 @@ pub fn of_write(row: &WriteRow) -> String {
         (Headline::CreatedWithoutNode, _) if is_next(Program::Scheduler) => {
             "Nobody called the scheduler. It watches all pods, and saw one without a node.".into()
         }
-        (Headline::CreatedWithoutNode, _) => "The pod stays Pending until a scheduler sees it.".into(),
+        (Headline::CreatedWithoutNode, _) => "Nobody has picked a node for it, so it stays Pending.".into(),
         _ if is_pod && is_next(Program::Kubelet) => {
             format!("The kubelet saw it, because it watches the pods of {node}.")
         }
@@ -183,10 +183,11 @@ pub fn of_write(row: &WriteRow) -> String {
             "kube-proxy watches for that on every node, and changed its rules, which are not in etcd.".into()
         }
         (_, Some(next)) => format!("{} watches such objects, so the API server sent it the change.", subject(next)),
-        (Headline::Bound(_) | Headline::MarkedForDeletion, None) if is_pod => {
-            format!("The kubelet on {node} has not acted on that.")
+        (Headline::Bound(_) | Headline::MarkedForDeletion, None) => "No component has acted on it yet.".into(),
+        (Headline::Field(Line { after: Some(taints), .. }), None) if taints.contains(":NoExecute") => {
+            "The node's pods are evicted once their toleration for this taint runs out.".into()
         }
-        (_, None) => "No component has written anything because of it.".into(),
+        (_, None) => "No component acted on it right away.".into(),
     };
     format!("{} {reaction}", deed(row))
 }
