@@ -260,7 +260,10 @@ impl<A: Actor> Trace<A> {
 
     /// Returns a record that is still kept.
     pub fn get(&self, id: EventId) -> Option<&Record<A::Msg, A::Note>> {
-        self.since(EventId(id.0.checked_sub(1)?)).next().filter(|record| record.id == id)
+        let closed = self.blocks.len() * BLOCK;
+        let first = self.last + 1 - (closed + self.open.len()) as u64;
+        let index = usize::try_from(id.0.checked_sub(first)?).ok()?;
+        if index < closed { self.blocks[index / BLOCK].get(index % BLOCK) } else { self.open.get(index - closed) }
     }
 
     /// Sets whether records are added to the hash from now on. Hashing every message takes a tenth of a run's time, which

@@ -68,10 +68,12 @@ fn Watched(watched: Memo<Option<Box<Revisions>>>) -> impl IntoView {
     let count = Memo::new(move |_| Some(watched.read().as_ref()?.table.other_count));
     Effect::new(move || {
         count.track();
-        in_next_frame(move || {
-            let table = host.get_untracked().and_then(|host| dom::query(&host, ".writes-table:not(:has(.is-open))"));
-            table.inspect(|table| table.set_scroll_top(table.scroll_height()));
-        });
+        if untrack(|| host.get().and_then(|host| dom::query(&host, ".is-open"))).is_none() {
+            in_next_frame(move || {
+                let table = host.get_untracked().and_then(|host| dom::query(&host, ".writes-table"));
+                table.inspect(|table| table.set_scroll_top(table.scroll_height()));
+            });
+        }
     });
 
     let press = move |event: &web_sys::Event| match painted.pressed(event) {

@@ -32,6 +32,8 @@ use std::collections::VecDeque;
 /// The most writes of any kind, and the most earlier ones, among which are no heartbeats.
 const RECENT_MAX: usize = 512;
 const OLDER_MAX: usize = 4_096;
+/// How long those are kept. Nodes report their status every few minutes, which would fill the record in an idle week.
+const AGE_MAX: u64 = 6 * calendar::micros::HOUR;
 /// The most bytes of their values, which they share with etcd until that compacts them.
 const BYTES_MAX: usize = 24 << 20;
 /// The most etcd clusters with a record.
@@ -219,6 +221,7 @@ impl ClusterWrites {
         if ROUTED.iter().any(|prefix| write.key.starts_with(prefix)) {
             kube_runtime::decisions::remember(&mut self.routed, ROUTED_MAX, write.revision);
         }
+        let now = write.at;
         self.bytes += write.bytes();
         self.recent.push_back(write);
 
@@ -231,7 +234,8 @@ impl ClusterWrites {
                 self.older.push_back(oldest);
             }
         }
-        while (self.older.len() >= OLDER_MAX || self.bytes > BYTES_MAX)
+        let is_old = |write: &Write| write.at + AGE_MAX < now;
+        while (self.older.len() > OLDER_MAX || self.bytes > BYTES_MAX || self.older.front().is_some_and(is_old))
             && let Some(oldest) = self.older.pop_front().or_else(|| self.recent.pop_front())
         {
             self.bytes -= oldest.bytes();
@@ -280,7 +284,10 @@ impl WriteLog {
         let trace = cluster.sim.trace();
         let mut replies = Vec::new();
 
-        for record in trace.since(std::mem::replace(&mut self.cursor, trace.last())) {
+        // An event has only a few records, for which `Trace::since` costs more than looking up each.
+        while self.cursor < trace.last() {
+            self.cursor.0 += 1;
+            let Some(record) = trace.get(self.cursor) else { continue };
             match &record.kind {
                 Kind::Note(Note::Etcd(EtcdNote::Applied { before, revision, .. })) if revision > before => {
                     self.note_applied(cluster, record, *before);

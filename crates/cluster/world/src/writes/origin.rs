@@ -222,7 +222,10 @@ impl Origin {
         if request.agent != Program::Kubelet.name() || request.resource != "pods" {
             return;
         }
-        let Trigger::Write { revision, .. } = self.trigger else { return self.trigger = Trigger::Node };
+        let Trigger::Write { revision, .. } = self.trigger else {
+            self.trigger = Trigger::Node;
+            return;
+        };
 
         if let Some(cause) = writes.all_at(revision).next() {
             if cause.is_carried_out {

@@ -59,7 +59,7 @@ pub(super) fn of(world: &World, command: &CommandView) -> Option<Story> {
 
     let present = store(cluster).or_else(|| world.history.as_ref()?.last_store())?;
     let store = &writes::store_before(present, record, writes.first()?.recorded.revision);
-    let story = of_writes(cluster, command, record, store, (&drafts, &writes))?;
+    let story = of_writes(cluster, command, record, store, &drafts, &writes)?;
     // In a lab, finding out which component does not act is your task.
     let is_lab = world.history.as_ref().is_some_and(|history| history.is_lab);
     let awaits = awaits.map(|words| if is_lab { writes::REACTION } else { words });
@@ -86,7 +86,8 @@ fn of_writes(
     command: &CommandView,
     record: &ClusterWrites,
     store: &Store,
-    (drafts, writes): (&[StepDraft], &[EtcdWrite]),
+    drafts: &[StepDraft],
+    writes: &[EtcdWrite],
 ) -> Option<Story> {
     let mut registry = Registry::default();
     let mut stored = stored_objects(store, 0);

@@ -45,18 +45,20 @@ fn services(writes: &[&EtcdWrite]) -> Vec<Subject> {
     services
 }
 
-/// What has become of the rules, from the first state of each EndpointSlice to its last.
+/// What has become of the rules, by the ready addresses in the EndpointSlices.
 fn deed(writes: &[&EtcdWrite], services: &[Subject]) -> String {
     let ready = |slice: Option<&Object>| slice.into_iter().flat_map(words::ready_addresses).collect::<Vec<_>>();
     let (mut added, mut removed) = (Vec::new(), Vec::new());
     for write in writes {
         let before = ready(write.recorded.before.as_ref().and_then(|value| object(value)).as_ref());
         let after = ready(write.object.as_ref());
-        added.extend(
-            after.iter().filter(|it| !before.contains(it) && !added.contains(*it)).cloned().collect::<Vec<_>>(),
-        );
-        removed
-            .extend(before.into_iter().filter(|it| !after.contains(it) && !removed.contains(it)).collect::<Vec<_>>());
+        added.extend(after.iter().filter(|address| !before.contains(address)).cloned());
+        removed.extend(before.into_iter().filter(|address| !after.contains(address)));
+    }
+    // A pod can be in several Services.
+    for addresses in [&mut added, &mut removed] {
+        addresses.sort_unstable();
+        addresses.dedup();
     }
 
     let rules = |addresses: &[String], one: &str| match addresses {
