@@ -67,8 +67,7 @@ fn Watched(watched: Memo<Option<Box<Revisions>>>) -> impl IntoView {
     // Like the terminal, it follows the latest event, unless you have opened one.
     let count = Memo::new(move |_| Some(watched.read().as_ref()?.table.other_count));
     Effect::new(move || {
-        count.track();
-        if untrack(|| host.get().and_then(|host| dom::query(&host, ".is-open"))).is_none() {
+        if count.get().is_some() && untrack(|| host.get().and_then(|host| dom::query(&host, ".is-open"))).is_none() {
             in_next_frame(move || {
                 let table = host.get_untracked().and_then(|host| dom::query(&host, ".writes-table"));
                 table.inspect(|table| table.set_scroll_top(table.scroll_height()));

@@ -2,7 +2,7 @@
 
 use super::super::elements::count;
 use crate::labels::cut;
-use crate::store::words::{keys, list};
+use crate::store::words::{list, short_span};
 use crate::timeline::words::sentence;
 use protocol::decisions::Revisions;
 use protocol::store::WriteVerb;
@@ -27,7 +27,7 @@ pub fn beginning(store: &Revisions) -> String {
         Since::Watch(span) => {
             let (listed, all) = (table.others.len(), usize::try_from(table.other_count).unwrap_or(usize::MAX));
             let latest = if listed < all { format!("the last {listed} of ") } else { String::new() };
-            format!("Your watch on {}: {latest}{}", keys(span), count(all, "event"))
+            format!("Your watch on {}: {latest}{}", short_span(span), count(all, "event"))
         }
     };
     if table.is_cut { format!("{since}, without the first writes, which are gone") } else { since }
