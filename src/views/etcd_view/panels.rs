@@ -1,6 +1,6 @@
 //! The store outside of its own view: your latest call and a key in the panel, and all keys as a closeup.
 
-use super::keys::{Extent, LiveStore, Tables, use_lease_time, use_store};
+use super::keys::{Extent, LiveStore, TablesOrWatch, use_lease_time, use_store};
 use super::rows::ask;
 use crate::base::component::Family;
 use crate::base::lazy::{LazyView, wasm_split};
@@ -16,6 +16,7 @@ use leptos::{
     prelude::*,
 };
 use page::shown::{Selection, StoreEntry};
+use picture::element::el;
 use picture::raft::{self, members::Clusters};
 use picture::store::{Press, briefs, draw, history, with_all_keys};
 use protocol::KeysQuery;
@@ -42,10 +43,18 @@ fn StorePanel() -> impl IntoView {
         }
     });
 
-    let (_, scene) = use_store(shown, Extent::Brief);
+    let (keys, scene) = use_store(shown, Extent::Brief);
     let (title, details) = (NodeRef::<Span>::new(), NodeRef::<Div>::new());
-    use_painter(title, move || Some(vec![draw::title("span", &scene.read())]));
-    use_painter(details, move || Some(Vec::from_iter(draw::details(&scene.read()))));
+    // While you watch Kubernetes, the panel is about that, and not about the commands that cause the events.
+    let is_watching = Memo::new(move |_| keys.read().watched.is_some());
+    use_painter(title, move || {
+        Some(vec![if is_watching.get() {
+            el("span", "").text("What you watch")
+        } else {
+            draw::title("span", &scene.read())
+        }])
+    });
+    use_painter(details, move || Some(Vec::from_iter(draw::details(&scene.read()).filter(|_| !is_watching.get()))));
     // The world reports one table at a time.
     let has_tables = move || world.shown.closeup.get() != Some(Closeup::Keys);
 
@@ -56,7 +65,7 @@ fn StorePanel() -> impl IntoView {
             <div class="side-store">
                 <div class="store">
                     <div node_ref=details></div>
-                    <Show when=has_tables><Tables scene shown /></Show>
+                    <Show when=has_tables><TablesOrWatch keys scene shown /></Show>
                 </div>
             </div>
         </PanelFrame>

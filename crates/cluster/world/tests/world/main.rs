@@ -55,3 +55,4 @@ mod why_damage;
 mod why_everyday;
 mod why_experiments;
 mod why_reports;
+mod writes;

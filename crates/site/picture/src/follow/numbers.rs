@@ -6,7 +6,7 @@ use crate::element::{Node, el};
 use crate::labels::crosses;
 use crate::layout::{Edge, Look, Picture, Placed, Point, Rect, along, tenths};
 use page::follow::Stretch;
-use protocol::Part;
+use protocol::{Part, Program};
 
 /// The width of a number's disc.
 pub const SIZE: f32 = 19.0;
@@ -16,9 +16,15 @@ pub fn draw<A>(picture: &Picture, way: &[Stretch]) -> Vec<Node<A>> {
     let (mut lines, mut discs) = (Vec::new(), Vec::new());
     let mut taken: Vec<Rect> = Vec::new();
     let mut numbered = Vec::new();
+    let mut heard = None;
 
     for stretch in way {
         let edge = edge_of(picture, stretch);
+        // The control plane's own kube-proxy is folded away, and its siblings have the number.
+        let has_arrow = |other: &Stretch| other.number == stretch.number && edge_of(picture, other).is_some();
+        if edge.is_none() && stretch.from.program() == Some(Program::KubeProxy) && way.iter().any(has_arrow) {
+            continue;
+        }
         let points = match (edge, picture.stands(&stretch.from)) {
             (Some(edge), _) => edge.points.clone(),
             (None, Some(Placed { rect, look, .. })) => {
@@ -43,8 +49,11 @@ pub fn draw<A>(picture: &Picture, way: &[Stretch]) -> Vec<Node<A>> {
         let place = free_place(picture, &points, &taken);
         taken.push(place);
         discs.push(disc(stretch, place.center()));
+        heard = stretch.event.as_ref().map(|event| (event, edge, along(&points, 0.5))).or(heard);
     }
-    vec![el("g", "").kids(lines), el("g", "").kids(discs)]
+
+    let label = heard.map(|(event, edge, middle)| super::event::draw(picture, event, edge, middle, &taken));
+    vec![el("g", "").kids(lines), el("g", "").kids(discs), el("g", "").kids_after(label)]
 }
 
 fn class(name: &str, stretch: &Stretch) -> String {
