@@ -24,7 +24,7 @@ pub(super) fn of(story: &Story, index: usize, request: Option<&ApiRequest>) -> S
 
     match (&step.about[..], step.change.as_ref().map(|change| &change.difference)) {
         ([Part::Process(Program::KubeProxy, _), ..], None) if step.event.is_some() => {
-            "It watches Services and their endpoints. The rules go into its node's kernel, so it writes nothing to etcd."
+            "It watches Services and their endpoints. The rules go into its node's kernel, so no object changes."
         }
         ([Part::Learner, ..], _) if index > 0 => "Your command sends a request of its own for each change.",
         ([Part::Learner, ..], _) => {
@@ -42,7 +42,9 @@ pub(super) fn of(story: &Story, index: usize, request: Option<&ApiRequest>) -> S
         ([first, others @ ..], _) if others.iter().any(|other| other.program() != first.program()) => {
             "Each write wakes the component that watches for it. This is the first of the remaining writes."
         }
-        ([actor, ..], Some(change @ Difference { object: Some(object), .. })) => return of_component(actor, change, object),
+        ([actor, ..], Some(change @ Difference { object: Some(object), .. })) => {
+            return of_component(actor, change, object);
+        }
         _ => WATCHES,
     }
     .into()
