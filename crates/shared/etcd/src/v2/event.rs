@@ -48,6 +48,7 @@ pub struct NodeView {
     /// Seconds left until then, rounded up.
     pub ttl: i64,
     /// The requested content of the directory.
+    #[serde(deserialize_with = "super::nesting::limited")]
     pub nodes: Vec<NodeView>,
     /// The index of the change that set its value.
     pub modified_index: u64,

@@ -11,6 +11,7 @@ mod event;
 mod form;
 mod history;
 mod json;
+mod nesting;
 mod node;
 mod path;
 mod request;

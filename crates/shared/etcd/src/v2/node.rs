@@ -11,6 +11,7 @@ use super::path::join;
 /// The content of a directory.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Children {
+    #[serde(deserialize_with = "super::nesting::limited")]
     by_name: SortedMap<Arc<str>, Arc<Node>>,
     /// The position of the next node in an unsorted listing.
     next_place: u64,
