@@ -116,5 +116,6 @@ fn a_member_that_cannot_start_stays_on_the_line() {
 
     reader.enter("kill %1");
     reader.pause(2);
-    reader.repair_fault("etcd-0 is stopped.", "Start it");
+    reader.press("etcd-0", Fault::Restart);
+    assert_eq!(reader.fault_line(), None);
 }
