@@ -20,7 +20,7 @@ const OPTIONS_FIRST: &str = "ash awk basename bash chroot env gawk mawk nice noh
     watch xargs";
 
 /// Valid words for the tools that do not take a file as their first operand.
-const OPERANDS: [(&str, &str); 18] = [
+const OPERANDS: [(&str, &str); 19] = [
     ("apt apt-get", "update, install jq"),
     ("cfssl kind minikube", "version"),
     ("crictl", "ps, version"),
@@ -37,6 +37,7 @@ const OPERANDS: [(&str, &str); 18] = [
     ("kubectl", "get pods, config view"),
     ("kustomize", "build, version, edit set namespace a"),
     ("openssl", "version, rand -hex 2"),
+    ("sleep", "0"),
     ("systemctl", "status kubelet"),
     ("tar", "tf file"),
 ];
