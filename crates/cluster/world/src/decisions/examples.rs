@@ -130,7 +130,7 @@ impl Reader<'_> {
             kind: WORKLOADS.into_iter().map(|(_, kind)| kind).find(|kind| *kind == subject.kind)?,
             focus: Focus { at: self.history?.prepared_at, object: Some(object.clone()), revision: None },
             object,
-            decisions: Decisions::Etcd(Revisions { table, pending: None, ..self.revisions(name)? }),
+            decisions: Decisions::Etcd(Box::new(Revisions { table, pending: None, ..self.revisions(name)? })),
         })
     }
 }

@@ -230,7 +230,7 @@ impl<'a> Reader<'a> {
 
     fn decisions(&self, actor: NodeId, process: &Process) -> Option<Decisions> {
         match process.part.program() {
-            None => self.revisions(&process.instance).map(Decisions::Etcd),
+            None => self.revisions(&process.instance).map(Box::new).map(Decisions::Etcd),
             Some(program) if Program::ON_EVERY_NODE.contains(&program) => {
                 let mut state = self.node_state(program, process)?;
                 if let Decisions::Proxy(rules) = &mut state {

@@ -120,7 +120,7 @@ pub struct Process {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Decisions {
     ApiServer(ApiRequests),
-    Etcd(Revisions),
+    Etcd(Box<Revisions>),
     Scheduler(Scheduling),
     Controllers(ControlLoops),
     Kubelet(PodWorkers),

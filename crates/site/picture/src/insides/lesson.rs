@@ -64,10 +64,11 @@ impl Lesson {
                     return Err("When you create or change a workload, you see here what its controller does.");
                 }
             }
-            Some(Decisions::Etcd(store)) if etcd::trouble(store).is_none() => {
-                if store.table.chain.is_empty() || store.table.began_at < began_at {
-                    return Err("When a command of yours changes something, you see here how etcd stores it.");
-                }
+            Some(Decisions::Etcd(store))
+                if etcd::trouble(store).is_none()
+                    && (store.table.chain.is_empty() || store.table.began_at < began_at) =>
+            {
+                return Err("When a command of yours changes something, you see here how etcd stores it.");
             }
             // A component that cannot work says so.
             _ => {}

@@ -125,7 +125,7 @@ pub fn store(stopped: usize) -> Revisions {
 
 #[test]
 fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
-    let picture = picture(Decisions::Etcd(store(0)));
+    let picture = picture(Decisions::Etcd(Box::new(store(0))));
     let read = Action::Run("etcdctl get 'my color' --rev=2 --endpoints=localhost:2379".into());
 
     assert_answers(&picture, &[("etcd-1", Action::Open(Part::Member("etcd-1".into())))]);
@@ -136,8 +136,8 @@ fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
 
 #[test]
 fn a_row_of_etcd_opens_its_write() {
-    let report = report(Decisions::Etcd(store(0)));
-    let latest = picture(Decisions::Etcd(store(0)));
+    let report = report(Decisions::Etcd(Box::new(store(0))));
+    let latest = picture(Decisions::Etcd(Box::new(store(0))));
     let row = latest.body.actions().into_iter().find(|action| matches!(action, Action::Select(_)));
     let Some(Action::Select(first_row)) = row else { panic!("each write has a row") };
 
@@ -150,7 +150,10 @@ fn an_empty_table_of_writes_has_a_reason_and_a_command() {
     for (has_kubernetes, expected) in [(false, "No writes yet"), (true, "Nothing has been written")] {
         let mut store = Revisions { has_kubernetes, ..store(0) };
         store.table.chain.clear();
-        assert_shows(&picture(Decisions::Etcd(store)), &[expected, if has_kubernetes { "kubectl" } else { "etcdctl" }]);
+        assert_shows(
+            &picture(Decisions::Etcd(Box::new(store))),
+            &[expected, if has_kubernetes { "kubectl" } else { "etcdctl" }],
+        );
     }
 }
 
@@ -160,14 +163,14 @@ fn a_stopped_member_only_gets_a_cross_for_a_write_that_it_has_missed() {
         let mut store = store(1);
         store.members[2].revision = revision;
         store.members[2].last_index = 9;
-        assert_shows(&picture(Decisions::Etcd(store)), &[expected]);
+        assert_shows(&picture(Decisions::Etcd(Box::new(store))), &[expected]);
     }
 }
 
 #[test]
 fn without_a_majority_a_write_stays_uncommitted() {
     let pending = Some(PendingWrite { description: "put size".into(), holders: vec!["etcd-0".into()] });
-    let picture = picture(Decisions::Etcd(Revisions { pending, ..store(2) }));
+    let picture = picture(Decisions::Etcd(Box::new(Revisions { pending, ..store(2) })));
 
     assert_looks_like("etcd", &picture);
     assert_shows(&picture, &["put size: no revision yet", "✓ etcd-0 leader ✕ etcd-1 stopped", "Not committed"]);

@@ -20,7 +20,7 @@ fn about_web(at: u64) -> [Decisions; 4] {
         Decisions::Kubelet(PodWorkers { pods: vec![pod], heartbeat_at: None, has_runtime: true }),
         Decisions::Runtime(RuntimeState { images: Vec::new(), pulling: Vec::new(), sandboxes: vec![sandbox] }),
         Decisions::Controllers(ControlLoops { is_leader: true, loops: vec![collector] }),
-        Decisions::Etcd(store),
+        Decisions::Etcd(Box::new(store)),
     ]
 }
 
