@@ -49,12 +49,7 @@ pub fn draw<A>(picture: &Picture, way: &[Stretch]) -> Vec<Node<A>> {
         let place = free_place(picture, &points, &taken);
         taken.push(place);
         discs.push(disc(stretch, place.center()));
-
-        // Among the arrows of a step, one with words has room for the label in their place.
-        let has_words = edge.is_some_and(|edge| edge.label.is_some());
-        if let Some(event) = stretch.event.as_ref().filter(|_| has_words || heard.is_none()) {
-            heard = Some((event, edge, along(&points, 0.5)));
-        }
+        heard = stretch.event.as_ref().map(|event| (event, edge, along(&points, 0.5))).or(heard);
     }
 
     let label = heard.map(|(event, edge, middle)| super::event::draw(picture, event, edge, middle, &taken));
