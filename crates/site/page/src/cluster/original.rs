@@ -70,7 +70,7 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     pub(super) fn show_caveat(&mut self) {
-        // From now on, the session has the results that it gives without those files.
+        // The replay has recorded the results without the missing files, so a later difference has another cause.
         self.keeper.record.remove_section::<LacksFiles>();
 
         if let Some(caveat) = Caveat::read(self.session()).filter(|_| self.recovery.is_none()) {

@@ -75,7 +75,7 @@ impl Brought {
         Some(Self { times, changed: records.into_iter().map(|record| record.path).collect() })
     }
 
-    /// Removes the names of files that a session no longer has.
+    /// Removes the paths of files that stay out of a shared session.
     pub(super) fn forget(session: &mut Session, paths: &BTreeSet<&str>) {
         if let Some(mut brought) = Self::read(session) {
             brought.changed.retain(|path| !paths.contains(path.as_str()));
