@@ -517,7 +517,11 @@ impl Actor for Scheduler {
                     self.start_informers(now, out);
                 }
             }
-            Input::Stop => out.exit(0),
+            // Unlike the controller manager, it sets `ReleaseOnCancel` (`cmd/kube-scheduler/app/options/options.go`).
+            Input::Stop => {
+                self.elector.release(now, &mut self.client, out);
+                out.exit(0);
+            }
             _ => {}
         }
         for notification in self.client.handle(now, &input, out) {

@@ -35,7 +35,8 @@ pub struct Elector {
     is_leader: bool,
     /// The lease and the local time of its last change.
     observed: Option<(Object, Time)>,
-    renewed: Time,
+    /// When the leader began the renewal that has not succeeded yet.
+    renewing_since: Option<Time>,
     next: Option<Time>,
     call: Option<u64>,
     /// The last holder that was logged.
@@ -51,7 +52,7 @@ impl Elector {
             identity: String::new(),
             is_leader: false,
             observed: None,
-            renewed: Time::ZERO,
+            renewing_since: None,
             next: None,
             call: None,
             reported_holder: String::new(),
@@ -86,9 +87,10 @@ impl Elector {
         Election::Same
     }
 
-    /// When a leader has to end if it cannot renew its lease before. The time counts from its next attempt (`renew`).
+    /// When a leader has to end if it cannot renew its lease before. The time counts from its first attempt (`renew`), so a
+    /// leader that was paused keeps a lease that nobody else has taken.
     fn deadline(&self) -> Option<Time> {
-        (self.is_on && self.is_leader).then(|| self.renewed + Micros(RETRY) + RENEW_WITHIN)
+        self.renewing_since.filter(|_| self.is_leader).map(|since| since + RENEW_WITHIN)
     }
 
     /// Ends the process, because another candidate may be the leader now.
@@ -97,6 +99,20 @@ impl Elector {
         out.note(Note::Decision("leaderelection lost".into()));
         log.error(now, self.lost_message.0, self.lost_message.1);
         out.exit(1);
+    }
+
+    /// Gives up the lease before the process ends, so that the next candidate need not wait for it to expire (`release`).
+    pub fn release(&mut self, now: Time, client: &mut Client, out: &mut Out) {
+        let Some((lease, _)) = self.observed.as_ref().filter(|_| self.is_leader) else { return };
+        let time = client.clock().micros(now);
+        let released = lease.edit(|lease| {
+            lease["spec"]["holderIdentity"] = "".into();
+            lease["spec"]["leaseDurationSeconds"] = 1_u64.into();
+            lease["spec"]["acquireTime"] = time.as_str().into();
+            lease["spec"]["renewTime"] = time.as_str().into();
+        });
+        client.call_unlimited(now, kinds::LEASES.update(released), out);
+        (self.is_leader, self.next) = (false, None);
     }
 
     pub fn next_wakeup(&self) -> Option<Time> {
@@ -186,7 +202,7 @@ impl Elector {
         log: &mut Log,
         out: &mut Out,
     ) -> Election {
-        self.renewed = now;
+        self.renewing_since = None;
         self.next = Some(now + Micros(RETRY));
         if self.is_leader {
             return Election::Same;
@@ -206,6 +222,9 @@ impl Elector {
     /// The leader writes immediately, while candidates read the lease first.
     fn try_acquire_or_renew(&mut self, now: Time, client: &mut Client, out: &mut Out) {
         self.next = None;
+        if self.is_leader {
+            self.renewing_since.get_or_insert(now);
+        }
         if self.is_leader && self.observed.is_some() {
             self.acquire(now, client, out);
         } else {
@@ -273,6 +292,10 @@ mod tests {
         })
     }
 
+    fn leader_since_the_start() -> Elector {
+        Elector { is_leader: true, next: Some(Time(RETRY)), ..Elector::new("kube-scheduler", ("", "")) }
+    }
+
     #[test]
     fn without_an_election_the_component_starts_and_needs_no_lease() {
         let (mut client, mut out, mut log) = (client(), Out::new(1), Log::new(Clock { epoch: 0 }));
@@ -286,12 +309,24 @@ mod tests {
     #[test]
     fn a_leader_gives_up_twelve_seconds_after_its_last_renewal() {
         let (mut client, mut out, mut log) = (client(), Out::new(1), Log::new(Clock { epoch: 0 }));
-        let mut elector = Elector { is_leader: true, ..Elector::new("kube-scheduler", ("", "")) };
+        let mut elector = leader_since_the_start();
 
+        elector.tick(Time(RETRY), &mut client, &mut log, &mut out);
         elector.tick(Time(12 * SECOND - 1), &mut client, &mut log, &mut out);
         assert!(elector.is_leader());
         elector.tick(Time(12 * SECOND), &mut client, &mut log, &mut out);
         assert!(!elector.is_leader());
+    }
+
+    /// Kubernetes 1.34.3 goes on after SIGSTOP, 20 seconds and SIGCONT.
+    #[test]
+    fn a_leader_that_was_paused_tries_to_renew_before_it_gives_up() {
+        let (mut client, mut out, mut log) = (client(), Out::new(1), Log::new(Clock { epoch: 0 }));
+        let mut elector = leader_since_the_start();
+
+        elector.tick(Time(20 * SECOND), &mut client, &mut log, &mut out);
+        assert!(elector.is_leader());
+        assert_eq!(out.take_sent().len(), 1);
     }
 
     #[test]
