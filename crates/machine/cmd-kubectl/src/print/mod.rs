@@ -99,6 +99,7 @@ impl Format {
     /// # Errors
     /// A template cannot be evaluated.
     pub fn object(&self, cli: &Cli, value: &Value, order: Order) -> Result<String, Failure> {
+        review_managed_fields(cli, value);
         let bare = || {
             let mut value = value.clone();
             if !cli.flags.bool("show-managed-fields") {
@@ -137,6 +138,18 @@ pub fn items(value: &Value) -> Vec<Value> {
     match &value["items"] {
         Value::Array(items) if is_list => items.clone(),
         _ => vec![value.clone()],
+    }
+}
+
+/// Gives a notice if you ask for the managers of a stored object that has none.
+fn review_managed_fields(cli: &Cli, value: &Value) {
+    let is_asked = cli.flags.bool("show-managed-fields") || cli.flags.text("output").contains("managedFields");
+    let lacks_them = |item: &Value| !item["metadata"]["uid"].is_null() && item["metadata"]["managedFields"].is_null();
+    if is_asked && items(value).iter().any(lacks_them) {
+        cli.process.notice(
+            "Kubarium keeps no managedFields on objects that the cluster creates, such as the pods of a Deployment, while \
+             a real cluster lists the controller and the kubelet there; the table of writes shows who wrote what.",
+        );
     }
 }
 
