@@ -5,9 +5,9 @@ use crate::contained::{self, is_contained};
 use crate::{World, cluster::Member};
 use kube_runtime::connection::LOOPBACK;
 use kube_runtime::process::number;
-use machine_api::node::{Process, Request, Response, Socket};
+use machine_api::node::{Process, Request, Response, Signal, Socket};
 use machine_api::{Event, Launch, MachineRequest};
-use sim::{Fault, NodeId};
+use sim::{Fault, NodeId, Power};
 use sorted::SortedMap;
 
 /// The most members with different names that a learner can start.
@@ -67,7 +67,16 @@ impl World {
                 MachineRequest::Exited { node, exit } => self.journal.exit(self.now(), node, exit),
                 MachineRequest::Terminate { program } => {
                     if let Some(node) = self.linked(program) {
+                        // bash and systemd also resume a process that they ask to end.
+                        if self.cluster.sim.power(node) == Some(Power::Paused) {
+                            self.pause_by_signal(node, false);
+                        }
                         self.cluster.fault(&Fault::Terminate { node });
+                    }
+                }
+                MachineRequest::Pause { program, is_paused } => {
+                    if let Some(node) = self.linked(program) {
+                        self.pause_by_signal(node, is_paused);
                     }
                 }
                 MachineRequest::Route { program, routes } => {
@@ -101,8 +110,8 @@ impl World {
                 }
                 request => match (self.supervision, request) {
                     (Some(supervision), request) => (supervision.execute_order)(self, request),
-                    (None, MachineRequest::Ask { program, request: Request::Kill(pid), .. }) => {
-                        let answer = self.kill_member(pid);
+                    (None, MachineRequest::Ask { program, request: Request::Signal { pid, signal }, .. }) => {
+                        let answer = self.signal_member(pid, signal);
                         self.machine.notify(program, Event::Answer(answer));
                     }
                     (None, MachineRequest::Ask { program, node, request }) => {
@@ -133,14 +142,32 @@ impl World {
         }
     }
 
-    /// Ends a member that was there from the start; `None` if none has this process id.
-    fn kill_member(&mut self, pid: u32) -> Option<Response> {
-        let name = self.cluster.members().iter().find(|member| number(member.node) == pid)?.name.clone();
+    /// Sends a signal to a member that was there from the start; `None` if none has this process id.
+    fn signal_member(&mut self, pid: u32, signal: Signal) -> Option<Response> {
+        let member = self.cluster.members().iter().find(|member| number(member.node) == pid)?;
+        let (node, name) = (member.node, member.name.clone());
 
-        self.journal.control(self.now(), &name, protocol::Fault::Kill);
-        self.kill(&name);
-        self.machine.notice(KILLED.to_owned());
+        match signal {
+            Signal::Pause | Signal::Resume => self.pause_by_signal(node, signal == Signal::Pause),
+            Signal::Terminate | Signal::Kill => {
+                self.journal.control(self.now(), &name, protocol::Fault::Kill);
+                self.kill(&name);
+                self.machine.notice(KILLED.to_owned());
+            }
+        }
         Some(Response::Done)
+    }
+
+    /// Carries out SIGSTOP or SIGCONT, which do what the buttons Pause and Resume do.
+    pub(crate) fn pause_by_signal(&mut self, process: NodeId, is_paused: bool) {
+        let name = self.cluster.name_of(process).to_owned();
+        if is_paused {
+            self.journal.control(self.now(), &name, protocol::Fault::Pause);
+            self.operate(&crate::Operation::Pause(name));
+        } else {
+            self.journal.control(self.now(), &name, protocol::Fault::Resume);
+            self.operate(&crate::Operation::Resume(name));
+        }
     }
 
     fn linked(&self, program: u64) -> Option<NodeId> {

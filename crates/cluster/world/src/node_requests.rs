@@ -4,8 +4,8 @@
 use crate::{World, hosted};
 use kube_runtime::Msg;
 use kube_runtime::process::number;
-use machine_api::node::{Cri, Process, Request, Response, RuntimeVerb, Service, Socket, UnitVerb};
-use sim::NodeId;
+use machine_api::node::{Cri, Process, Request, Response, RuntimeVerb, Service, Signal, Socket, UnitVerb};
+use sim::{NodeId, Power};
 
 /// The kubelet's command line in the kubeadm package.
 pub(crate) const KUBELET_LINE: &str = "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
@@ -41,7 +41,7 @@ impl World {
             }
             Request::Reboot => self.reboot(node),
             Request::PowerOff => self.shut_down(node),
-            Request::Kill(pid) => self.kill_process(node, pid)?,
+            Request::Signal { pid, signal } => self.signal_process(node, pid, signal)?,
             Request::Processes => return Some(Response::Processes(self.processes(node))),
             Request::Sockets => return Some(Response::Sockets(self.sockets(node))),
             // containerd responds while it is running, regardless of the kubelet that manages its state.
@@ -70,6 +70,22 @@ impl World {
                 let name = self.cluster.name_of(process).to_owned();
                 self.kill(&name);
             }
+        }
+        Some(())
+    }
+
+    /// Sends a signal to a service or the first process of a container; `None` if it does not take the signal.
+    fn signal_process(&mut self, node: &str, pid: u32, signal: Signal) -> Option<()> {
+        let is_target = |process: &NodeId| number(*process) == pid && self.cluster.is_running(*process);
+        let component = self.cluster.conditions().map(|(process, _)| process).find(is_target);
+
+        match (signal, component) {
+            (Signal::Pause | Signal::Resume, _) => self.pause_by_signal(component?, signal == Signal::Pause),
+            (Signal::Terminate, Some(process)) if self.cluster.sim.power(process) == Some(Power::Running) => {
+                let name = self.cluster.name_of(process).to_owned();
+                self.send_sigterm(&name);
+            }
+            (Signal::Terminate | Signal::Kill, _) => self.kill_process(node, pid)?,
         }
         Some(())
     }

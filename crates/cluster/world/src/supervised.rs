@@ -110,6 +110,7 @@ impl World {
             MachineRequest::Kubelet { node, runs } => self.control_kubelet(&node, runs),
             MachineRequest::Launch { .. }
             | MachineRequest::Terminate { .. }
+            | MachineRequest::Pause { .. }
             | MachineRequest::Abandon { .. }
             | MachineRequest::Exited { .. }
             | MachineRequest::Route { .. } => {}

@@ -189,7 +189,7 @@ fn note_effect(request: &MachineRequest) {
     match request {
         MachineRequest::Launch { .. } | MachineRequest::Start { .. } => effects::note(ChangedProcess),
         MachineRequest::Ask { node, request, .. } => match request {
-            Request::Control(..) | Request::Kill(_) => effects::note(ChangedProcess),
+            Request::Control(..) | Request::Signal { .. } => effects::note(ChangedProcess),
             Request::Reboot | Request::PowerOff => effects::note(Effect::Power(node.clone())),
             Request::Cri(Cri::Change(RuntimeVerb::PullImage | RuntimeVerb::RemoveImage, _)) => {
                 effects::note(Effect::Images)
@@ -229,12 +229,13 @@ impl Host for Hosting {
         })
     }
 
-    fn launch(&self, _process: &Process, launch: Launch) -> Box<dyn Handle> {
-        Box::new(self.launch_ordered(self.order(launch)))
+    fn launch(&self, process: &Process, launch: Launch) -> Box<dyn Handle> {
+        Box::new(self.launch_ordered(self.order(launch)).paused_with(process))
     }
 
-    fn start(&self, start: machine_api::by_hand::Start) -> Box<dyn Handle> {
-        Box::new(self.link(|program| MachineRequest::Start { program, node: self.node.to_string(), start }))
+    fn start(&self, process: &Process, start: machine_api::by_hand::Start) -> Box<dyn Handle> {
+        let started = self.link(|program| MachineRequest::Start { program, node: self.node.to_string(), start });
+        Box::new(started.paused_with(process))
     }
 
     fn report_exit(&self, exit: machine_api::by_hand::Exit) {
@@ -253,6 +254,15 @@ pub(crate) struct Launched {
 }
 
 impl Launched {
+    /// Lets the SIGSTOP and SIGCONT of a process pause and resume the member.
+    fn paused_with(self, process: &Process) -> Self {
+        let (hosting, program) = (self.hosting.clone(), self.id);
+        process.pause_with(move |signal| {
+            hosting.request(MachineRequest::Pause { program, is_paused: signal == shell::Signal::Stop });
+        });
+        self
+    }
+
     /// Replaces the routes of a member in a container.
     pub fn route(&self, routes: Routes) {
         self.hosting.request(MachineRequest::Route { program: self.id, routes });

@@ -139,13 +139,20 @@ impl Outside for Processes {
         })
     }
 
-    fn signal(&self, pid: u32, signal: Signal) -> LocalBoxFuture<'static, ()> {
+    fn signal(&self, pid: u32, signal: Signal) -> LocalBoxFuture<'static, bool> {
+        use machine_api::node::Signal as Sent;
+
         let services = self.0.clone();
         Box::pin(async move {
-            // Programs in Go ignore the other signals.
-            if !matches!(signal, Signal::Usr1 | Signal::Usr2 | Signal::Pipe) {
-                services.kill(pid).await;
-            }
+            let sent = match signal {
+                Signal::Term | Signal::Int => Sent::Terminate,
+                Signal::Kill | Signal::Hup | Signal::Quit => Sent::Kill,
+                Signal::Stop => Sent::Pause,
+                Signal::Cont => Sent::Resume,
+                // Programs in Go ignore these.
+                Signal::Usr1 | Signal::Usr2 | Signal::Pipe => return true,
+            };
+            services.signal(pid, sent).await.is_some()
         })
     }
 }

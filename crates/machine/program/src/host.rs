@@ -51,8 +51,8 @@ pub trait Host {
     /// Starts a member that belongs to a process.
     fn launch(&self, process: &Process, launch: Launch) -> Box<dyn Member>;
 
-    /// Starts a component of Kubernetes.
-    fn start(&self, start: machine_api::by_hand::Start) -> Box<dyn Member>;
+    /// Starts a component of Kubernetes that belongs to a process.
+    fn start(&self, process: &Process, start: machine_api::by_hand::Start) -> Box<dyn Member>;
 
     /// Reports that `etcd` ends with an error.
     fn report_exit(&self, exit: Exit);

@@ -69,9 +69,9 @@ impl Services {
         self.ask(Request::Control(service, verb)).await.map(drop)
     }
 
-    /// Ends a process outside the machine's shell.
-    pub async fn kill(&self, pid: u32) -> Option<()> {
-        self.ask(Request::Kill(pid)).await.map(drop)
+    /// Sends a signal to a process outside the machine's shell; `None` if the process does not take it.
+    pub async fn signal(&self, pid: u32, signal: machine_api::node::Signal) -> Option<()> {
+        self.ask(Request::Signal { pid, signal }).await.map(drop)
     }
 
     /// The entries of the connection table: those of open sockets, and those that the kernel still remembers.

@@ -106,6 +106,13 @@ pub fn read(process: &Process, spec: &Spec, failure: i32) -> Result<Options, i32
     })
 }
 
+/// Prints a tool's error about its command line, with GNU's advice. Returns the exit code.
+pub fn misuse(process: &Process, message: &str) -> i32 {
+    let name = name(process);
+    process.eprint(format!("{name}: {message}\nTry '{name} --help' for more information.\n"));
+    1
+}
+
 /// The options of a process. After `--help` or an error, it returns from the tool, with 0 or `$failure`.
 #[macro_export]
 macro_rules! read_options {

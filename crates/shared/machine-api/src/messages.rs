@@ -130,6 +130,8 @@ pub enum MachineRequest {
     Launch { program: u64, launch: Box<Launch> },
     /// Asks the program's member to end.
     Terminate { program: u64 },
+    /// A program has received SIGSTOP or SIGCONT, which pause and resume its member.
+    Pause { program: u64, is_paused: bool },
     /// The program is gone, which kills its member.
     Abandon { program: u64 },
     /// A tool sends a request to services on its own node, over their sockets.

@@ -28,8 +28,11 @@ pub enum Request {
     Cri(Cri),
     /// The connections that the kernel tracks.
     Connections,
-    /// Ends a process outside the node's shell.
-    Kill(u32),
+    /// Sends a signal to a process outside the node's shell.
+    Signal {
+        pid: u32,
+        signal: Signal,
+    },
     /// A question of the tool `why`, which the world answers.
     Why(why::Question),
     /// Brings the files of the etcd member with this data directory up to date.
@@ -129,6 +132,19 @@ impl Service {
             Self::Kubelet => "kubelet.service",
         }
     }
+}
+
+/// What a signal does to a process that runs outside a node's shell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Signal {
+    /// SIGTERM, or another signal on which the process ends by itself.
+    Terminate,
+    /// SIGKILL.
+    Kill,
+    /// SIGSTOP.
+    Pause,
+    /// SIGCONT.
+    Resume,
 }
 
 /// A command for the service manager.

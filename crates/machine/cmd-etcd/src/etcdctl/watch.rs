@@ -184,6 +184,8 @@ fn signal_name(signal: shell::Signal) -> &'static str {
         shell::Signal::Kill => "killed",
         shell::Signal::Pipe => "broken pipe",
         shell::Signal::Term => "terminated",
+        shell::Signal::Cont => "continued",
+        shell::Signal::Stop => "stopped (signal)",
         shell::Signal::Usr1 => "user defined signal 1",
         shell::Signal::Usr2 => "user defined signal 2",
     }

@@ -41,7 +41,7 @@ pub async fn run(process: Process, environment: Rc<Environment>, program: Progra
     let paths = files.iter().map(|file| format!("{}\n", file.path)).collect();
     // If the disk is full, the component does not notice changes in its files.
     let _ = process.fs().as_root().with(|disk| disk.refresh(&format!("{OPEN_FILES}/{name}"), paths));
-    let mut running = host.start(Start { program, arguments, release, files });
+    let mut running = host.start(&process, Start { program, arguments, release, files });
     loop {
         match race(process.catch(&[Signal::Int, Signal::Term]), running.next()).await {
             Either::First(_) => running.terminate(),

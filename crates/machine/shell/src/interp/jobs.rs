@@ -89,12 +89,14 @@ impl Jobs {
             Some(1) => '-',
             _ => ' ',
         };
+        let is_paused = job.child.is_paused();
         let state = match job.child.status() {
+            None if is_paused => "Stopped".to_owned(),
             None => "Running".to_owned(),
             Some(status) => describe(status),
         };
         let pid = if with_pid { format!("{} ", job.child.pid()) } else { String::new() };
-        let tail = if job.child.status().is_none() { " &" } else { "" };
+        let tail = if job.child.status().is_none() && !is_paused { " &" } else { "" };
         format!("[{}]{mark}  {pid}{state:<24}{}{tail}\n", job.number, job.item.text)
     }
 

@@ -533,7 +533,10 @@ impl Shell {
     /// Prints an error with the prefix of this shell.
     pub(super) fn complain(&self, io: &Io, message: &str) {
         let text = format!("{}{message}\n", self.prefix());
-        io.stderr().put(text);
+        match self.dialect() {
+            Dialect::Ash => io.stderr().put(crate::tools::busybox::complaint(&self.process, &text)),
+            _ => io.stderr().put(text),
+        }
     }
 
     pub(super) fn prefix(&self) -> String {

@@ -106,7 +106,10 @@ impl Kernel {
         let Some(outside) = outside else { return false };
         let exists = outside.processes().await.iter().any(|(known, _)| *known == pid);
         if let Some(signal) = signal.filter(|_| exists) {
-            outside.signal(pid, signal).await;
+            let is_taken = outside.signal(pid, signal).await;
+            if signal == Signal::Stop && !is_taken {
+                self.notices.borrow().give(self.commands.get(), super::pausing::NOT_PAUSED.to_owned());
+            }
         }
         exists
     }
@@ -207,7 +210,7 @@ impl Kernel {
     }
 
     /// A process and its descendants, parents first. `disowned` includes the disowned ones.
-    fn tree(&self, root: &Rc<Proc>, disowned: bool) -> Vec<Rc<Proc>> {
+    pub(super) fn tree(&self, root: &Rc<Proc>, disowned: bool) -> Vec<Rc<Proc>> {
         let all: Vec<_> = self.processes.borrow().values().cloned().collect();
         let mut tree = vec![root.clone()];
         for process in all.into_iter().filter(|process| disowned || !process.disowned.get()) {
@@ -220,6 +223,9 @@ impl Kernel {
 
     /// Signals a process and its descendants, children first.
     pub fn signal_tree(&self, root: &Rc<Proc>, signal: Signal) {
+        if matches!(signal, Signal::Stop | Signal::Cont) {
+            return self.pause_or_resume(&self.tree(root, true), signal);
+        }
         for process in self.tree(root, true).iter().rev() {
             self.signal(process, signal);
         }
@@ -255,6 +261,9 @@ impl Kernel {
 
     /// Delivers a signal: to the process' handler if it catches the signal, otherwise the process ends.
     pub fn signal(&self, process: &Rc<Proc>, signal: Signal) {
+        if matches!(signal, Signal::Stop | Signal::Cont) {
+            return self.pause_or_resume(std::slice::from_ref(process), signal);
+        }
         if process.status.get().is_some() || process.ignores(signal) {
             return;
         }

@@ -7,6 +7,7 @@ pub(crate) mod listing;
 pub(crate) mod loader;
 pub(crate) mod meter;
 mod mirrors;
+mod pausing;
 pub mod process;
 mod signal;
 mod spawn_error;
@@ -99,8 +100,8 @@ pub trait Outside {
     /// Their ids and command lines.
     fn processes(&self) -> LocalBoxFuture<'static, Vec<(u32, String)>>;
 
-    /// Sends a signal to one of them.
-    fn signal(&self, pid: u32, signal: signal::Signal) -> LocalBoxFuture<'static, ()>;
+    /// Sends a signal to one of them. Returns whether the process has taken it.
+    fn signal(&self, pid: u32, signal: signal::Signal) -> LocalBoxFuture<'static, bool>;
 }
 
 /// A machine: files, clock, programs and processes. Clones are handles to the same machine.

@@ -3,6 +3,7 @@
 use super::future::LocalBoxFuture;
 use super::kernel::Kernel;
 use super::meter::{self, Work};
+use super::pausing::Pausing;
 pub use super::signal::{ExitStatus, Signal};
 pub use super::spawn_error::SpawnError;
 use super::usage::{Busy, Memory};
@@ -52,6 +53,9 @@ pub(crate) struct Proc {
     pub script: RefCell<Option<Rc<Script>>>,
     /// Whether it has caught a signal since it last ran.
     pub is_signalled: Cell<bool>,
+    /// In BusyBox, the exit code for the error that it has reported.
+    pub busybox_failure: Cell<Option<i32>>,
+    pub pausing: Pausing,
     pending: RefCell<VecDeque<Signal>>,
     wakers: RefCell<Vec<Waker>>,
 }
@@ -314,7 +318,7 @@ impl Process {
             .kernel
             .is_busybox
             .get()
-            .then(|| crate::tools::busybox::complaint(&String::from_utf8_lossy(text.as_ref())));
+            .then(|| crate::tools::busybox::complaint(self, &String::from_utf8_lossy(text.as_ref())));
         let text = of_busybox.as_ref().map_or(text.as_ref(), String::as_bytes);
         self.record_error(text);
         self.stderr.put(text);
@@ -419,6 +423,11 @@ pub struct Child {
 }
 
 impl Child {
+    /// Whether SIGSTOP has paused it or one of its descendants.
+    pub(crate) fn is_paused(&self) -> bool {
+        self.kernel.is_paused(&self.record)
+    }
+
     pub fn pid(&self) -> u32 {
         self.record.pid
     }
@@ -514,6 +523,8 @@ pub(crate) fn start_with(
         elapsed: Cell::new(0),
         script: RefCell::default(),
         is_signalled: Cell::new(false),
+        busybox_failure: Cell::new(None),
+        pausing: Pausing::default(),
         pending: RefCell::default(),
         wakers: RefCell::default(),
     });
@@ -534,6 +545,7 @@ pub(crate) fn start_with(
     let finished = record.clone();
     let whole = Box::pin(async move {
         let code = meter::run(&ending, &finished, future).await;
+        let code = crate::tools::busybox::exit_code(code, finished.busybox_failure.get());
         ending.finish(&finished, ExitStatus::exited(code));
     });
     kernel.spawned.borrow_mut().push((task, whole));

@@ -11,11 +11,23 @@ pub enum Signal {
     Usr2,
     Pipe,
     Term,
+    Cont,
+    Stop,
 }
 
 impl Signal {
-    pub(crate) const ALL: [Signal; 8] =
-        [Signal::Hup, Signal::Int, Signal::Quit, Signal::Kill, Signal::Usr1, Signal::Usr2, Signal::Pipe, Signal::Term];
+    pub(crate) const ALL: [Signal; 10] = [
+        Signal::Hup,
+        Signal::Int,
+        Signal::Quit,
+        Signal::Kill,
+        Signal::Usr1,
+        Signal::Usr2,
+        Signal::Pipe,
+        Signal::Term,
+        Signal::Cont,
+        Signal::Stop,
+    ];
 
     /// The signal's number on Linux.
     pub fn number(self) -> i32 {
@@ -28,6 +40,8 @@ impl Signal {
             Signal::Usr2 => 12,
             Signal::Pipe => 13,
             Signal::Term => 15,
+            Signal::Cont => 18,
+            Signal::Stop => 19,
         }
     }
 
@@ -42,6 +56,8 @@ impl Signal {
             Signal::Usr2 => "USR2",
             Signal::Pipe => "PIPE",
             Signal::Term => "TERM",
+            Signal::Cont => "CONT",
+            Signal::Stop => "STOP",
         }
     }
 

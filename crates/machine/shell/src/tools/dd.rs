@@ -82,7 +82,7 @@ async fn copy(process: &Process) -> Result<(u64, u64), String> {
     let value = |key: &str| process.args[1..].iter().find_map(|word| word.strip_prefix(key)?.strip_prefix('='));
     let number = |key: &str, default: u64| match value(key) {
         None => Ok(default),
-        Some(text) => super::head::count(text).map(|(_, number)| number).ok_or("invalid number"),
+        Some(text) => super::head::count(text).map(|(_, number)| number).ok_or(format!("invalid number: '{text}'")),
     };
     let size = number("bs", 512)?.max(1);
     let (count, skip, seek) = (number("count", u64::MAX)?, number("skip", 0)?, number("seek", 0)?);

@@ -1,7 +1,7 @@
 //! Tools that change the file tree: `mkdir`, `rmdir`, `rm`, `ln`, `touch`, `truncate`.
 
 use super::copy::confirmed;
-use crate::options::{Spec, name};
+use crate::options::{Spec, misuse};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use crate::read_options;
@@ -10,9 +10,7 @@ use crate::vfs::{FsError, Kind, Metadata, Vfs, mode, path};
 type Running = LocalBoxFuture<'static, i32>;
 
 fn missing(process: &Process) -> i32 {
-    let name = name(process);
-    process.eprint(format!("{name}: missing operand\nTry '{name} --help' for more information.\n"));
-    1
+    misuse(process, "missing operand")
 }
 
 pub fn mkdir(process: Process) -> Running {
@@ -190,21 +188,38 @@ pub fn ln(process: Process) -> Running {
             process.eprint("ln: missing file operand\nTry 'ln --help' for more information.\n");
             return 1;
         };
-        let link = inside(&process, target, rest.first().map_or(".", String::as_str), !options.has('n'));
+        let operand = rest.first().map_or(".", String::as_str);
+        let link = inside(&process, target, operand, !options.has('n'));
+        // Hard links are copies here, because a file has only one name in this file system.
+        let content = match options.has('s') {
+            true => None,
+            false => match process.fs().with(|vfs| vfs.read(&process.path(target))) {
+                Ok(content) => Some(content),
+                Err(FsError::IsADirectory) => {
+                    process.eprint(format!("ln: {target}: hard link not allowed for directory\n"));
+                    return 1;
+                }
+                Err(error) => {
+                    process.eprint(format!("ln: failed to access '{target}': {error}\n"));
+                    return 1;
+                }
+            },
+        };
         let result = process.fs().with(|vfs| {
             if options.has('f') {
                 let _ = vfs.remove_file(&link);
             }
-            if options.has('s') {
-                vfs.symlink(target, &link)
-            } else {
-                // Hard links are copies here, because a file has only one name in this file system.
-                let data = vfs.read(&process.path(target))?;
-                vfs.write(&link, data.as_slice())
+            match &content {
+                None => vfs.symlink(target, &link),
+                Some(_) if vfs.link_metadata(&link).is_ok() => Err(FsError::Exists),
+                Some(content) => vfs.write(&link, content.as_slice()),
             }
         });
         if let Err(error) = result {
-            process.eprint(format!("ln: failed to create link '{link}': {error}\n"));
+            let kind = if options.has('s') { "symbolic" } else { "hard" };
+            let is_inside = link != process.path(operand);
+            let shown = if is_inside { path::join(operand, path::file_name(&link)) } else { operand.to_owned() };
+            process.eprint(format!("ln: failed to create {kind} link '{shown}': {error}\n"));
         }
         i32::from(result.is_err())
     })

@@ -124,6 +124,10 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             process.eprint(format!("{called}: {bad}: invalid context length argument\n"));
             return 2;
         }
+        if options.value('m').is_some_and(|count| count.parse::<i64>().is_err()) {
+            process.eprint(format!("{called}: invalid max count\n"));
+            return 2;
+        }
         let number =
             |letter: char| options.value(letter).or(options.value('C')).and_then(|v| v.parse().ok()).unwrap_or(0);
         let recursive = options.has('r') || options.has('R');

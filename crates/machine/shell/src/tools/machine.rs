@@ -64,6 +64,10 @@ pub fn uname(process: Process) -> Running {
         Ok(options) => options,
         Err(code) => return Box::pin(async move { code }),
     };
+    if let Some(extra) = options.operands.first() {
+        let code = crate::options::misuse(&process, &format!("extra operand '{extra}'"));
+        return Box::pin(async move { code });
+    }
     let node = setting(&process, "/etc/hostname", "localhost");
     let release = setting(&process, "/proc/sys/kernel/osrelease", "6.1.0");
     let parts = [
@@ -141,6 +145,9 @@ pub fn readlink(process: Process) -> Running {
     Box::pin(async move {
         const OPTIONS: Spec = Spec::new("-f, -e, -m").unsupported("-n");
         let options = read_options!(process, OPTIONS, 1);
+        if options.operands.is_empty() {
+            return crate::options::misuse(&process, "missing operand");
+        }
         let mut code = 0;
         for operand in &options.operands {
             let found = match options.last_of("fem") {
@@ -172,6 +179,9 @@ pub fn realpath(process: Process) -> Running {
         const OPTIONS: Spec =
             Spec::new("-e --canonicalize-existing, -m --canonicalize-missing").inert("-q, -P").unsupported("-s, -L");
         let options = read_options!(process, OPTIONS, 1);
+        if options.operands.is_empty() {
+            return crate::options::misuse(&process, "missing operand");
+        }
         let mut code = 0;
         for operand in &options.operands {
             match canonical(&process, operand, options.last_of("em").unwrap_or('f')) {

@@ -58,7 +58,9 @@ impl Names {
 
 pub fn whoami(process: Process) -> Running {
     Box::pin(async move {
-        read_options!(process, Spec::new("").unsupported("--version"), 1);
+        if let Some(extra) = read_options!(process, Spec::new("").unsupported("--version"), 1).operands.first() {
+            return crate::options::misuse(&process, &format!("extra operand '{extra}'"));
+        }
         let uid = process.user().uid;
         match Names::users(&process).of(uid) {
             Some(name) => process.stdout.put(format!("{name}\n")),

@@ -173,6 +173,9 @@ pub fn xargs(mut process: Process) -> Running {
         .unsupported("-p, -P --max-procs VALUE, -a VALUE")
         .until_operand();
         let options = read_options!(process, OPTIONS, 1);
+        if let Some(count) = options.value('n').filter(|count| count.parse::<usize>().is_err()) {
+            return crate::options::misuse(&process, &format!("invalid number \"{count}\" for -n option"));
+        }
         let base = if options.operands.is_empty() { vec!["echo".to_owned()] } else { options.operands.clone() };
         let data = process.stdin.read_to_end(WHOLE_LIMIT.min(LINE_LIMIT)).await.unwrap_or_default();
         let text = String::from_utf8_lossy(&data).into_owned();

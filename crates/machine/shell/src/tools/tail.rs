@@ -39,8 +39,8 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             }
         }
         let follow = options.has('f') || options.has('F');
-        // `-F` waits until the file exists.
-        let gives_up = follow && !options.has('F');
+        // `-F` waits until the file exists. BusyBox also says that it gives up if it does not follow.
+        let gives_up = (follow || process.kernel.is_busybox.get()) && !options.has('F');
         if gives_up && code == 1 && operands.iter().all(|operand| !process.fs().exists(&process.path(operand))) {
             process.eprint("tail: no files remaining\n");
             return 1;

@@ -15,6 +15,14 @@ const OPTIONS: Spec = Spec::new(
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         let options = read_options!(process, OPTIONS, 1);
+        if let Some(extra) = options.operands.get(2) {
+            return crate::options::misuse(&process, &format!("extra operand '{extra}'"));
+        }
+        if let Some(output) = options.operands.get(1) {
+            process.notice(format!(
+                "Kubarium's uniq prints its result, while the real one writes it to {output}; use `>`."
+            ));
+        }
         let operand = options.operands.first().map_or("-", String::as_str);
         let Some(reader) = open(&process, operand) else { return 1 };
         let number = |letter| options.value(letter).and_then(|v| v.parse::<usize>().ok()).unwrap_or(0);

@@ -187,8 +187,8 @@ impl Host for ContainerHost {
         Box::pin(std::future::ready(None))
     }
 
-    fn start(&self, start: Start) -> Box<dyn Member> {
-        self.0.hosting.start(start)
+    fn start(&self, process: &Process, start: Start) -> Box<dyn Member> {
+        self.0.hosting.start(process, start)
     }
 
     fn report_exit(&self, _exit: Exit) {}

@@ -52,6 +52,9 @@ pub fn fg<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
         }
         let Some(job) = chosen(shell, &args, io) else { return Ok(1) };
         io.stdout().put(format!("{}\n", job.item.text));
+        if job.child.is_paused() {
+            shell.kernel().signal_tree(&job.child.record, Signal::Cont);
+        }
         let own = shell.process.record.group.get();
         let theirs = job.child.record.group.get();
         for process in shell.kernel().processes.borrow().values() {
@@ -65,11 +68,16 @@ pub fn fg<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
     })
 }
 
-/// `bg`: does nothing, because jobs are never stopped here.
+/// `bg`: resumes a job that SIGSTOP has paused.
 pub fn bg<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
     Box::pin(async move {
         let Some(job) = chosen(shell, &args, io) else { return Ok(1) };
-        shell.complain(io, &format!("bg: job {} already in background", job.number));
+        if job.child.is_paused() {
+            shell.kernel().signal_tree(&job.child.record, Signal::Cont);
+            io.stdout().put(format!("[{}]+ {} &\n", job.number, job.item.text));
+        } else {
+            shell.complain(io, &format!("bg: job {} already in background", job.number));
+        }
         Ok(0)
     })
 }
