@@ -11,8 +11,6 @@ mod changes;
 use std::cell::RefCell;
 use std::sync::LazyLock;
 
-use kubarium_cli::labs::bench::{self, act, finish};
-use kubarium_cli::labs::incidents;
 use lesson::drill::{Deck, Drill};
 use lesson::exam::mix;
 use lesson::folder::Content;
@@ -20,6 +18,8 @@ use lesson::incident::{Incident, Ticket};
 use lesson::proof::{Claim, Prover};
 use lesson::track::{ESSENTIALS, Page};
 use libtest_mimic::{Arguments, Trial};
+use provers::labs::bench::{self, act, finish};
+use provers::labs::incidents;
 use world::Bench;
 
 use changes::Changes;
@@ -44,7 +44,7 @@ const SEARCHED_INCIDENTS: u32 = 10_000;
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
 
 static CONTENT: LazyLock<Content> =
-    LazyLock::new(|| kubarium_cli::content::of(FOLDER.as_ref()).expect("the content is valid"));
+    LazyLock::new(|| provers::content::of(FOLDER.as_ref()).expect("the content is valid"));
 static CHANGES: LazyLock<Changes> = LazyLock::new(|| Changes::find(FOLDER.as_ref()));
 
 thread_local! {
@@ -159,7 +159,7 @@ fn changed_incidents(_seed: u64) -> Vec<Trial> {
 
 fn steps(seed: u64) -> Vec<Trial> {
     let notes = CONTENT.notes.iter().filter(|(_, note)| note.setup.is_some()).map(|(path, note)| {
-        let prove = move || kubarium_cli::steps::prove(note).map(drop).map_err(|what| format!("{path}:{what}"));
+        let prove = move || provers::steps::prove(note).map(drop).map_err(|what| format!("{path}:{what}"));
         (proof(format!("steps::{}", note.slug), prove), is_essential(&note.slug) || CHANGES.has_path(path))
     });
     ignore_all_but(NOTES, notes.collect(), seed)
@@ -185,7 +185,7 @@ fn scenes(seed: u64) -> Vec<Trial> {
     for (path, note) in &CONTENT.notes {
         for block in note.scenes() {
             let name = format!("scenes::{}::{}", note.slug, block.scene.id);
-            let prove = move || kubarium_cli::scenes::prove(&block.scene).map(drop);
+            let prove = move || provers::scenes::prove(&block.scene).map(drop);
             trials.push((proof(name, prove), CHANGES.has_path(path)));
         }
     }
@@ -196,11 +196,11 @@ fn attacks() -> Vec<Trial> {
     let mut trials = Vec::new();
     for (path, note) in &CONTENT.notes {
         if note.setup.is_some() {
-            let attack = move || kubarium_cli::steps::withstand(note).map_err(|what| format!("{path}:{what}"));
+            let attack = move || provers::steps::withstand(note).map_err(|what| format!("{path}:{what}"));
             trials.push(proof(format!("attacks::{}", note.slug), attack));
         }
         for block in note.scenes().into_iter().filter(|block| block.scene.goal.is_some()) {
-            let attack = move || kubarium_cli::scenes::attack(&block.scene).map(drop);
+            let attack = move || provers::scenes::attack(&block.scene).map(drop);
             trials.push(proof(format!("orders::{}::{}", note.slug, block.scene.id), attack));
         }
     }

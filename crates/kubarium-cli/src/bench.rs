@@ -1,7 +1,7 @@
 //! Measures the speed of the simulation. Only this file reads a clock; the simulation has none.
 #![expect(clippy::disallowed_types, reason = "a benchmark measures wall time")]
 
-use crate::kubernetes;
+use provers::kubernetes;
 use std::time::Instant;
 use world::{Job, World, WorldSetup, load::PutLoad};
 

@@ -2,34 +2,22 @@
 
 #![forbid(unsafe_code)]
 
-mod answer;
 mod bench;
 mod check;
-mod conformance;
 mod console;
-pub mod content;
 mod exchange;
-mod false_tips;
 pub mod help;
-mod kubernetes;
-pub mod labs;
 mod memory;
 mod online;
 mod options;
-mod output;
-mod parallel;
-mod reader;
 mod replay;
 mod run;
-mod runs;
-pub mod scenes;
 mod serve;
-pub mod steps;
 mod up;
 
-pub use conformance::check_recorded_case;
 pub use console::console;
 
+use provers::{answer, conformance, labs, output, runs};
 use std::process::ExitCode;
 
 /// Runs the command in the process's arguments. `otherwise` gets arguments that do not begin with the name of a

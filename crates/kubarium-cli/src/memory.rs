@@ -3,7 +3,7 @@
 //! A thread compares the resident memory with the budget. Unlike an allocator that counts, it hardly slows the world down,
 //! and it can explain why the program ends.
 
-use crate::output;
+use provers::output;
 use std::time::Duration;
 
 /// The budget without `--memory`, in MiB. The browser has the same one (`js/start-worker.js`).

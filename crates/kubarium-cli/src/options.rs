@@ -1,7 +1,8 @@
 //! The options that select a world.
 
-use lexopt::{Parser, ValueExt};
+use lexopt::Parser;
 use protocol::{EtcdRelease, Nodes, Session, Setup};
+pub use provers::options::number;
 
 /// The world selected on the command line.
 #[derive(Default)]
@@ -95,16 +96,6 @@ impl World {
         session.check()?;
         Ok(session)
     }
-}
-
-/// Parses the numeric value of an option.
-///
-/// # Errors
-/// If there is no valid number.
-pub fn number(name: &str, parser: &mut Parser) -> Result<u64, String> {
-    let value = parser.value().map_err(|_| format!("--{name} takes a number"))?;
-    let text = value.string().map_err(|error| error.to_string())?;
-    text.parse().map_err(|_| format!("--{name} takes a number, not {text:?}"))
 }
 
 /// Parses the value of an option as a port.

@@ -1,10 +1,11 @@
 //! Runs a script in the console of a fresh world.
 
-use crate::{exchange::Exchange, kubernetes, memory, options, output};
+use crate::{exchange::Exchange, memory, options};
 use calendar::micros::SECOND;
 use lexopt::{Arg, Parser, ValueExt};
 use machine_api::{Job, Maker};
 use protocol::{Session, Setup};
+use provers::{kubernetes, output};
 use serde::Serialize;
 use std::io::{self, BufRead};
 use std::process::ExitCode;

@@ -1,7 +1,8 @@
 //! `serve`: serves the site from the folder that comes with the program.
 
-use crate::{options, output};
+use crate::options;
 use lexopt::{Arg, Parser};
+use provers::output;
 use static_server::Server;
 use std::path::{Path, PathBuf};
 

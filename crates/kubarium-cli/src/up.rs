@@ -1,8 +1,9 @@
 //! `up`: serves a cluster to real clients. `fault`, `skip` and `save` give orders to such a cluster.
 
-use crate::{help, options, output, serve};
+use crate::{help, options, serve};
 use lexopt::{Arg, Parser};
 use protocol::Setup;
+use provers::output;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use up::Order;

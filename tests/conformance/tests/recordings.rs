@@ -15,7 +15,7 @@ fn main() {
             let path = file.expect("the folder is readable").path();
             if path.extension().is_some_and(|extension| extension == "json") {
                 let name = format!("{folder}::{}", path.file_stem().unwrap_or_default().display());
-                trials.push(Trial::test(name, move || Ok(kubarium_cli::check_recorded_case(&path)?)));
+                trials.push(Trial::test(name, move || Ok(provers::conformance::check_recorded_case(&path)?)));
             }
         }
     }

@@ -3,12 +3,13 @@
 mod disk;
 mod play;
 
-use crate::reader::Reader;
-use crate::{memory, options, output};
+use crate::{memory, options};
 use calendar::micros::SECOND;
 use disk::Disk;
 use lexopt::{Arg, Parser};
 use play::Play;
+use provers::output;
+use provers::reader::Reader;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use tutorial::scenario::{self, Scenario, Script};

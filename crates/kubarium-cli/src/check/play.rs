@@ -1,10 +1,10 @@
 //! Goes through the steps of a page like a patient reader, and judges what happens.
 
 use super::Options;
-use crate::reader::{Outcome, Reader, Typed};
 use calendar::micros::SECOND;
 use protocol::Stream;
 use protocol::help::Tip;
+use provers::reader::{Outcome, Reader, Typed};
 use std::ops::Range;
 use std::path::Path;
 use tutorial::blocks::{Block, Shown};

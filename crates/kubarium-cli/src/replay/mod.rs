@@ -13,7 +13,8 @@ use lexopt::{Arg, Parser, ValueExt};
 use protocol::Session;
 
 use crate::console::{self, Origin, Screen};
-use crate::{help, memory, options, output};
+use crate::{help, memory, options};
+use provers::output;
 
 /// The exit code after a panic in the simulator, which is that of any Rust program that panics.
 pub const CRASHED: u8 = 101;

@@ -4,11 +4,11 @@
 
 mod pictures;
 
-use kubarium_cli::scenes::{Worker, attack, prove};
 use lesson::scene::{Choice, Scene};
 use page::scene::rehearsal::Rehearsal;
 use page::scene::{Event, LineKind, Pace, wording};
 use page::task_bar::TaskState;
+use provers::scenes::{Worker, attack, prove};
 
 const COUNTER: &str = "\
 --- world etcd 1

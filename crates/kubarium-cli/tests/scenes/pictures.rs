@@ -2,13 +2,13 @@
 //!
 //! `KUBARIUM_REWRITE=1` updates the references. `SCENES=FOLDER` saves the markup of all pictures there.
 
-use kubarium_cli::scenes::Worker;
 use lesson::scene::{Choice, Scene};
 use page::scene::{Event, Stage, rehearsal::Rehearsal, wording};
 use picture::labels::{LARGE, SMALL, width};
 use picture::layout::Rect;
 use picture::scene::{Easel, Node};
 use protocol::mechanisms::Facts;
+use provers::scenes::Worker;
 use std::path::Path;
 use std::sync::LazyLock;
 
@@ -21,7 +21,7 @@ const REFERENCES: [&str; 6] =
     ["no-wall", "where-it-applies", "out-of-memory", "reserved", "what-survives", "running-is-not-ready"];
 
 static SCENES: LazyLock<Vec<Scene>> = LazyLock::new(|| {
-    let content = kubarium_cli::content::of(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content")).unwrap();
+    let content = provers::content::of(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content")).unwrap();
     content.notes.iter().flat_map(|(_, note)| note.scenes()).map(|block| block.scene.clone()).collect()
 });
 

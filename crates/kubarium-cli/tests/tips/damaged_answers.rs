@@ -3,11 +3,11 @@
 //! `KUBARIUM_ALL=1` tries every drill, in place of a sample. `--nocapture` shows the figures.
 
 use crate::{enter, tip};
-use kubarium_cli::labs::bench::{act, bench, finish};
 use lesson::drill::{Drill, Drills, Question};
 use lesson::exam::mix;
 use lesson::proof::Action;
 use machine_api::tips::LineState;
+use provers::labs::bench::{act, bench, finish};
 use shell::TokenKind;
 use std::collections::BTreeMap;
 use world::{Bench, Tact};
@@ -105,7 +105,7 @@ fn solves(bench: &mut Bench, question: &Question, line: &str) -> bool {
 fn right_answers_get_no_tip_and_corrections_solve_damaged_ones() {
     let is_sampled = sample::one_in(SAMPLE_RATE);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
-    let drills = kubarium_cli::content::of(folder.as_ref()).expect("the content is valid").drills;
+    let drills = provers::content::of(folder.as_ref()).expect("the content is valid").drills;
     let mut bench = bench();
     let mut counts: BTreeMap<Damage, Counts> = BTreeMap::new();
     let mut false_tips = Vec::new();

@@ -56,7 +56,7 @@ fn man_shows_the_help_of_a_program() {
 #[test]
 fn questions_and_traps_only_lead_to_notes_that_exist() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
-    let content = kubarium_cli::content::of(folder.as_ref()).expect("the content is valid");
+    let content = provers::content::of(folder.as_ref()).expect("the content is valid");
     let read = |path: &str| std::fs::read_to_string(format!("{SOURCE}/{path}")).expect("the file exists");
 
     let tasks = read("questions/tasks.txt");

@@ -1,14 +1,14 @@
 //! No successful line of a solution gets a tip.
 
-use kubarium_cli::labs::bench::{act_and_check_tips, bench};
 use lesson::proof::{Action, Claim};
+use provers::labs::bench::{act_and_check_tips, bench};
 
 /// The sample has one of this many exercises.
 const SAMPLE_RATE: usize = 30;
 
 fn content() -> lesson::folder::Content {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
-    kubarium_cli::content::of(folder.as_ref()).expect("the content is valid")
+    provers::content::of(folder.as_ref()).expect("the content is valid")
 }
 
 /// The actions that open an exercise and solve it.

@@ -8,8 +8,13 @@ use anyhow::Result;
 /// The crates in `lib/` and `crates/` that run outside of a world. The runs of all others must be exactly reproducible.
 /// `clippy.toml` bans the types as well; this rule also covers code that clippy does not check, such as macros and other
 /// targets. Benchmarks are excluded.
-const OUTSIDE: [&str; 4] =
-    ["lib/static-server/", "crates/kubarium-cli/", "crates/native/up/", "crates/cluster/wasm-cluster/"];
+const OUTSIDE: [&str; 5] = [
+    "lib/static-server/",
+    "crates/kubarium-cli/",
+    "crates/native/provers/",
+    "crates/native/up/",
+    "crates/cluster/wasm-cluster/",
+];
 
 /// Sources of nondeterminism: clocks, threads, randomness, and unstable iteration order.
 const UNREPEATABLE: [&str; 9] =

@@ -373,7 +373,7 @@ mod tests {
 
     #[test]
     fn every_run_block_of_the_content_prints_the_expected_output() {
-        let content = content::of(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content")).unwrap();
+        let content = content::of(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../content")).unwrap();
         let runs: Vec<_> = blocks(&content).collect();
         assert!(runs.len() >= 30, "{} run blocks", runs.len());
         let mut broken = Vec::new();

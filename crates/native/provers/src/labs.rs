@@ -118,7 +118,7 @@ mod tests {
     }
 
     fn content(file: &str) -> Source {
-        Source::read("labs", &[format!("{}/../../content/{file}", env!("CARGO_MANIFEST_DIR"))]).unwrap()
+        Source::read("labs", &[format!("{}/../../../content/{file}", env!("CARGO_MANIFEST_DIR"))]).unwrap()
     }
 
     #[test]

@@ -133,7 +133,7 @@ mod tests {
     use std::path::Path;
 
     fn incident(name: &str) -> Incident {
-        let stock = content::of(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content")).unwrap().incidents;
+        let stock = content::of(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../content")).unwrap().incidents;
         stock.draw(named(&stock, name, 1).unwrap().remove(0)).unwrap()
     }
 

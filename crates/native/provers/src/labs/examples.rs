@@ -64,7 +64,7 @@ mod tests {
 
     #[test]
     fn the_cheat_sheets_show_what_the_drills_print() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content");
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../content");
         let drills = crate::content::of(&folder).unwrap().drills;
         let text = std::fs::read_to_string(folder.join(lesson::drill::EXAMPLES_FILE)).unwrap();
         let stored: Vec<Example> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();

@@ -10,8 +10,8 @@ use lesson::{Lab, ParseError, parse_lab, slug_from_path};
 use std::path::Path;
 
 /// The functions for a task or a deck that has no `common.sh` beside it.
-const TASK_FUNCTIONS: &str = include_str!("../../../../content/exam/common.sh");
-const DRILL_FUNCTIONS: &str = include_str!("../../../../content/drills/common.sh");
+const TASK_FUNCTIONS: &str = include_str!("../../../../../content/exam/common.sh");
+const DRILL_FUNCTIONS: &str = include_str!("../../../../../content/drills/common.sh");
 
 /// Exercises, and the names of those to prove.
 #[derive(Default)]
