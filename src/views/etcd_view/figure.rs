@@ -109,9 +109,7 @@ fn WholeTables(scene: Memo<Scene>, opened: Memo<KeysQuery>, frame: NodeRef<Div>)
     let rows = StoreRows::new(EtcdFacet::from_context());
     let scrolls = Memo::new(move |_| opened.with(is_unfolded));
     let paint = move |tables: &Element, folding: Option<Folding>| {
-        let scene = scene.read();
-        let folded = folding.map(|folding| scene.folded(folding, &opened.read()));
-        rows.paint(tables, folded.as_ref().unwrap_or(&*scene));
+        rows.paint(tables, &scene.read().to_paint(folding, &opened.read()));
     };
 
     let folding = RwSignal::new(None);

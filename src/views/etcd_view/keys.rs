@@ -140,8 +140,7 @@ fn Tables(scene: Memo<Scene>, shown: Signal<bool>) -> impl IntoView {
         if folding.is_none() && followed.with(Option::is_some) && !scene.foldings().is_empty() {
             folding = Some(Folding::Unmarked(0));
         }
-        let folded = folding.map(|folding| scene.folded(folding, &query.read()));
-        rows.paint(tables, folded.as_ref().unwrap_or(&*scene));
+        rows.paint(tables, &scene.to_paint(folding, &query.read()));
     };
 
     let folding = RwSignal::new(None);

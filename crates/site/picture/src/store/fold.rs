@@ -2,10 +2,13 @@
 
 use super::{Line, LineKind, Mark, Panel, PanelRow, Scene, Tone, UNSHORTENED};
 use protocol::store::{KeysQuery, REGISTRY};
+use std::borrow::Cow;
 
 /// The most rows of each kind in a folded table, and the fewest marked ones.
 const KEPT_MAX: usize = 16;
 const MARKED_MIN: usize = 2;
+/// More marked rows than this fit on no screen.
+const MARKED_MAX: usize = 64;
 /// The folders of Kubernetes that stay the longest, because a beginner knows what is in them.
 const FAMILIAR: [&str; 8] =
     ["pods/", "minions/", "deployments/", "configmaps/", "services/", "secrets/", "roles/", "serviceaccounts/"];
@@ -41,13 +44,33 @@ impl Scene {
         let marked = by_importance(&self.lines, true).len().min(KEPT_MAX);
         let unmarked = by_importance(&self.lines, false).len().min(KEPT_MAX);
 
-        let mut foldings: Vec<Folding> = (0..=unmarked).rev().map(Folding::Unmarked).collect();
+        let mut foldings = Vec::new();
+        if !self.is_crowded() {
+            foldings.extend((0..=unmarked).rev().map(Folding::Unmarked));
+        }
         foldings.extend((fewest_marked.min(marked)..=marked).rev().map(Folding::Marked));
         foldings
     }
 
     pub(super) fn has_anchors(&self) -> bool {
         self.lines.iter().any(is_anchor)
+    }
+
+    /// Whether it has more marked rows than any place can show.
+    fn is_crowded(&self) -> bool {
+        self.lines.iter().filter(|line| is_marked(line)).count() > MARKED_MAX
+    }
+
+    /// The scene to paint for a folding, or for none. Rows that cannot fit anyway are left out, even before the page has
+    /// measured its place, so that painting costs no more for a command that touches thousands of keys.
+    pub fn to_paint(&self, folding: Option<Folding>, query: &KeysQuery) -> Cow<'_, Self> {
+        match folding {
+            None | Some(Folding::Unmarked(_)) if self.is_crowded() => {
+                Cow::Owned(self.folded(Folding::Marked(KEPT_MAX), query))
+            }
+            Some(folding) => Cow::Owned(self.folded(folding, query)),
+            None => Cow::Borrowed(self),
+        }
     }
 
     /// The scene with fewer rows. What you have opened or searched for in the `query` stays.

@@ -258,6 +258,21 @@ fn unmarked_rows_fold_first_and_a_range_keeps_its_ends() {
 }
 
 #[test]
+fn hundreds_of_marked_rows_are_never_painted() {
+    let keys: Vec<String> = (100..400).map(|number| format!("k{number}")).collect();
+    let found = keys.iter().map(|key| version(key, "x", 2)).collect();
+    let rows = keys.iter().map(|key| row(key, "x", 2)).collect();
+    let view = after(read(Span::Prefix("k".into()), found), Progress::Done(9));
+    let scene = Scene::new(&KeysView { rows, ..view }, &[], 0);
+
+    let foldings = scene.foldings().into_iter().map(Some);
+    for folding in foldings.chain([None, Some(Folding::Unmarked(3))]) {
+        let painted = scene.to_paint(folding, &KeysQuery::default());
+        assert!((3..20).contains(&painted.lines.len()), "{folding:?} has {} lines", painted.lines.len());
+    }
+}
+
+#[test]
 fn what_you_ask_for_is_not_folded() {
     let scene = long_read();
     let mut query = KeysQuery::default();

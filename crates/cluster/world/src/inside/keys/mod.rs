@@ -27,6 +27,8 @@ use sim::{NodeId, Power};
 
 /// How far to look back for a write that is not routine, in revisions. Most searches end with the first step.
 const LOOK_BACK: [i64; 3] = [0, 64, 4_096];
+/// The most puts of a command whose keys get rows of their own. The rows of the omitted keys count the earlier ones.
+const PUTS_IN_FOCUS: usize = 32;
 
 /// The last result, so that an unchanged store is not read again in every frame.
 #[derive(Default)]
@@ -238,13 +240,13 @@ fn command_spans(view: &KeysView) -> Option<Vec<Span>> {
 
 /// The keys that a command concerns.
 fn spans(command: &LastCommand) -> Vec<Span> {
-    let mut spans = Vec::new();
+    let (mut spans, mut operations) = (Vec::new(), Vec::new());
     for deed in &command.deeds {
         match &deed.action {
-            Action::Keys(operation) => spans.push(operation.span()),
+            Action::Keys(operation) => operations.push(operation),
             Action::Transaction { comparisons, success, failure, .. } => {
                 spans.extend(comparisons.iter().map(|comparison| comparison.span.clone()));
-                spans.extend(success.iter().chain(failure).map(Operation::span));
+                operations.extend(success.iter().chain(failure));
             }
             Action::Claim { name, .. } => spans.push(Span::Prefix([name.as_slice(), b"/"].concat())),
             Action::Watch { span, .. } => spans.push(span.clone()),
@@ -252,5 +254,10 @@ fn spans(command: &LastCommand) -> Vec<Span> {
             _ => {}
         }
     }
+
+    let (puts, others): (Vec<&Operation>, _) =
+        operations.into_iter().partition(|it| matches!(it, Operation::Put { .. }));
+    let latest_puts = puts.into_iter().rev().take(PUTS_IN_FOCUS);
+    spans.extend(latest_puts.chain(others).map(Operation::span));
     spans
 }
