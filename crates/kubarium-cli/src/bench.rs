@@ -1,5 +1,7 @@
-//! Measures the speed of the simulation. Only this file reads a clock; the simulation has none.
+//! Measures the speed of the simulation. Only the benchmarks read a clock; the simulation has none.
 #![expect(clippy::disallowed_types, reason = "a benchmark measures wall time")]
+
+mod watched;
 
 use provers::kubernetes;
 use std::time::Instant;
@@ -8,7 +10,7 @@ use world::{Job, World, WorldSetup, load::PutLoad};
 /// `bench [NAME]`
 pub fn run(words: &[String]) -> Result<(), String> {
     let only = words.first().map(String::as_str);
-    let known = ["puts", "idle", "boot", "nodes", "pods"];
+    let known = ["puts", "idle", "boot", "nodes", "pods", "diagram", "writes"];
     if let Some(name) = only.filter(|name| !known.contains(name)) {
         return Err(format!("bench: no benchmark is called {name}; there are: {}", known.join(", ")));
     }
@@ -22,6 +24,8 @@ pub fn run(words: &[String]) -> Result<(), String> {
             "idle" => idle(),
             "boot" => boot(),
             "nodes" => nodes(),
+            "diagram" => watched::diagram()?,
+            "writes" => watched::writes()?,
             _ => pods(),
         }
     }
