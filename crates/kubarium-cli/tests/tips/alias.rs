@@ -30,8 +30,11 @@ fn plain_and_pasted_lines_work_with_it() {
 }
 
 #[test]
-fn a_bare_node_offers_it() {
+fn an_exercise_offers_it_after_the_second_slip() {
     let mut world = kubernetes();
+    let first = tip(&mut world, PUT, Tact::Exercise).expect("the line fails");
+    assert!(first.text.contains("--cacert") && first.command.is_none() && first.alias.is_none(), "{first:?}");
+
     let alias = tip(&mut world, PUT, Tact::Exercise).and_then(|tip| tip.alias).expect("the line fails");
 
     assert!(succeeds(&mut world, &alias));

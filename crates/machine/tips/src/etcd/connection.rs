@@ -7,6 +7,8 @@ use cmd_etcd::facts::{Connection, Declaration, Reply};
 use etcd_api::rpc::{Code, Status};
 use machine_api::tips::{ConnectionCause, FailedConnection, Member, Topic};
 use protocol::Power;
+use shell::record::Line;
+use std::rc::Rc;
 
 /// Where kubeadm puts the files for each flag.
 pub const CERTIFICATES: [(&str, &str); 3] = [
@@ -96,12 +98,27 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         Some(failure) if matches!(failure.cause, ConnectionCause::Refused | ConnectionCause::NoSuchHost) => {
             failed_connection(call, &failure)
         }
-        Some(failure) => Some(failed_connection(call, &failure)?.or_see("tls-in-etcd")),
+        Some(failure) => Some(about_certificates(call, failed_connection(call, &failure)?)),
         None => match certificate_files(call) {
-            Some(finding) => Some(finding.or_see("tls-in-etcd")),
+            Some(finding) => Some(about_certificates(call, finding)),
             None => Some(silence(call).or_else(|| without_leader(call))?.or_see("quorum-and-raft")),
         },
     })
+}
+
+/// Finding the certificates is part of an exercise, so its first failed `etcdctl` gets no line that has found them.
+fn about_certificates(call: &Call<'_>, finding: Finding) -> Finding {
+    let finding = finding.or_see("tls-in-etcd");
+    let adds =
+        |path: &str| finding.command.as_ref().is_some_and(|line| line.contains(path)) && !call.text.contains(path);
+    let has_failed =
+        |line: &Rc<Line>| line.runs().iter().any(|run| run.fact::<Declaration>().is_some() && run.code() != Some(0));
+
+    let is_first_slip = !call.search.is_open() && !call.earlier_lines().iter().any(has_failed);
+    if is_first_slip && CERTIFICATES.iter().any(|(_, path)| adds(path)) {
+        return Finding { command: None, alias: None, ..finding };
+    }
+    finding
 }
 
 fn misspelled_variable(call: &Call<'_>) -> Option<Finding> {
