@@ -74,6 +74,12 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
     let tool = link.select_turn(|turn| turn.deck.tool.clone());
     let choices = link.select(|round| round.completions().join("  "));
 
+    let focus_below_prompt = move |event: MouseEvent| {
+        if event.target() == event.current_target() {
+            field.focus();
+        }
+    };
+
     // Long explanations go below the console, so that the prompt stays in its place.
     view! {
         <div class="drill-round" data-tool=tool on:mousedown=keep_focus_in_prompt>
@@ -81,7 +87,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
                 <Top link />
                 <TaskBar bar on_press placement=Placement::Alone on_pick><ModelLine link /></TaskBar>
                 <p id="drill-task" hidden>{move || bar.read().task.replace('`', "")}</p>
-                <div class="drill-console">
+                <div class="drill-console" on:click=focus_below_prompt>
                     <Log link />
                     <Prompt field placeholder=link.select_turn(placeholder) on_event>
                         <div class="drill-actions">
