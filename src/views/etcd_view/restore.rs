@@ -36,6 +36,19 @@ pub fn RestoreFigure() -> impl IntoView {
     view! { <div node_ref=host>{move || shown.get().map(|chain| view! { <Chain chain hide /> })}</div> }
 }
 
+/// That chain below a failed check, if it has a break and no picture shows it. It comes with the debrief.
+#[component]
+pub fn BrokenRestore() -> impl IntoView {
+    let world = EtcdFacet::from_context();
+    let chain = use_restore();
+    let is_pictured = Memo::new(move |_| world.inside.subscription.read().keys().is_some());
+
+    move || {
+        let chain = chain.get().filter(|chain| !chain.breaks.is_empty() && !is_pictured.get())?;
+        Some(view! { <Chain chain /> })
+    }
+}
+
 #[component]
 pub(super) fn Chain(chain: RestoreChain, #[prop(optional)] hide: Option<Callback<()>>) -> impl IntoView {
     let station = |Station { name, value, place, gap }| {

@@ -265,7 +265,10 @@ impl Driver {
             }
             ToWorld::Insides(targets) => self.inspector.subscribe(&targets),
             ToWorld::Mechanism(query) => self.record_mechanism(&query),
-            ToWorld::Debrief(lab) => out.push(FromWorld::Debrief(self.world.debrief(&lab))),
+            ToWorld::Debrief(lab) => {
+                out.extend(self.observer.restore_changes(&self.world, self.time.past));
+                out.push(FromWorld::Debrief(self.world.debrief(&lab)));
+            }
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(&|it| it.id == command))),
             ToWorld::ReplayNumbered(number) => out.push(FromWorld::Story(self.story(&|it| it.number == Some(number)))),

@@ -18,12 +18,12 @@ use crate::base::{
 };
 use crate::link::{catalog::Catalog, progress::Progress, reading::LabNeedsButtons};
 use crate::pages::{learning::NextUp, notes::Body};
-use crate::views::task_bar::TaskBar;
+use crate::views::{etcd_view::BrokenRestore, task_bar::TaskBar};
 use debrief::CommandsDebrief;
 use leptos::{either::Either, prelude::*};
 use lesson::data::LabData;
 use link::LabLink;
-use page::lab::{Event, Lab};
+use page::lab::{Event, Feedback, Lab};
 use text::LiveText;
 
 /// The controls of the lab whose whole text is at `text`.
@@ -57,6 +57,7 @@ fn LabBar(link: LabLink, goal: Option<Place>) -> impl IntoView {
     let router: Router = expect_context();
     let bar = link.select(move |lab| lab.bar(!router.embedded));
     let is_solved = link.select(Lab::is_solved);
+    let has_failed = link.select(|lab| matches!(lab.feedback(), Feedback::NotYet(_)));
     let debrief = link.debrief();
 
     let explanation = move || link.version.read_untracked().values.fill(&link.data.read_value().explanation);
@@ -64,6 +65,7 @@ fn LabBar(link: LabLink, goal: Option<Place>) -> impl IntoView {
         TypedWords::new(link.select(Lab::hint_offer), move || link.send(Event::Hint), move || link.send(Event::Check));
     let remarks = move || {
         view! {
+            <Show when=move || has_failed.get()><BrokenRestore /></Show>
             <LatestHint
                 ladders=link.ladders()
                 hints=link.select(|lab| lab.hints().clone())

@@ -36,6 +36,11 @@ impl Observer {
         self.keys_shown = None;
     }
 
+    /// The chains of restores, if they have changed. A debrief needs them whichever view is open.
+    pub fn restore_changes(&mut self, world: &World, past: Option<u64>) -> Option<FromWorld> {
+        self.restores.changes(world, past)
+    }
+
     /// Reports what changed since the last call. `slow` says whether the clock runs slowly, and `past` is the world time
     /// at which the page looks back.
     pub fn report_changes(&mut self, world: &World, slow: bool, past: Option<u64>, out: &mut Vec<FromWorld>) {
