@@ -51,6 +51,10 @@ impl Progress {
     /// Records that a lab was started or solved. A solved lab stays solved.
     pub fn note(self, lab: &str, solved: bool) {
         let mut news = stored();
+        // Repeating a lab, as Today has you do, does not move the place at which you continue.
+        if !news.contains(&(lab.to_owned(), true)) {
+            Record::change(store::get(), |record| record.work_on(&format!("labs/{lab}")));
+        }
         news.push((lab.to_owned(), solved));
         self.labs.update(|labs| labs::add(labs, &news));
         self.kept.set(store::change(Kind::Labs, |_| self.labs.with_untracked(|labs| labs::write(labs))));

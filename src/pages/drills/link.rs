@@ -7,6 +7,8 @@ use crate::views::{help::tips_are_on, prompt::Field};
 use leptos::prelude::*;
 use lesson::drill::Drills;
 use page::drills::{Candidates, Command, Context, Effect, Event, Mode, Round, Turn};
+use page::store::kinds::learning::Record;
+use page::track::etcd_way;
 use protocol::{FromWorld, LabSetup, TerminalId, ToWorld, objects::Packed};
 use std::sync::Arc;
 
@@ -20,6 +22,8 @@ pub struct RoundLink {
     pub field: Field,
     /// The number of turns that have begun, in all rounds.
     pub turns_begun: RwSignal<usize>,
+    /// Whether these are the everyday commands of [`etcd_way`], in the site's own page.
+    pub is_on_etcd_way: bool,
     pub setting: Setting,
     pub router: Router,
     on_stop: Callback<String>,
@@ -32,6 +36,7 @@ impl RoundLink {
         let mode = if router.embedded { Mode::Embedded } else { Mode::Teaching };
         let key = format!("kubarium.round.{names}");
         let link = Self {
+            is_on_etcd_way: setting == Setting::Page && names == etcd_way::TOOL && !router.embedded,
             round: RwSignal::new(Round::new(drills, names, mode)),
             worlds: StoredValue::new_local(Worlds::default()),
             field: Field::new(),
@@ -54,6 +59,9 @@ impl RoundLink {
     fn open(self, setup: LabSetup) -> Result<(), String> {
         self.field.take();
         self.turns_begun.update(|count| *count += 1);
+        if self.is_on_etcd_way && self.turns_begun.get_untracked() > 1 {
+            Record::change(store::get(), |record| record.work_on(etcd_way::COMMANDS));
+        }
 
         let on_report = move |modules: &str, report| {
             if let Err(reason) = self.receive(modules, report) {

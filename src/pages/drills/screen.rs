@@ -70,7 +70,6 @@ fn RoundsOrMap(drills: Arc<Drills>, names: String, setting: Setting, on_stop: Ca
         return Either::Left(view! { <Map drills unknown=names /> });
     }
 
-    let has_neighbors = setting == Setting::Page && names == "etcdctl" && !expect_context::<Router>().embedded;
     let [sheet, _] = CHEAT_SHEETS;
     let neighbors = view! {
         <nav class="door-pages" aria-label="etcdctl">
@@ -84,7 +83,7 @@ fn RoundsOrMap(drills: Arc<Drills>, names: String, setting: Setting, on_stop: Ca
     let is_running = link.select(|round| round.current().is_some());
     Either::Right(view! {
         <HiddenTitle setting />
-        {has_neighbors.then_some(neighbors)}
+        {link.is_on_etcd_way.then_some(neighbors)}
         <Show when=move || is_running.get() fallback=move || view! { <Summary link /> }>
             <CurrentTurn link />
         </Show>

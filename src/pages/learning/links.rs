@@ -16,6 +16,16 @@ pub fn Link(
     view! { <a href=router.asset(&path)>{text}</a> }
 }
 
+/// A plain link with the title of a lead.
+#[component]
+pub fn LeadLink(lead: Lead) -> impl IntoView {
+    let router: Router = expect_context();
+    let Lead { address, title, following, .. } = lead;
+    let follow = move |_| record(&following);
+
+    view! { <a href=router.asset(&address) on:click=follow.clone() on:auxclick=follow>{title}</a> }
+}
+
 /// A large link with a small line above its title.
 #[component]
 pub fn Signpost(
@@ -48,8 +58,9 @@ pub fn Signpost(
 /// Small links with their reasons, for what is not the one next thing.
 #[component]
 pub fn Suggestions(leads: Vec<Lead>) -> impl IntoView {
-    let item = |Lead { address, reason, title, .. }| {
-        view! { <li><Link path=address text=title /><span class="direction">{reason}</span></li> }
+    let item = |lead: Lead| {
+        let reason = lead.reason.clone();
+        view! { <li><LeadLink lead /><span class="direction">{reason}</span></li> }
     };
     (!leads.is_empty()).then(|| view! { <ul class="suggestions">{leads.into_iter().map(item).collect_view()}</ul> })
 }

@@ -5,6 +5,7 @@
 
 mod choices;
 pub mod course;
+mod etcd_way;
 mod links;
 mod next_up;
 mod quiz;
@@ -24,13 +25,14 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{note::Run, store};
+use etcd_way::EtcdWay;
 use leptos::prelude::*;
 use lesson::data::Island;
 use next_up::Footer;
 use page::today::is_returning;
 use quiz::QuizIslands;
 use reading::{Overview, Reading};
-use resume::ResumeCard;
+use resume::{DueCard, ResumeCard};
 use today::Today;
 use tracks::TrackIslands;
 
@@ -40,7 +42,7 @@ pub fn Learning(text: Text, runs: Vec<Run>) -> impl IntoView {
     let router: Router = expect_context();
     let needs_part = |island: &Island| match island {
         // A first visit does not need the part.
-        Island::Resume => is_returning(store::get()),
+        Island::Resume | Island::Due | Island::EtcdWay => is_returning(store::get()),
         // The blocks of the tour do without verdicts.
         Island::Run(block) => block.prediction.is_some(),
         Island::Step(_) | Island::Quiz(_) | Island::Footer => true,
@@ -70,12 +72,16 @@ fn lazy_learning(text: Text, runs: Vec<Run>) -> LazyView {
 #[component]
 fn Progress(text: Text) -> impl IntoView {
     let resume = text.islands(|island| (matches!(island, Island::Resume) && is_returning(store::get())).then_some(()));
+    let due = text.islands(|island| matches!(island, Island::Due).then_some(()));
+    let way = text.islands(|island| matches!(island, Island::EtcdWay).then_some(()));
     let today = text.islands(|island| matches!(island, Island::Today).then_some(()));
     let footer = text.islands(|island| matches!(island, Island::Footer).then(|| text.data().title.clone()));
     let has_tracks = text.data().islands.iter().any(|it| matches!(it, Island::TrackCard(_) | Island::Track(_)));
 
     view! {
         {resume.into_iter().next().map(|(place, ())| view! { <ResumeCard place /> })}
+        {due.into_iter().next().map(|(place, ())| view! { <DueCard place /> })}
+        {way.into_iter().next().map(|(island, ())| view! { <EtcdWay island /> })}
         {today.into_iter().next().map(|(at, ())| view! { <Mount at replace=true><Today /></Mount> })}
         {has_tracks.then(|| view! { <TrackIslands text /> })}
         {footer.into_iter().next().map(|(place, title)| view! { <Footer place title /> })}

@@ -17,7 +17,7 @@ use leptos::{either::Either, html, prelude::*};
 use lesson::site::TODAY;
 use lesson::track::Item;
 use page::today::Round;
-use page::track::{Gap, History, Lead, Standing, TrackProgress};
+use page::track::{Gap, History, Lead, Position, Standing, TrackProgress, Vantage, address_of};
 
 /// Where the open page leads.
 #[derive(Clone, PartialEq)]
@@ -40,6 +40,9 @@ pub fn NextUp(
     /// Whether the page otherwise leads back to the path.
     #[prop(optional)]
     leads_back: bool,
+    /// What the page counts as, if that is not its own address.
+    #[prop(optional)]
+    address: Option<String>,
     /// Where the page leads otherwise.
     #[prop(optional)]
     children: Option<ChildrenFn>,
@@ -50,14 +53,20 @@ pub fn NextUp(
     if router.embedded {
         return Either::Left(otherwise.run());
     }
-    let load = move || lazy_next_up(takes_focus, gaps.clone(), leads_back, otherwise.clone());
+    let load = move || lazy_next_up(takes_focus, gaps.clone(), leads_back, address.clone(), otherwise.clone());
     Either::Right(view! { <Lazy view=load fallback=|| () /> })
 }
 
 #[wasm_split(learning, fallible)]
-fn lazy_next_up(takes_focus: bool, gaps: Vec<Gap>, leads_back: bool, otherwise: ViewFn) -> LazyView {
+fn lazy_next_up(
+    takes_focus: bool,
+    gaps: Vec<Gap>,
+    leads_back: bool,
+    address: Option<String>,
+    otherwise: ViewFn,
+) -> LazyView {
     Ok(ViewFn::from(move || {
-        let next = use_next(gaps.clone(), leads_back);
+        let next = use_next(gaps.clone(), leads_back, address.clone());
         let otherwise = otherwise.clone();
 
         move || match next.get()? {
@@ -80,7 +89,7 @@ pub fn Footer(place: Place, title: String) -> impl IntoView {
     }
 
     // Outside a track, a lab leads to the next lab, and a note back to the path.
-    let next = use_next(Vec::new(), matches!(route, Route::Note(_)));
+    let next = use_next(Vec::new(), matches!(route, Route::Note(_)), None);
     let link = move || {
         let next = next.get()??;
         if let Some(neighbours) = place.find(".neighbours").map(Place::element) {
@@ -96,13 +105,13 @@ pub fn Footer(place: Place, title: String) -> impl IntoView {
 
 /// `None` while the course is loading, and then `None` within if the page leads nowhere. It also updates the trail in
 /// the list of notes.
-fn use_next(gaps: Vec<Gap>, leads_back: bool) -> Memo<Option<Option<Next>>> {
+fn use_next(gaps: Vec<Gap>, leads_back: bool, address: Option<String>) -> Memo<Option<Option<Next>>> {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
     let course = use_course();
 
     let path = router.route.get_untracked().path();
-    let address = format!("{path}#{}", router.fragment.get_untracked());
+    let address = address.unwrap_or_else(|| format!("{path}#{}", router.fragment.get_untracked()));
     let round = progress.round.get_untracked().filter(|round| round.is_at(&address));
 
     Effect::new(move || {
@@ -119,7 +128,7 @@ fn use_next(gaps: Vec<Gap>, leads_back: bool) -> Memo<Option<Option<Next>>> {
             let next = history.close_gap(&gaps).map(aside);
             next.or_else(|| round.as_ref().map(|round| in_today(round, &history)))
                 .or_else(|| in_track(&address, &history))
-                .or_else(|| leads_back.then(|| aside(history.way_back())))
+                .or_else(|| leads_back.then(|| aside(history.next(Vantage::EndOf(&address)))))
         });
         Some(next)
     })
@@ -132,15 +141,15 @@ fn in_today(round: &Round, history: &History<'_>) -> Next {
 }
 
 fn in_track(address: &str, history: &History<'_>) -> Option<Next> {
-    let onward = history.onward(address)?;
+    let Position { track, index } = history.position(address)?;
     // The overview has its own door, and a number would suggest that you have missed the pages before it.
     let place = if address.split('#').next() == Some(lesson::site::ARCHITECTURE) {
         "Go deeper with the track ".to_owned()
     } else {
-        format!("Page {} of {} in ", onward.number, onward.track.items.len())
+        format!("Page {} of {} in ", index + 1, track.items.len())
     };
-    let position = Some((place, format!("tracks/{}", onward.track.slug), onward.track.title));
-    Some(Next { lead: onward.lead, position, is_in_today: false })
+    let position = Some((place, address_of(track), track.title.clone()));
+    Some(Next { lead: history.next(Vantage::EndOf(address)), position, is_in_today: false })
 }
 
 fn trail(progress: &TrackProgress<'_>) -> Trail {

@@ -1,7 +1,7 @@
 //! The card with which a returning visitor continues, on the front page and the indexes.
 
 use super::course::{use_course, use_progress_changes};
-use super::links::{Link, Signpost, Suggestions};
+use super::links::{LeadLink, Signpost, Suggestions};
 use crate::base::{
     dom,
     island::{Mount, Place},
@@ -9,8 +9,8 @@ use crate::base::{
 use crate::link::{progress::Progress, store};
 use leptos::{either::Either, prelude::*};
 use lesson::site::TODAY;
-use page::today::{Round, suggestions};
-use page::track::{History, Lead};
+use page::today::{Round, outlook, suggestions};
+use page::track::{History, Lead, Vantage};
 use page::words::count;
 
 /// Without the files of the course, the page stays as it is for a newcomer.
@@ -27,21 +27,15 @@ pub fn ResumeCard(place: Place) -> impl IntoView {
         let round = Round::resume(progress.round.get_untracked(), &history, dom::today());
         let leads = suggestions(&history, dom::today());
 
-        let advice = history.advice();
+        let advice = history.next(Vantage::Home);
         let (lead, afterward) = match round.remaining() {
             0 => (advice, None),
-            things => {
-                let reason = format!("Today, about {}", count(round.minutes(), "minute"));
-                let title = format!("Repeat {}, then continue", super::count(things, "thing"));
-                (Lead::new(TODAY.path, &reason, &title), Some(advice))
-            }
+            _ => (to_today(&round), Some(advice)),
         };
 
         let next_step = view! {
             <Signpost lead />
-            {afterward.map(|Lead { address, title, .. }| view! {
-                <p>"After that: " <Link path=address text=title /></p>
-            })}
+            {afterward.map(|lead| view! { <p>"After that: " <LeadLink lead /></p> })}
         };
 
         Some(match greeting_place(place) {
@@ -61,6 +55,38 @@ pub fn ResumeCard(place: Place) -> impl IntoView {
             }),
         })
     }
+}
+
+/// The same on the page Practice, which also says what is due, or when something will be.
+#[component]
+pub fn DueCard(place: Place) -> impl IntoView {
+    let progress: Progress = expect_context();
+    let course = use_course();
+    let changes = use_progress_changes();
+
+    move || {
+        changes.track();
+        let course = course.get()??;
+        let history = History::read(store::get(), &course);
+        let round = Round::resume(progress.round.get_untracked(), &history, dom::today());
+        let leads = suggestions(&history, dom::today());
+
+        let (lead, due) = match round.remaining() {
+            0 => (history.next(Vantage::Home), format!("Nothing is due. {}", outlook(&history, dom::today()))),
+            _ => (to_today(&round), format!("Due today: {}.", round.contents())),
+        };
+        Some(view! {
+            <Mount at=place replace=true>
+                <section class="resume" aria-label="What is due"><Signpost lead /><p>{due}</p><Suggestions leads /></section>
+            </Mount>
+        })
+    }
+}
+
+fn to_today(round: &Round) -> Lead {
+    let reason = format!("Today, about {}", count(round.minutes(), "minute"));
+    let title = format!("Repeat {}, then continue", super::count(round.remaining(), "thing"));
+    Lead::new(TODAY.path, &reason, &title)
 }
 
 /// The place on the first screen of the front page, which only has room for the next step.

@@ -11,8 +11,8 @@ use leptos::{
     html,
     prelude::*,
 };
-use page::today::{Exercise, Round, Turn, days_until_next, suggestions};
-use page::track::{Course, History};
+use page::today::{Exercise, Round, Turn, outlook, suggestions};
+use page::track::{Course, History, Vantage};
 use page::words::count;
 use std::sync::Arc;
 
@@ -36,7 +36,7 @@ pub fn Today() -> impl IntoView {
 fn RoundOfToday(course: Arc<Course>) -> impl IntoView {
     let progress: Progress = expect_context();
     let history = History::read(store::get(), &course);
-    let continuation = history.advice().title;
+    let continuation = history.next(Vantage::Home).title;
 
     let round = RwSignal::new(Round::resume(progress.round.get_untracked(), &history, dom::today()));
     Effect::new(move || progress.round.set(Some(round.get())));
@@ -136,10 +136,8 @@ fn End(course: Arc<Course>, has_practiced: bool, on_more: Callback<Round>) -> im
     let history = History::read(store::get(), &course);
     let more = Round::plan(&history, today);
 
-    let outlook = match (more.remaining(), days_until_next(&history, today)) {
-        (0, None) => "What you miss or do with help comes back here on the next day.".to_owned(),
-        (0, Some(1)) => "Your next round is tomorrow.".to_owned(),
-        (0, Some(days)) => format!("Your next round is in {days} days."),
+    let outlook = match more.remaining() {
+        0 => outlook(&history, today),
         _ => "More is due, but it can wait until tomorrow.".to_owned(),
     };
     let another = (more.remaining() > 0).then(|| {
@@ -150,7 +148,7 @@ fn End(course: Arc<Course>, has_practiced: bool, on_more: Callback<Round>) -> im
     view! {
         <h2 id="turn-title">{if has_practiced { "That was your round" } else { "Nothing is due" }}</h2>
         <p class="today-due">{outlook}</p>
-        <Signpost lead=history.advice() />
+        <Signpost lead=history.next(Vantage::Home) />
         <Suggestions leads=suggestions(&history, today) />
         {another}
         <p class="today-due">"For more practice, choose some " <Link path="drills" text="drills" /> "."</p>

@@ -11,7 +11,7 @@ use crate::base::{
 use crate::link::store;
 use leptos::{ev, prelude::*};
 use lesson::data::Island;
-use page::track::{Following, History, Standing, TrackProgress};
+use page::track::{Following, History, Standing, TrackProgress, Vantage};
 use picture::map::mastery;
 use wasm_bindgen::JsCast;
 
@@ -29,8 +29,8 @@ pub fn TrackIslands(text: Text) -> impl IntoView {
         let history = History::read(store::get(), &course);
         let progress_of = |slug: &str| Some(TrackProgress::new(course.track(slug)?, &history));
 
-        let way_back = history.way_back();
-        let current_track = way_back.following.track();
+        let next = history.next(Vantage::Home);
+        let current_track = next.following.track();
 
         for (place, ()) in &map {
             light_up(*place, &history);
@@ -78,7 +78,7 @@ fn mark_current(place: Place, is_current: bool) {
 /// Marks the items of a track, and says where to go on.
 fn track_page(place: Place, progress: &TrackProgress<'_>, history: &History<'_>) -> impl IntoView + use<> {
     let track = progress.track;
-    let current = progress.current(history);
+    let current = history.current(track);
 
     let items = place.all("li.standing").into_iter().zip(&track.items).zip(&progress.marks);
     let items = items.map(|((place, item), &standing)| {
@@ -91,13 +91,10 @@ fn track_page(place: Place, progress: &TrackProgress<'_>, history: &History<'_>)
     }
 
     let bar = progress_bar(progress);
-    let lead = match current {
-        Some(item) => {
-            let has_begun = bar.is_some() || history.open_step(&item.id).is_some();
-            history.lead_to(track, item, if has_begun { "Continue" } else { "Start the track" })
-        }
-        None => history.after_track(track),
-    };
+    let mut lead = history.next(Vantage::Track(track));
+    if current.is_some() {
+        lead.reason = if bar.is_some() { "Continue" } else { "Start the track" }.to_owned();
+    }
     let state = place.find(".track-state").map(|at| view! { <Mount at replace=true><Signpost lead />{bar}</Mount> });
 
     (items.collect_view(), state)

@@ -155,7 +155,7 @@ test('the etcd playground starts the release that you choose, and keeps it', asy
 test('the front page and the Playground lead to the etcd playground, and that leads on', async ({ page }) => {
   for (const [path, onward, address] of [
     ['', 'Learn etcd step by step', /tracks\/etcd$/],
-    ['playground', 'Do the etcdctl drills', /drills#etcdctl$/],
+    ['playground', 'Start the drills', /drills#etcdctl$/],
   ] as const) {
     await page.goto(path);
     await page.getByRole('link', { name: /^etcd playground/ }).click();

@@ -34,7 +34,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('');
   const resume = page.getByRole('region', { name: 'Where you were' });
-  await expect(resume).toContainText(/After that: .*Quorum and Raft/);
+  await expect(resume).toContainText(/After that: .*Reading consistently/);
   await expect(resume.getByRole('link', { name: /Repeat 1 thing/ })).toBeInViewport({ ratio: 0.5 });
   expect(await excess(page)).toBeLessThanOrEqual(0);
   await resume.getByRole('link', { name: /Repeat 1 thing/ }).click();
@@ -42,7 +42,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await button(page, 'Check the answer').click();
   await expect(quiz).toContainText('comes back in 3 days');
   await button(page, 'Next').click();
-  await expect(page.getByRole('link', { name: /^Continue/ })).toContainText('Quorum and Raft');
+  await expect(page.getByRole('link', { name: /^Continue/ })).toContainText('Reading consistently');
 });
 
 test('Learn begins with the essay, and its parts light up with what you have done', { tag: '@gate' }, async ({ site, page }) => {

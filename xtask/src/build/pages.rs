@@ -59,8 +59,9 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
     sh::files().write_file(folder.join("tour.html"), tour(&context, &content.tour))?;
     sh::files().write_file(folder.join("front.html"), with_islands(&context, |page| front::page(page, content)))?;
     sh::files().create_dir(folder.join("docs"))?;
-    sh::files().write_file(folder.join("lists/etcd.html"), etcd::page(base))?;
-    sh::files().write_file(folder.join("lists/practice.html"), practice::page(base, content))?;
+    sh::files().write_file(folder.join("lists/etcd.html"), with_islands(&context, |page| etcd::page(page, content)))?;
+    sh::files()
+        .write_file(folder.join("lists/practice.html"), with_islands(&context, |page| practice::page(page, content)))?;
     sh::files().write_file(folder.join("lists/design.html"), design::fragment(&context)?)?;
     cheat_sheet::write(&content.drills, base, folder)?;
     for page in docs::all() {

@@ -96,6 +96,10 @@ pub enum Island {
     Question(String),
     /// A heading of an [overview](crate::overview).
     Section(SectionData),
+    /// What is due, on the page Practice.
+    Due,
+    /// The learner's way to a restore, on `/etcd`.
+    EtcdWay,
 }
 
 /// What ties a section of an overview to the picture.

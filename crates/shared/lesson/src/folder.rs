@@ -115,7 +115,8 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let components = single(root, "components.md", parse_components, &mut problems);
     let tracks = pages(root, "tracks", parse_track, &mut problems);
     let own_tasks = pages(root, OWN_TASKS, own_task, &mut problems);
-    let sources = Sources { exam: &pool, incidents: &incidents, questions: &questions, own_tasks: &own_tasks };
+    let sources =
+        Sources { exam: &pool, incidents: &incidents, questions: &questions, own_tasks: &own_tasks, tracks: &tracks };
     // A task or a track that cannot be parsed would also be reported as missing.
     let trials = if problems.is_empty() { trials(root, &tracks, &sources, &mut problems) } else { Vec::new() };
     match (tour, glossary, components) {

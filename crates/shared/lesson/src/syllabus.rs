@@ -47,7 +47,7 @@ pub struct StepEntry {
     pub figures_before: usize,
 }
 
-/// What the course asks about a component, besides the pages about it.
+/// What the course has about a component, besides the stages of tracks that name it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PartEntry {
     pub component: Component,
@@ -55,6 +55,8 @@ pub struct PartEntry {
     pub steps: Vec<String>,
     /// The names of the questions that have it in their picture.
     pub questions: Vec<String>,
+    /// The paths of the notes about it, and of their labs.
+    pub pages: Vec<String>,
 }
 
 /// A lab without its texts.

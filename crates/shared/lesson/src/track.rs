@@ -19,8 +19,10 @@ pub const ROUND: &str = "drills#";
 
 /// The track with which everybody begins.
 pub const ESSENTIALS: &str = "essentials";
-/// The tracks between which you then choose. All others are side roads.
-pub const CHOICES: [&str; 5] = ["applications", "architecture", "etcd", "cka", "ckad"];
+/// The tracks between which you then choose.
+pub const CHOICES: [&str; 3] = ["applications", "architecture", "etcd"];
+/// The tracks that prepare you for an exam. All that are not named here are side roads.
+pub const EXAMS: [&str; 2] = ["cka", "ckad"];
 
 /// A track as in its file.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -27,7 +27,7 @@ pub struct Trial {
     pub track: String,
     pub track_title: String,
     pub summary: String,
-    /// The notes of its track, in their order.
+    /// The notes of its track in their order, and then those of the tracks that it builds on.
     pub notes: Vec<String>,
     /// The variants of one skill follow each other.
     pub variants: Vec<Variant>,

@@ -5,10 +5,9 @@ mod round;
 pub use round::{AGAIN, Exercise, Round, Turn};
 
 use crate::drills::ToolProgress;
-use crate::exam::{TIMED_RESTORE, TIMED_RESTORE_FRAGMENT};
 use crate::store::kinds::exams;
 use crate::store::{Kind, Records};
-use crate::track::{History, Lead, Standing};
+use crate::track::{History, Lead, Standing, Vantage, etcd_way};
 use lesson::drill::TOOLS;
 use lesson::track::ROUND;
 use std::collections::BTreeSet;
@@ -37,11 +36,23 @@ pub fn days_until_next(history: &History<'_>, today: u32) -> Option<u32> {
     days.into_iter().find(|day| *day > today && round::count_due(history, *day) > due_now).map(|day| day - today)
 }
 
-/// What deserves a look beside the round and [`History::advice`], the most pressing first.
+/// When the next round is, for a learner who has nothing due.
+pub fn outlook(history: &History<'_>, today: u32) -> String {
+    match days_until_next(history, today) {
+        None => "What you miss or do with help comes back here on the next day.".to_owned(),
+        Some(1) => "Your next round is tomorrow.".to_owned(),
+        Some(days) => format!("Your next round is in {days} days."),
+    }
+}
+
+/// What deserves a look beside the round and [`History::next`], the most pressing first.
 pub fn suggestions(history: &History<'_>, today: u32) -> Vec<Lead> {
     let restore = is_restore_due(history, today).then(|| {
-        let address = format!("exam#{TIMED_RESTORE_FRAGMENT}");
-        Lead::new(&address, "Can you still do it alone?", "Restore a cluster against the clock")
+        Lead::new(
+            &etcd_way::timed_restore_address(),
+            "Can you still do it alone?",
+            "Restore a cluster against the clock",
+        )
     });
 
     let new_drills = TOOLS.into_iter().filter_map(|tool| {
@@ -51,14 +62,17 @@ pub fn suggestions(history: &History<'_>, today: u32) -> Vec<Lead> {
         is_begun.then(|| Lead::new(&format!("{ROUND}{tool}"), &progress.summary(), &title))
     });
 
-    // What you have missed must not hide the way back to your track.
-    let continuation = Some(history.continuation()).filter(|lead| lead.address != history.advice().address);
+    // Neither what you have missed nor your track may disappear behind the other.
+    let in_track = history.followed().filter(|track| history.current(track).is_some());
+    let in_track = in_track.map(|track| history.next(Vantage::Track(track)));
 
-    continuation.into_iter().chain(restore).chain(new_drills).collect()
+    let next = history.next(Vantage::Home);
+    let all = history.remedy().into_iter().chain(in_track).chain(restore).chain(new_drills);
+    all.filter(|lead| lead.address != next.address).collect()
 }
 
-fn is_restore_due(history: &History<'_>, today: u32) -> bool {
-    let mut attempts = Vec::from_iter(history.exams.iter().filter(|exam| exam.name == TIMED_RESTORE));
+pub(crate) fn is_restore_due(history: &History<'_>, today: u32) -> bool {
+    let mut attempts = Vec::from_iter(history.exams.iter().filter(|exam| exam.is_timed_restore()));
     attempts.sort_by_key(|exam| std::cmp::Reverse(exam.began_at));
     let Some(latest) = attempts.first() else {
         return RESTORE_LESSONS.into_iter().map(|id| history.of_page(id)).any(Standing::is_done);

@@ -18,7 +18,7 @@ use page::reading::chapters::{self, Action};
 use page::reading::{Request, Steps};
 use page::store::Origin;
 use page::today::AGAIN;
-use page::track::History;
+use page::track::{History, Position, Vantage};
 use std::ops::Range;
 use std::sync::Arc;
 use wasm_bindgen::JsCast;
@@ -265,17 +265,16 @@ fn TrackLead(chapters: Chapters) -> impl IntoView {
     move || {
         let open = chapters.open.get()?;
         let course = course.get()??;
-        let onward = History::read(store::get(), &course).onward(&page)?;
-        if onward.track.items[onward.number - 1].path
-            != format!("{page}#{}", chapters.book.read_value().chapters[open].id)
-        {
+        let history = History::read(store::get(), &course);
+        let Position { track, index } = history.position(&page)?;
+        if track.items[index].path != format!("{page}#{}", chapters.book.read_value().chapters[open].id) {
             return None;
         }
 
         let at = chapters.places.read_value()[open].find(".chapter-lead")?;
-        let mut lead = onward.lead;
-        if lead.following.track() == Some(&onward.track.slug) {
-            lead.reason = format!("Next in “{}”", onward.track.title);
+        let mut lead = history.next(Vantage::EndOf(&page));
+        if lead.following.track() == Some(&track.slug) {
+            lead.reason = format!("Next in “{}”", track.title);
         }
         Some(view! { <Mount at><Signpost lead /></Mount> })
     }

@@ -12,7 +12,7 @@ use crate::base::{
 use crate::link::store::kinds::exams::Sheet;
 use crate::views::task_bar::TaskPlace;
 use leptos::prelude::*;
-use page::exam::{Assignment, Desk, Event, Scorer};
+use page::exam::{Assignment, Desk, Event, Scorer, TIMED_RESTORE_TITLE};
 use page::time::countdown;
 
 /// The seconds from which the clock warns.
@@ -69,11 +69,16 @@ fn AfterExam() -> impl IntoView {
         Some(_) => ("You are retrying a task of ", ", without a clock or a score."),
         None => ("This is the cluster of a task in ", ". Changes no longer affect its score."),
     });
+    let name = link.select(|desk| {
+        let exam = desk.exams().iter().find(|exam| desk.open_session().is_some_and(|it| exam.task_of(it).is_some()));
+        let is_single = exam.or(desk.exams().last()).is_some_and(|exam| exam.is_timed_restore());
+        if is_single { "your timed restore" } else { "your mock exam" }
+    });
     view! {
         <section class="banner away" aria-label="The exam task you are at">
             <p>
                 {move || around_link.get().0}
-                <a href=link.router.href(&Route::Exam)>"your mock exam"</a>
+                <a href=link.router.href(&Route::Exam)>{name}</a>
                 {move || around_link.get().1}
             </p>
             <div class="actions">
@@ -107,19 +112,33 @@ fn Running() -> impl IntoView {
     let link = DeskLink::from_context();
     keep_to_the_console();
 
-    let name = link.select(|desk| desk.running().map(|exam| exam.name.clone()));
+    let is_single = link.select(Desk::is_timed_restore);
+    let name = link.select(|desk| {
+        desk.running().map(|exam| if exam.is_timed_restore() { "Time left" } else { &exam.name }.to_owned())
+    });
     let left = link.select(|desk| desk.seconds_left().unwrap_or(0));
     view! {
-        <section class="exam-top" aria-label="Mock exam">
+        <section class="exam-top" aria-label=move || if is_single.get() { TIMED_RESTORE_TITLE } else { "Mock exam" }>
             <p>
                 <strong>{name}</strong>
                 <span role="timer" aria-label="Time left" class="exam-clock" class:short=move || left.get() <= SHORT>
                     {move || countdown(left.get())}
                 </span>
             </p>
-            <TaskLinks />
+            <Show when=move || !is_single.get() fallback=BackToTask><TaskLinks /></Show>
             <Actions />
         </section>
+    }
+}
+
+/// The way back from a note to the only task.
+#[component]
+fn BackToTask() -> impl IntoView {
+    let router = DeskLink::from_context().router;
+    view! {
+        <Show when=move || router.route.get() != Route::Exam>
+            <a class="button small" href=router.href(&Route::Exam)>"Back to the task"</a>
+        </Show>
     }
 }
 
@@ -177,6 +196,7 @@ fn Actions() -> impl IntoView {
         _ => last.cloned().unwrap_or(Route::Notes),
     });
 
+    let is_single = link.select(Desk::is_timed_restore);
     let is_finishing = link.select(Desk::is_finishing);
     let is_asking = move || is_finishing.get() && link.router.route.get() == Route::Exam && layout.shows(Pane::Notes);
 
@@ -195,7 +215,7 @@ fn Actions() -> impl IntoView {
             <a class="button small" href=move || link.router.href(&notes.get())>"Notes"</a>
             <button type="button" class="button small" on:click=search>"Search"</button>
             <button type="button" class="button small" aria-disabled=move || is_asking().to_string() on:click=end>
-                "End the exam"
+                {move || if is_single.get() { "Stop the clock" } else { "End the exam" }}
             </button>
         </div>
     }

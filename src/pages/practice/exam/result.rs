@@ -5,14 +5,15 @@ use super::{
     link::DeskLink,
     sheet::SheetResult,
     start::{Preparation, Start},
+    timed_restore::RestoreResult,
 };
 use crate::base::{dom, flow::FlowLink};
 use crate::link::store::kinds::exams::{Exam, score};
 use crate::pages::{learning::NextUp, practice::titles::LinkToNote};
 use crate::views::hooks::in_next_frame;
-use leptos::{html::H1, prelude::*};
+use leptos::{either::Either, html::H1, prelude::*};
 use lesson::exam::DOMAINS;
-use page::exam::{Advice, advice, gaps};
+use page::exam::{Advice, Desk, TIMED_RESTORE_TITLE, advice, gaps};
 use std::sync::Arc;
 
 /// The most subjects that are recommended.
@@ -26,7 +27,10 @@ pub fn Results() -> impl IntoView {
     let shown = RwSignal::new(exams.len().saturating_sub(1));
 
     let row = |(at, exam): (usize, &Arc<Exam>)| {
-        let label = format!("{}, {} tasks, {}", exam.name, exam.sheets.len(), day(exam.began_at));
+        let label = match exam.is_timed_restore() {
+            true => format!("{TIMED_RESTORE_TITLE}, {}", day(exam.began_at)),
+            false => format!("{}, {} tasks, {}", exam.name, exam.sheets.len(), day(exam.began_at)),
+        };
         let is_shown = move || (shown.get() == at).to_string();
         view! {
             <ScoreBar score=score(exam.sheets.iter())>
@@ -38,12 +42,18 @@ pub fn Results() -> impl IntoView {
     };
     let rows = (exams.len() > 1).then(|| exams.iter().enumerate().rev().map(row).collect_view());
 
+    let is_single = link.peek(Desk::is_timed_restore);
+    let outcome = |exam: Arc<Exam>| match exam.is_timed_restore() {
+        true => Either::Left(view! { <RestoreResult exam /> }),
+        false => Either::Right(view! { <Outcome exam /> }),
+    };
+
     view! {
-        {move || exams.get(shown.get()).cloned().map(|exam| view! { <Outcome exam /> })}
+        {move || exams.get(shown.get()).cloned().map(outcome)}
         {rows.map(|rows| view! { <h2>"All your results"</h2><ul class="exam-bars">{rows}</ul> })}
-        <h2>"Another exam"</h2>
-        <Start />
-        <Preparation />
+        <h2>{if is_single { "A whole mock exam" } else { "Another exam" }}</h2>
+        <Start is_primary=!is_single />
+        {(!is_single).then(Preparation)}
     }
 }
 

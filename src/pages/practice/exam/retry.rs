@@ -1,7 +1,7 @@
 //! One task again, with new values and without a clock.
 
 use super::link::DeskLink;
-use super::sheet::{Goals, RetryButton, Solution};
+use super::sheet::{CheckedGoals, RetryButton, Solution};
 use super::task::{DeskBar, Gone, Help, Title, Wording};
 use crate::base::flow::FlowLink;
 use crate::link::progress::Progress;
@@ -23,7 +23,7 @@ pub fn Retry(assignment: Assignment) -> impl IntoView {
     let practice = link.select(move |desk| desk.practice(&session));
     let (asked, checked) = (task.clone(), task.clone());
     let goals = move || match practice.get() {
-        Practice::Checked(misses) => Some(view! { <Goals task=checked.clone() seed misses /> }),
+        Practice::Checked(misses) => Some(view! { <CheckedGoals task=checked.clone() seed misses /> }),
         Practice::Unchecked | Practice::Checking => None,
     };
 

@@ -11,7 +11,13 @@ pub fn Scoring() -> impl IntoView {
     let link = DeskLink::from_context();
     let scorer = link.select(Desk::scorer);
     let progress = link.select(|desk| desk.unscored().map_or((0, 1), |(exam, at)| (at, exam.sheets.len())));
-    let title = if link.series().is_trial() { "Your trial is being checked" } else { "Your exam is being scored" };
+    let is_single = link.peek(Desk::is_timed_restore);
+    let title = match link.series().is_trial() {
+        true => "Your trial is being checked",
+        false if is_single => "Your restore is being checked",
+        false => "Your exam is being scored",
+    };
+    let clusters = if is_single { "The cluster" } else { "Each cluster" };
     let score_here = move |_| link.send(Event::ScoreHere);
 
     let handed_in = link.select(Desk::handed_in);
@@ -27,11 +33,11 @@ pub fn Scoring() -> impl IntoView {
 
     view! {
         <h1 class="exam-scoring">{title}</h1>
-        <p class="summary">"Each cluster runs on for a minute of its time, and is then checked as you left it."</p>
-        <div class="exam-meter" aria-hidden="true">
+        <p class="summary">{clusters}" runs on for a minute of its time, and is then checked as you left it."</p>
+        <div class="exam-meter" hidden=is_single aria-hidden="true">
             <span style:width=move || progress.with(|(at, count)| format!("{}%", at * 100 / count))></span>
         </div>
-        <p role="status">{move || progress.with(|(at, count)| format!("Task {} of {count}", at + 1))}</p>
+        <p role="status" hidden=is_single>{move || progress.with(|(at, count)| format!("Task {} of {count}", at + 1))}</p>
         <div class="actions" hidden=move || !matches!(scorer.get(), Scorer::Nobody | Scorer::Interrupted)>
             <button type="button" class="button primary" on:click=score_here>"Continue scoring"</button>
         </div>

@@ -4,10 +4,13 @@ use super::{duration, link::DeskLink};
 use crate::base::layout::{Layout, Pane};
 use crate::base::{dom, flow::FlowLink};
 use crate::link::store::kinds::exams::Exam;
+use crate::link::world_link::PracticeFacet;
 use crate::pages::notes::Body;
+use crate::views::etcd_view::BrokenRestore;
 use leptos::{either::Either, prelude::*};
 use lesson::exam::Task;
 use page::exam::{Assignment, Event, Misses, Practice};
+use protocol::ToWorld;
 use std::sync::Arc;
 
 /// The task at a position of a scored exam. In a mock exam, it is unfolded if a goal was missed.
@@ -28,7 +31,7 @@ pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
     };
     let flagged = if sheet.is_flagged { " · flagged" } else { "" };
     let is_trial = exam.series().is_trial();
-    let facts = match is_trial {
+    let facts = match is_trial || exam.is_timed_restore() {
         true => points,
         false => {
             format!("{points} · weight about {} % · {}{flagged}", exam.share(&sheet), duration(sheet.spent / 1000))
@@ -83,6 +86,16 @@ pub fn Goals(task: Task, seed: u64, misses: Misses) -> impl IntoView {
     view! { <ul class="exam-goals">{items}</ul> }
 }
 
+/// The goals after a check of the open cluster. If one is missed, a restore shows where it is broken.
+#[component]
+pub fn CheckedGoals(task: Task, seed: u64, misses: Misses) -> impl IntoView {
+    let has_missed = misses.iter().any(Option::is_some);
+    if has_missed {
+        PracticeFacet::from_context().send(&ToWorld::Debrief(String::new()));
+    }
+    view! { <Goals task seed misses />{has_missed.then(BrokenRestore)} }
+}
+
 /// Checks a task again, for practice. It is hidden unless the task's cluster is open.
 #[component]
 fn CheckAgain(task: Task, assignment: Assignment) -> impl IntoView {
@@ -96,7 +109,7 @@ fn CheckAgain(task: Task, assignment: Assignment) -> impl IntoView {
         Practice::Checking => {
             Some(Either::Left(view! { <p class="quiet">"The cluster runs on for a minute of its time."</p> }))
         }
-        Practice::Checked(misses) => Some(Either::Right(view! { <Goals task=task.clone() seed misses /> })),
+        Practice::Checked(misses) => Some(Either::Right(view! { <CheckedGoals task=task.clone() seed misses /> })),
     };
     view! {
         <div class="exam-again" hidden=move || practice.read().is_none()>

@@ -10,7 +10,10 @@ const LENGTHS: [u32; 3] = [30, 60, Choice::REAL_LENGTH];
 
 /// The choices and the button.
 #[component]
-pub fn Start(#[prop(default = RwSignal::new(Choice::default()))] choice: RwSignal<Choice>) -> impl IntoView {
+pub fn Start(
+    #[prop(default = RwSignal::new(Choice::default()))] choice: RwSignal<Choice>,
+    #[prop(default = true)] is_primary: bool,
+) -> impl IntoView {
     let link = DeskLink::from_context();
     let trouble = link.select(|desk| desk.trouble().map(trouble_text).unwrap_or_default());
 
@@ -43,7 +46,7 @@ pub fn Start(#[prop(default = RwSignal::new(Choice::default()))] choice: RwSigna
                 <option>"Normal"</option>
                 <option>"Hard"</option>
             </select>
-            <button type="button" class="button primary" on:click=start>"Start the exam"</button>
+            <button type="button" class="button" class:primary=is_primary on:click=start>"Start the exam"</button>
             <span class="quiet">{tasks}</span>
         </div>
         <p role="status">{trouble}</p>

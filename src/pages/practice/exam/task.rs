@@ -9,7 +9,7 @@ use crate::views::hooks::after;
 use crate::views::task_bar::{Placement, TaskBar};
 use leptos::{either::Either, html::H1, prelude::*};
 use lesson::exam::Task;
-use page::exam::{Desk, Event};
+use page::exam::{Desk, Event, TIMED_RESTORE_TITLE};
 use page::task_bar::Bar;
 use web_sys::MouseEvent;
 
@@ -52,8 +52,10 @@ pub fn OpenTask(began_at: u64, at: usize) -> impl IntoView {
 
     let is_flagged = link.select(|desk| desk.running().is_some_and(|exam| exam.sheets[exam.at].is_flagged));
 
-    Some(view! {
-        <header class="exam-task-head">
+    let head = if exam.is_timed_restore() {
+        Either::Left(view! { <Title text=TIMED_RESTORE_TITLE.to_owned() /> })
+    } else {
+        Either::Right(view! {
             <Title text=format!("Task {} of {count}", at + 1) />
             <span class="quiet">{weight}</span>
             <button
@@ -64,7 +66,11 @@ pub fn OpenTask(began_at: u64, at: usize) -> impl IntoView {
             >
                 "Flag"
             </button>
-        </header>
+        })
+    };
+
+    Some(view! {
+        <header class="exam-task-head">{head}</header>
         <DeskBar>{wording}</DeskBar>
         <OpenCluster began_at at session=exam.session(at) />
         <Help />

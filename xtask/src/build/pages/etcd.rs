@@ -1,6 +1,11 @@
 //! The text and the buttons of `/etcd`, which is laid out like the front page.
 
+use lesson::data::Island;
+use lesson::folder::Content;
+use lesson::html::Context;
 use lesson::site::{CHEAT_SHEETS, ETCD};
+use page::track::etcd_way::{Card, Row};
+use page::track::{Course, History};
 
 use super::front::{Buttons, buttons, hint, starters};
 use super::{CONTROLS, card, footer};
@@ -26,24 +31,38 @@ pub fn door_pages(base: &str, current: &str) -> String {
     format!("<nav class=\"door-pages\" aria-label=\"etcdctl\">{}</nav>", links.concat())
 }
 
-pub fn page(base: &str) -> String {
+/// The four exercises, as a first visitor sees them. `src/pages/learning/etcd_way.rs` draws them with progress.
+fn way(base: &str, content: &Content) -> String {
+    let course = Course { tracks: Vec::new(), syllabus: content.syllabus() };
+    let Card { rows, button } = Card::new(&History::empty(&course), 0);
+    let row = |Row { link, facts, is_current, .. }| {
+        let state = if is_current { " aria-current=\"step\"" } else { "" };
+        format!(
+            "<li class=\"standing\"{state}><a href=\"{base}{}\">{}</a><span>{facts}</span></li>",
+            link.address, link.title
+        )
+    };
+
+    format!(
+        "<div class=\"etcd-way\"><h2>{}</h2><a class=\"button primary\" href=\"{base}{}\">{}</a><ol>{}</ol></div>",
+        Card::TITLE,
+        button.address,
+        button.title,
+        String::from_iter(rows.into_iter().map(row)),
+    )
+}
+
+pub fn page(context: &Context<'_>, content: &Content) -> String {
+    let base = context.base;
     let [sheet, _] = CHEAT_SHEETS;
+    let releases = format!("{}#releases", sheet.path);
     let doors = [
         ("tracks/etcd", "Learn etcd step by step", "Notes and labs, from Raft and backups to leases and TLS."),
-        ("drills#etcdctl", "Do the etcdctl drills", "See each everyday command once, then type it from memory."),
         (sheet.path, sheet.title, "The commands with their output, to look up or to print."),
+        (&releases, "How do the releases differ?", "What has changed from etcd 3.3 to 3.7, and how to type it today."),
     ];
     let doors = doors.map(|(path, title, about)| card("", &format!("{base}{path}"), title, about, "")).concat();
-    let hint = hint(
-        &format!(
-            "<p class=\"eyebrow\">New to etcd?</p><h2>Several members, one store</h2><p>etcd copies each write to its \
-             members. A write counts once most of them have it.</p>\
-             <p class=\"etcd-links\"><a class=\"button primary small\" href=\"{base}tracks/etcd\">Start the etcd track</a> \
-             <a href=\"{base}{sheet}#releases\">How do the releases differ?</a></p>",
-            sheet = sheet.path,
-        ),
-        "This page has its own etcd. Click a member or link to break it.",
-    );
+    let hint = hint(&way(base, content), "Or explore: click a member or a link to break it.");
     let starters = starters([
         (&format!("{API_VARIABLE}etcdctl put color blue"), "stores a key"),
         (&format!("{API_VARIABLE}etcdctl get color"), "reads it"),
@@ -52,8 +71,9 @@ pub fn page(base: &str) -> String {
 
     format!(
         "<div class=\"front-head\"><h1>{title}</h1>{pages}</div>{hint}<div class=\"front-buttons\" data-one-stop role=\"group\" \
-         aria-label=\"Stories\">{buttons}</div>{starters}{CONTROLS}<div class=\"front-more\"><h2>Go on with \
+         aria-label=\"Stories\">{buttons}</div>{starters}{CONTROLS}<div class=\"front-more\"{island}><h2>Go on with \
          etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
+        island = context.island(Island::EtcdWay),
         title = ETCD.title,
         pages = door_pages(base, ETCD.path),
         buttons = buttons(BUTTONS),

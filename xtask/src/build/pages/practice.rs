@@ -1,15 +1,24 @@
 //! The page behind the door Practice.
 
+use lesson::data::Island;
 use lesson::folder::Content;
+use lesson::html::Context;
 use lesson::site::{DRILLS, LABS, PRACTICE, QUESTIONS, TODAY};
+use lesson::track::{EXAMS, ROUND};
+use page::track::etcd_way;
 use picture::emblem::Emblem;
 
-use super::{card, footer, index_head, pictured_card};
+use super::{card, footer, index_head, pictured_card, signpost};
 
-/// The tracks that put the exercises in order for an exam.
-const EXAM_TRACKS: [&str; 2] = ["cka", "ckad"];
+pub fn page(context: &Context<'_>, content: &Content) -> String {
+    let base = context.base;
+    // The page's script replaces it with what is due.
+    let start = signpost(
+        &format!("{base}{ROUND}{}", etcd_way::TOOL),
+        "New here? Start with five minutes",
+        "Drill the everyday etcdctl commands",
+    );
 
-pub fn page(base: &str, content: &Content) -> String {
     let drills: usize = content.drills.decks.iter().map(|deck| deck.drills.len()).sum();
     let exercises = [
         (
@@ -55,15 +64,16 @@ pub fn page(base: &str, content: &Content) -> String {
         [TODAY, QUESTIONS].map(|page| card("", &format!("{base}{}", page.path), page.title, page.summary, ""));
 
     let mut tracks = String::new();
-    for (_, track) in content.tracks.iter().filter(|(_, track)| EXAM_TRACKS.contains(&track.slug.as_str())) {
+    for (_, track) in content.tracks.iter().filter(|(_, track)| EXAMS.contains(&track.slug.as_str())) {
         let title = format!("The {} track", track.title);
         tracks += &card("", &format!("{base}tracks/{}", track.slug), &title, &track.summary, "");
     }
 
     format!(
-        "{}<ul class=\"tiles pictured exercises\">{}</ul><h2 class=\"index-title\">Check what you remember</h2><ul \
+        "<div class=\"opening\"><div>{}</div><div class=\"due-place\"{}>{start}</div></div><ul class=\"tiles pictured exercises\">{}</ul><h2 class=\"index-title\">Check what you remember</h2><ul \
          class=\"tiles\">{}</ul><h2 class=\"index-title\">Prepare for an exam</h2><ul class=\"tiles\">{tracks}</ul>{}",
         index_head(&PRACTICE),
+        context.island(Island::Due),
         exercises.concat(),
         reviews.concat(),
         footer(base),

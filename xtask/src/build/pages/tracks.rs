@@ -10,13 +10,13 @@ use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::{Context, escape};
 use lesson::site::{ESSAY, TODAY, TRACKS};
-use lesson::track::{CHOICES, ESSENTIALS, ItemKind, Stage, Track, pace, write_outlines};
+use lesson::track::{CHOICES, ESSENTIALS, EXAMS, ItemKind, Stage, Track, pace, write_outlines};
 use page::track::{CHOOSE, Standing};
 use page::words::count;
 use picture::emblem::Emblem;
 use picture::map::mastery;
 
-use super::{footer, head, index_head, opening, pictured_card, signpost, with_islands};
+use super::{card, footer, head, index_head, opening, pictured_card, signpost, with_islands};
 
 const ESSAY_TITLE: &str = "How Kubernetes works";
 
@@ -78,19 +78,26 @@ pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String 
         mastery::markup(base, |_| Standing::New),
     );
 
-    let card = |track: &Track| {
+    let address = |track: &Track| format!("{base}tracks/{}", track.slug);
+    let island = |track: &Track| context.island(Island::TrackCard(track.slug.clone()));
+    let choice = |track: &Track| {
         let facts = format!("<p class=\"lab-facts\">{}</p>", extent(content, track));
-        let address = format!("{base}tracks/{}", track.slug);
-        let island = context.island(Island::TrackCard(track.slug.clone()));
-        pictured_card(&island, &emblem(track), &address, &track.title, &track.summary, &facts)
+        pictured_card(&island(track), &emblem(track), &address(track), &track.title, &track.summary, &facts)
+    };
+    // Only the three choices have pictures, so that no other track looks like a fourth.
+    let other = |track: &Track| {
+        let facts = format!("<p class=\"lab-facts\">{}</p>{}", extent(content, track), foundation(content, track));
+        card(&island(track), &address(track), &track.title, &track.summary, &facts)
     };
     let tracks = || content.tracks.iter().map(|(_, track)| track);
     let find = |slug: &str| tracks().find(|track| track.slug == slug);
-    let is_side_road = |track: &&Track| track.slug != ESSENTIALS && !CHOICES.contains(&track.slug.as_str());
+    let is_side_road =
+        |track: &&Track| [ESSENTIALS].iter().chain(&CHOICES).chain(&EXAMS).all(|slug| track.slug != *slug);
 
     let essentials = find(ESSENTIALS).map(|track| checklist(context, content, track)).unwrap_or_default();
-    let choices: String = CHOICES.into_iter().filter_map(find).map(card).collect();
-    let side_roads: String = tracks().filter(is_side_road).map(card).collect();
+    let choices: String = CHOICES.into_iter().filter_map(find).map(choice).collect();
+    let exams: String = EXAMS.into_iter().filter_map(find).map(other).collect();
+    let side_roads: String = tracks().filter(is_side_road).map(other).collect();
     let way_out = way_out(base);
 
     format!(
@@ -98,8 +105,10 @@ pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String 
          used a terminal? <a href=\"{base}tracks/from-zero\">Start with the shell</a></span> <span>Short of time? <a \
          href=\"{base}notes/cluster-architecture\">Read the overview</a></span> <span>Taking another course? <a \
          href=\"{base}your-notes\">Open your own notes</a></span></p></div></div><h2 class=\"index-title\" \
-         id=\"{CHOOSE}\">Then choose</h2><ul class=\"tiles pictured\">{choices}</ul>{way_out}<h2 \
-         class=\"index-title\">Beside the path</h2><ul class=\"tiles pictured\">{side_roads}</ul>"
+         id=\"{CHOOSE}\">Then choose</h2><ul class=\"tiles pictured\">{choices}</ul>{way_out}<div \
+         class=\"other-tracks\"><section><h2 class=\"index-title\">Prepare for an exam</h2><ul \
+         class=\"tiles\">{exams}</ul></section><section><h2 class=\"index-title\">Beside the path</h2><ul \
+         class=\"tiles\">{side_roads}</ul></section></div>"
     )
 }
 
@@ -197,6 +206,18 @@ fn prerequisites(content: &Content, base: &str, track: &Track) -> String {
         .map(|(folder, slug, title)| format!("<a href=\"{base}{folder}/{slug}\">{}</a>", escape(title)))
         .collect();
     if links.is_empty() { String::new() } else { format!(" · builds on {}", links.join(", ")) }
+}
+
+/// The tracks that a track builds on, for a card, which is a link as a whole.
+fn foundation(content: &Content, track: &Track) -> String {
+    let earlier = content.tracks.iter().filter(|(_, other)| track.after.contains(&other.slug));
+    let titles: Vec<String> = earlier.map(|(_, other)| format!("“{}”", escape(&other.title))).collect();
+    let list = match &titles[..] {
+        [] => return String::new(),
+        [only] => only.clone(),
+        [others @ .., last] => format!("{} and {last}", others.join(", ")),
+    };
+    format!("<p class=\"lab-facts\"><strong>Builds on</strong> {list}</p>")
 }
 
 /// The number of pages, which is also the total of the learner's progress, and their time.

@@ -4,13 +4,19 @@ use super::usage::{ADDRESSING, Usage, terms};
 use super::{LabEntry, NoteEntry, PartEntry, Remedy, StepEntry, Syllabus};
 use crate::drill::{Drill, Drills};
 use crate::site::ESSAY;
-use crate::spotlight::{CONTAINERS, Target, named};
+use crate::spotlight::{CONTAINERS, Spotlight, Target, named};
 use crate::step::Step;
+use crate::track::Page;
 use crate::{Block, Lab, Move, Note, folder::Content};
 use protocol::decisions::{COMPONENTS, Component};
 use protocol::{Part, Program};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+
+/// The section of the notes about etcd.
+const ETCD_SECTION: &str = "etcd";
+/// The sections in which each note is about the first component of its focus.
+const COMPONENT_SECTIONS: [&str; 2] = ["Control plane", "On every node"];
 
 impl Content {
     /// Leaves out tasks and faults whose note does not exist, which [`Content::check`] reports.
@@ -48,7 +54,26 @@ impl Content {
             component,
             steps: steps.map(|step| step.task.id.clone()).collect(),
             questions: questions.map(|question| question.slug.clone()).collect(),
+            pages: self.pages_about(component),
         }
+    }
+
+    /// The paths of the notes about a component, and of their labs.
+    fn pages_about(&self, component: Component) -> Vec<String> {
+        let stages = self.tracks.iter().flat_map(|(_, track)| &track.stages);
+        let mut notes = BTreeSet::new();
+        for (_, page) in stages.filter(|stage| stage.part == Some(component)).flat_map(|stage| &stage.pages) {
+            if let Page::Note(slug) = page {
+                notes.insert(slug);
+            }
+        }
+        for (_, note) in self.notes.iter().filter(|(_, note)| subject_of(note) == Some(component)) {
+            notes.insert(&note.slug);
+        }
+
+        let labs = self.labs.iter().filter(|(_, lab)| lab.note.as_ref().is_some_and(|note| notes.contains(note)));
+        let labs = labs.map(|(_, lab)| format!("labs/{}", lab.slug));
+        notes.iter().map(|slug| format!("notes/{slug}")).chain(labs).collect()
     }
 
     /// Of the labs about a note, the one that is most like a description.
@@ -88,12 +113,25 @@ fn note_entry(note: &Note) -> NoteEntry {
     NoteEntry { slug: note.slug.clone(), title: note.title.clone(), steps, chapters: note.chapters.clone() }
 }
 
-/// Nearly every step passes the API server, so that only counts where it comes first.
-fn is_about(step: &Step, component: Component) -> bool {
-    let mut components = step.spotlight.targets.iter().filter_map(|target| match target {
+/// The component that a note is about, by its section.
+fn subject_of(note: &Note) -> Option<Component> {
+    match note.section.as_str() {
+        ETCD_SECTION => Some(Component::Etcd),
+        section if COMPONENT_SECTIONS.contains(&section) => components_in(&note.spotlight).next(),
+        _ => None,
+    }
+}
+
+fn components_in(spotlight: &Spotlight) -> impl Iterator<Item = Component> {
+    spotlight.targets.iter().filter_map(|target| match target {
         Target::Part(part) => component_of(part),
         _ => None,
-    });
+    })
+}
+
+/// Nearly every step passes the API server, so that only counts where it comes first.
+fn is_about(step: &Step, component: Component) -> bool {
+    let mut components = components_in(&step.spotlight);
 
     match component {
         Component::Program(Program::ApiServer) => components.next() == Some(component),

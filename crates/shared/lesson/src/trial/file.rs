@@ -18,6 +18,7 @@ pub(crate) struct Sources<'a> {
     pub incidents: &'a Stock,
     pub questions: &'a Questions,
     pub own_tasks: &'a [(String, Task)],
+    pub tracks: &'a [(String, Track)],
 }
 
 /// The path of a track's trial under `content/`.
@@ -47,16 +48,11 @@ pub(crate) fn trial(track: &Track, sources: &Sources<'_>, text: &str) -> Result<
         Some(_) => return Err(ParseError::new(front.line("hosts"), "`hosts` is `yes` or left out")),
     };
 
-    let note = |page: &Page| match page {
-        Page::Note(slug) => Some(slug.clone()),
-        Page::Chapter { note, id } => Some(format!("{note}#{id}")),
-        _ => None,
-    };
     let mut trial = Trial {
         track: track.slug.clone(),
         track_title: track.title.clone(),
         summary: front.require("summary")?,
-        notes: track.pages().filter_map(note).collect(),
+        notes: notes_of(track, sources.tracks),
         variants: Vec::new(),
         pool: Pool { common: sources.exam.common.clone(), tasks: Vec::new() },
     };
@@ -81,6 +77,23 @@ pub(crate) fn trial(track: &Track, sources: &Sources<'_>, text: &str) -> Result<
         return Err(ParseError::new(first_line, "a trial needs a task that is not a question"));
     }
     Ok(trial)
+}
+
+/// The notes and chapters of a track, and then those of the tracks that it builds on.
+fn notes_of(track: &Track, tracks: &[(String, Track)]) -> Vec<String> {
+    let earlier = tracks.iter().map(|(_, other)| other).filter(|other| track.after.contains(&other.slug));
+    let mut notes = Vec::new();
+    for page in track.pages().chain(earlier.flat_map(Track::pages)) {
+        let name = match page {
+            Page::Note(slug) => slug.clone(),
+            Page::Chapter { note, id } => format!("{note}#{id}"),
+            _ => continue,
+        };
+        if !notes.contains(&name) {
+            notes.push(name);
+        }
+    }
+    notes
 }
 
 /// Adds an item such as `fault:kubelet-stopped kubelet, taking-it-apart`.
@@ -139,8 +152,13 @@ mod tests {
         let question = include_str!("../../../../../content/questions/10-build-core.md");
         let questions = Questions::new(vec![parse_question("questions/1-any.md", question)?]).unwrap();
 
-        let sources =
-            Sources { exam: &exam, incidents: &Stock::default(), questions: &questions, own_tasks: &own_tasks };
+        let sources = Sources {
+            exam: &exam,
+            incidents: &Stock::default(),
+            questions: &questions,
+            own_tasks: &own_tasks,
+            tracks: &[],
+        };
         trial(&track, &sources, &format!("---\nsummary: S.\n---\n{body}"))
     }
 

@@ -209,8 +209,8 @@ fn the_components_fit_into_an_afternoon() {
 }
 
 #[test]
-fn the_first_three_choices_come_in_any_order_and_have_all_components() {
-    let choices = Vec::from_iter(CHOICES[..3].iter().map(|slug| track(slug).unwrap()));
+fn the_three_choices_come_in_any_order_and_have_all_components() {
+    let choices = Vec::from_iter(CHOICES.iter().map(|slug| track(slug).unwrap()));
     for choice in &choices {
         let earlier_tracks = Vec::from_iter(choice.after.iter().filter(|name| track(name).is_some()));
         assert_eq!(earlier_tracks, [ESSENTIALS], "{}", choice.slug);

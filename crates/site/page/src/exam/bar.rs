@@ -30,11 +30,14 @@ impl Desk {
 
         // The title of an exam's task can give its fault away.
         let task = if is_trial { sheet.domain.as_str() } else { "Your task" };
-        let mut bar = Bar::open(task, format!("Task {} of {}", at + 1, exam.sheets.len()));
+        let position =
+            if exam.is_timed_restore() { String::new() } else { format!("Task {} of {}", at + 1, exam.sheets.len()) };
+        let mut bar = Bar::open(task, position);
         bar.reply = match (is_trial, is_question) {
             (_, true) if self.is_left_out(sheet, at) => "Your answer is judged when you finish.",
             (_, true) => "Your answer is stored, and judged when you finish.",
             (true, false) => "Your cluster is checked when you finish.",
+            _ if exam.is_timed_restore() => "Finish stops the clock, and checks your cluster.",
             (false, false) => "Your cluster is checked when the exam ends.",
         }
         .to_owned();
@@ -71,6 +74,8 @@ impl Desk {
                 [others @ .., last] => format!("You have left out tasks {} and {last}.", others.join(", ")),
             };
             ("Finish the trial?", "Yes, finish the trial", reply)
+        } else if exam.is_timed_restore() {
+            ("Stop the clock?", "Yes, check my cluster", "After this, you cannot change your work.".to_owned())
         } else {
             let flagged = exam.sheets.iter().filter(|sheet| sheet.is_flagged).count();
             let reply = format!("You have flagged {flagged} of the tasks, and left {} unopened.", numbers.len());

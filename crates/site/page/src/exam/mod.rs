@@ -10,8 +10,8 @@ mod paper;
 mod review;
 mod scoring;
 
-pub use paper::{Assignment, Choice, RETRY_FRAGMENT, TIMED_RESTORE, TIMED_RESTORE_FRAGMENT};
-pub use review::{Advice, PASS, advice, gaps};
+pub use paper::{Assignment, Choice, RETRY_FRAGMENT, TIMED_RESTORE, TIMED_RESTORE_FRAGMENT, TIMED_RESTORE_TITLE};
+pub use review::{Advice, PASS, advice, best_restore, gaps};
 pub use scoring::{HandedIn, Scorer};
 
 use crate::exercise::{Snapshot, Status};
@@ -19,6 +19,7 @@ use crate::kept;
 use crate::store::Records;
 use crate::store::kinds::answers::Answers;
 use crate::store::kinds::exams::{self, Exam, Series};
+use crate::store::kinds::learning::Record;
 use crate::trial::Outcome;
 use lesson::exam::Pool;
 use lesson::trial::{Trial, question_of};
@@ -242,6 +243,11 @@ impl Desk {
     /// The exam that has not ended.
     pub fn running(&self) -> Option<&Exam> {
         self.exams.last().filter(|exam| !exam.is_over)
+    }
+
+    /// Whether the latest exam, running or over, is the timed restore.
+    pub fn is_timed_restore(&self) -> bool {
+        self.exams.last().is_some_and(Exam::is_timed_restore)
     }
 
     /// What to [retry](Event::Retry) at an address with this fragment; `None` while an exam needs the cluster.
@@ -486,6 +492,7 @@ impl Desk {
                 return;
             }
             kept::exam::keep(context.store, &exam, pool);
+            Record::change(context.store, |record| record.work_on(exam.page()));
             self.exams = all;
 
             if self.series.is_trial() {
@@ -537,6 +544,10 @@ impl Desk {
         let before = exam.clone();
         change(exam);
         if *exam != before {
+            // You can leave a trial, and come back to it after other pages.
+            if self.series.is_trial() && exam.progress() != before.progress() {
+                Record::change(context.store, |record| record.work_on(before.page()));
+            }
             self.series.write(context.store, &self.exams);
         }
     }

@@ -2,12 +2,14 @@
 
 use super::Effect;
 use crate::store::kinds::exams::{Exam, Series, Sheet};
+use crate::track::{MOCK_EXAM, etcd_way};
 use lesson::exam::{Drawn, Pool, Task, draw};
 use lesson::trial::{Trial, Variant};
 
 /// The name of the exam that only has the restore of etcd, and its fragment in the address of the exam's page.
 pub const TIMED_RESTORE: &str = "CKA (restore)";
 pub const TIMED_RESTORE_FRAGMENT: &str = "timed-restore";
+pub const TIMED_RESTORE_TITLE: &str = "Restore against the clock";
 const RESTORE_TASK: &str = "etcd-restore";
 /// The fragment that opens a task of an earlier exam again, before the name of that task.
 pub const RETRY_FRAGMENT: &str = "retry-";
@@ -70,6 +72,27 @@ impl Choice {
     }
 }
 
+impl Exam {
+    pub fn is_timed_restore(&self) -> bool {
+        self.name == TIMED_RESTORE
+    }
+
+    /// Its ID in the learner's [work](crate::store::kinds::learning::Record::worked).
+    pub(crate) fn page(&self) -> &str {
+        match self.series() {
+            Series::Trial(_) => &self.name,
+            Series::MockExams if self.is_timed_restore() => etcd_way::TIMED_RESTORE,
+            Series::MockExams => MOCK_EXAM,
+        }
+    }
+
+    /// The open task, and how many tasks are begun and scored. Unlike its times, these only change with your work.
+    pub(super) fn progress(&self) -> [usize; 3] {
+        let count = |counts: fn(&&Sheet) -> bool| self.sheets.iter().filter(counts).count();
+        [self.at, count(|sheet| sheet.is_begun), count(|sheet| sheet.misses.is_some())]
+    }
+}
+
 /// A new attempt at a trial.
 pub(super) fn draw_trial(trial: &Trial, earlier: &[Exam], seed: u64, now: u64) -> Exam {
     let sheet = |(variant, seed): (&Variant, u64)| Sheet {
@@ -122,7 +145,11 @@ impl Assignment {
 /// Opens the cluster of a task; `None` if the pool no longer has that task.
 pub(super) fn open_task(pool: &Pool, exam: &Exam, at: usize, trial: Option<&Trial>) -> Option<Effect> {
     let Assignment { session, task, seed } = Assignment::in_exam(exam, at)?;
-    let title = format!("{}, task {}", trial.map_or_else(|| format!("Mock {} exam", exam.name), Trial::title), at + 1);
+    let title = match trial {
+        Some(trial) => format!("{}, task {}", trial.title(), at + 1),
+        None if exam.is_timed_restore() => TIMED_RESTORE_TITLE.to_owned(),
+        None => format!("Mock {} exam, task {}", exam.name, at + 1),
+    };
     Some(Effect::Open { setup: pool.world(pool.task(&task)?, seed, session), title })
 }
 

@@ -1,6 +1,6 @@
 //! What to learn from a scored exam.
 
-use crate::store::kinds::exams::{Exam, score};
+use crate::store::kinds::exams::{Exam, Sheet, score};
 use crate::track::{Gap, missed_tasks};
 use lesson::exam::Pool;
 
@@ -43,4 +43,10 @@ pub fn gaps(pool: &Pool, exam: &Exam) -> Vec<Gap> {
         }
     }
     gaps
+}
+
+/// The seconds of the fastest timed restore that has succeeded.
+pub fn best_restore(exams: &[Exam]) -> Option<u64> {
+    let solved = exams.iter().filter(|exam| exam.is_timed_restore() && exam.sheets.iter().all(Sheet::is_solved));
+    solved.map(Exam::seconds_spent).min()
 }

@@ -3,7 +3,7 @@
 //! One tab does so, with the sessions as they are stored. Each score is stored at once, so a page that was closed
 //! continues with the next task. A check for practice takes the same steps, but changes no score.
 
-use super::{Assignment, Context, Desk, Effect, Misses, TIMED_RESTORE};
+use super::{Assignment, Context, Desk, Effect, Misses};
 use crate::exercise::Status;
 use crate::store::kinds::exams::Exam;
 use crate::store::kinds::learning::{Miss, Record};
@@ -123,7 +123,7 @@ impl Desk {
     pub(super) fn record_score(&mut self, misses: Misses, context: &Context<'_>) {
         if let Some((exam, at)) = self.unscored() {
             // The timed restore has a schedule of its own.
-            if exam.name != TIMED_RESTORE {
+            if !exam.is_timed_restore() {
                 self.review(&exam.sheets[at].task, &misses, context);
             }
             self.change(context, |exam| exam.sheets[at].misses = Some(misses));

@@ -1,5 +1,6 @@
 //! What the store knows about your incidents: the faults that you have met, your results and your streak.
 
+use crate::store::kinds::learning;
 use crate::store::{Kind, Records, kinds::incidents::Outcome};
 use lesson::incident::{Stock, Ticket};
 
@@ -39,6 +40,7 @@ impl Record {
         let mut earlier = record.outcomes.iter().filter(|earlier| earlier.ticket == outcome.ticket);
         if earlier.all(|earlier| earlier.named.is_none() && outcome.named.is_some()) {
             append(Kind::IncidentResults, outcome.to_text());
+            learning::Record::change(store, |record| record.work_on(crate::track::INCIDENT));
         }
         if outcome.named == Some(outcome.faults.len()) && !record.resolved.contains(&outcome.ticket) {
             append(Kind::Incidents, format!("{}\n", outcome.ticket));

@@ -2,7 +2,7 @@
 
 use crate::exam::RETRY_FRAGMENT;
 use crate::store::kinds::learning::Miss;
-use crate::track::{History, Lead, page_of};
+use crate::track::{History, Lead, Vantage, page_of};
 use crate::words::count;
 use lesson::syllabus::predictions::is_block_id;
 use lesson::track::ROUND;
@@ -155,6 +155,18 @@ impl Round {
         self.turns[self.position..].iter().map(size).sum()
     }
 
+    /// What remains, such as `3 drills, 1 lab`.
+    pub fn contents(&self) -> String {
+        let nouns = self.turns[self.position..].iter().flat_map(|turn| match &turn.exercise {
+            Exercise::Quiz { .. } | Exercise::Prediction { .. } | Exercise::Question(_) => vec!["question"],
+            Exercise::Drills(ids) => vec!["drill"; ids.len()],
+            Exercise::ClosingTask(_) | Exercise::ExamTask(_) => vec!["task"],
+            Exercise::Lab(_) => vec!["lab"],
+        });
+        let nouns = Vec::from_iter(nouns);
+        Vec::from_iter(nouns.chunk_by(|one, next| one == next).map(|same| count(same.len() as u32, same[0]))).join(", ")
+    }
+
     /// Whether the current turn takes place at this address, which is below the site's base.
     pub fn is_at(&self, address: &str) -> bool {
         self.current().and_then(Turn::lead).is_some_and(|lead| {
@@ -162,9 +174,9 @@ impl Round {
         })
     }
 
-    /// What comes after the current turn, if that has a page of its own: the next such turn, or else the advice.
+    /// What comes after the current turn, if that has a page of its own: the next such turn, or else where you were.
     pub fn onward(&self, history: &History<'_>) -> Lead {
-        self.turns.get(self.position + 1).and_then(Turn::lead).unwrap_or_else(|| history.advice())
+        self.turns.get(self.position + 1).and_then(Turn::lead).unwrap_or_else(|| history.next(Vantage::Home))
     }
 }
 

@@ -1,8 +1,6 @@
-//! The rule of all advice: first what you last tried and missed, and then the track that you are on, or whose exam you
-//! took.
+//! What to practice after you have tried something and missed it, and which track you are on.
 
-use super::{History, Lead, Standing, TrackProgress};
-use crate::exam::TIMED_RESTORE;
+use super::{History, INCIDENT, Lead, MOCK_EXAM, Standing};
 use crate::route::Route;
 use crate::store::kinds::exams::{Exam, Series, Sheet};
 use crate::store::kinds::learning::Miss;
@@ -40,18 +38,22 @@ pub(crate) fn missed_tasks(exam: &Exam) -> Vec<(usize, &Sheet)> {
 }
 
 impl<'a> History<'a> {
-    /// The one next thing, for a visit that begins anywhere.
-    pub fn advice(&self) -> Lead {
-        match self.setbacks().first() {
-            Some(Setback { remedy, reason, .. }) => Lead::new(&remedy.path, reason, &remedy.title),
-            None => self.continuation(),
-        }
+    /// The closest lab to what the learner has last tried and missed, and not practiced since.
+    pub fn remedy(&self) -> Option<Lead> {
+        let Setback { remedy, reason, .. } = self.unpracticed_setbacks().next()?;
+        Some(Lead::new(&remedy.path, &reason, &remedy.title))
+    }
+
+    /// Whether [`Self::remedy`] follows this page: an exam, an incident, or a finished remedy.
+    pub(super) fn leads_to_remedy(&self, page: &str) -> bool {
+        let is_remedy = || self.setbacks().iter().any(|setback| setback.remedy.path == page);
+        page == MOCK_EXAM || page == INCIDENT || self.of_page(page).is_done() && is_remedy()
     }
 
     /// The slugs of the labs, the most advisable first. It has solved ones too, and some more than once.
     pub fn advised_labs(&self) -> Vec<&str> {
         let mut labs = Vec::new();
-        for setback in self.setbacks() {
+        for setback in self.unpracticed_setbacks() {
             labs.extend(setback.remedy.path.strip_prefix("labs/"));
         }
         labs.extend(self.unfinished_labs.iter().rev().map(String::as_str));
@@ -93,11 +95,8 @@ impl<'a> History<'a> {
 
     /// The track that the learner has chosen or whose exam they took, or else the first with their latest note.
     pub fn followed(&self) -> Option<&'a Outline> {
-        for track in [self.chosen(), self.examined()].into_iter().flatten() {
-            let progress = TrackProgress::new(track, self);
-            if !progress.is_passed() && progress.open_from(0).is_some() {
-                return Some(track);
-            }
+        if let Some(track) = [self.chosen(), self.examined()].into_iter().flatten().find(|track| self.is_open(track)) {
+            return Some(track);
         }
 
         // The overview is a door of the site, so reading it chooses nothing.
@@ -118,12 +117,14 @@ impl<'a> History<'a> {
         }
     }
 
-    /// What the learner has missed in their last exam and their recent incidents and not practiced, the latest first.
+    fn unpracticed_setbacks(&self) -> impl Iterator<Item = Setback<'a>> {
+        self.setbacks().into_iter().filter(|setback| !self.of_page(&setback.remedy.path).is_done())
+    }
+
+    /// What the learner has missed in their last exam and their recent incidents, the latest first.
     fn setbacks(&self) -> Vec<Setback<'a>> {
         let syllabus = &self.course.syllabus;
-        let unpracticed = |remedies: &'a [Remedy], slug: &str| {
-            remedies.iter().find(|remedy| remedy.slug == slug && !self.of_page(&remedy.path).is_done())
-        };
+        let remedy_for = |remedies: &'a [Remedy], slug: &str| remedies.iter().find(|remedy| remedy.slug == slug);
         let mut setbacks = Vec::new();
 
         if let Some(exam) = latest(self.exams.iter()) {
@@ -131,14 +132,14 @@ impl<'a> History<'a> {
                 if !sheet.is_tried() || self.learning.levels.is_made_up(&Miss::ExamTask(sheet.task.clone())) {
                     continue;
                 }
-                let Some(remedy) = unpracticed(&syllabus.tasks, &sheet.task) else { continue };
+                let Some(remedy) = remedy_for(&syllabus.tasks, &sheet.task) else { continue };
                 let reason = format!("You lost points on “{}” in your last exam", remedy.subject);
                 setbacks.push(Setback { at: exam.ends_at, remedy, reason });
             }
         }
 
         for incident in self.incidents.iter().rev().take(RECENT_INCIDENTS) {
-            for remedy in incident.missed_faults().iter().filter_map(|fault| unpracticed(&syllabus.faults, fault)) {
+            for remedy in incident.missed_faults().iter().filter_map(|fault| remedy_for(&syllabus.faults, fault)) {
                 let reason = match incident.named {
                     Some(_) => format!("In an incident, you missed a cause that involved “{}”", remedy.subject),
                     None => format!("You looked at the solution of an incident that involved “{}”", remedy.subject),
@@ -154,5 +155,5 @@ impl<'a> History<'a> {
 
 /// The latest with a result. The timed restore is a single task, and has a schedule of its own.
 fn latest<'a>(exams: impl Iterator<Item = &'a Exam>) -> Option<&'a Exam> {
-    exams.filter(|exam| !exam.is_unfinished() && exam.name != TIMED_RESTORE).max_by_key(|exam| exam.began_at)
+    exams.filter(|exam| !exam.is_unfinished() && !exam.is_timed_restore()).max_by_key(|exam| exam.began_at)
 }

@@ -1,6 +1,7 @@
 //! How well the learner knows each page of the course, from all of their records.
 
-use super::page_of;
+use super::{etcd_way, page_of};
+use crate::exam::best_restore;
 use crate::store::kinds::learning::{self, Level};
 use crate::store::kinds::{drills, exams, incidents, labs};
 use crate::store::{Kind, Records};
@@ -14,6 +15,8 @@ use protocol::decisions::Component;
 const FORMER_TRACK: &str = "from-zero";
 /// How many steps and questions about a component you have to do alone. One can be a guess.
 const PROOFS_OF_A_PART: usize = 2;
+/// How many commands a first round of drills asks for.
+const FIRST_ROUND: usize = 6;
 
 /// What the site knows about the content, without its texts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -110,6 +113,20 @@ impl<'a> History<'a> {
         }
     }
 
+    /// That of a first visit.
+    pub fn empty(course: &'a Course) -> Self {
+        Self {
+            course,
+            learning: learning::Record::default(),
+            solved_labs: Vec::new(),
+            unfinished_labs: Vec::new(),
+            drills: drills::Record::default(),
+            exams: Vec::new(),
+            trials: Vec::new(),
+            incidents: Vec::new(),
+        }
+    }
+
     /// The standing of a page of a track.
     pub fn standing(&self, item: &Item) -> Standing {
         let done_if = |is_done: bool| if is_done { Standing::Done } else { Standing::New };
@@ -119,6 +136,8 @@ impl<'a> History<'a> {
         };
 
         let practice = match item.kind() {
+            _ if item.id == etcd_way::COMMANDS => done_if(self.answered_commands() >= FIRST_ROUND),
+            _ if item.id == etcd_way::TIMED_RESTORE => done_if(best_restore(&self.exams).is_some()),
             ItemKind::Drills(names) => self.of_drills(names).max(was_done_before_it_moved()),
             ItemKind::Incident(area) => {
                 let mut repaired = self.incidents.iter().filter(|outcome| outcome.named.is_some());
@@ -132,9 +151,19 @@ impl<'a> History<'a> {
     }
 
     /// The standing that its mark shows: a page that you have left in its middle is begun.
-    fn mark(&self, item: &Item) -> Standing {
-        let least = if self.is_under_way(&item.id) { Standing::Seen } else { Standing::New };
-        self.standing(item).max(least)
+    pub(super) fn mark(&self, item: &Item) -> Standing {
+        self.standing(item).max(self.begun(&item.id))
+    }
+
+    fn begun(&self, id: &str) -> Standing {
+        let is_tried = self.exams.iter().any(|exam| exam.page() == id);
+        if is_tried || self.is_under_way(id) { Standing::Seen } else { Standing::New }
+    }
+
+    /// How many drills of `etcdctl` the learner has answered.
+    fn answered_commands(&self) -> usize {
+        let drills = self.course.syllabus.drills.iter().filter(|drill| drill.tool == etcd_way::TOOL);
+        drills.filter(|drill| self.drills.answered(&drill.id).is_some()).count()
     }
 
     /// The best score at a trial, such as `5 of 6 passed`; `None` for other pages, and before the first result.
@@ -243,12 +272,26 @@ impl<'a> History<'a> {
         names.split(',').map(of_drill).min().unwrap_or(Standing::New)
     }
 
-    /// The best standing of the pages about a component, or that of its own steps and questions.
+    /// The best standing of all that the learner has done for a component, in a track or outside.
     pub fn of_part(&self, part: Component) -> Standing {
-        let items = self.course.tracks.iter().flat_map(|track| &track.items).filter(|item| item.part == Some(part));
-        let best = items.map(|item| self.standing(item)).max().unwrap_or(Standing::New);
+        let items = self.course.tracks.iter().chain([etcd_way::outline()]).flat_map(|track| &track.items);
+        let of_items = items.filter(|item| item.part == Some(part)).map(|item| self.mark(item));
 
-        best.max(self.by_tasks(part)).max(self.of_page(ESSAY).min(Standing::Seen))
+        let entries = self.course.syllabus.parts.iter().filter(|entry| entry.component == part);
+        let of_pages =
+            entries.flat_map(|entry| &entry.pages).map(|page| self.with_incidents(page).max(self.begun(page)));
+
+        let best = of_items.chain(of_pages).fold(self.by_tasks(part), Standing::max);
+        best.max(self.of_page(ESSAY).min(Standing::Seen))
+    }
+
+    /// The standing of a page. Repairing a fault that it teaches is as good as doing it.
+    fn with_incidents(&self, page: &str) -> Standing {
+        let repaired = || self.incidents.iter().filter(|it| it.named.is_some()).flat_map(|outcome| &outcome.faults);
+        let mut taught = self.course.syllabus.faults.iter().filter(|fault| fault.path == page);
+
+        let has_repaired = taught.any(|fault| repaired().any(|slug| *slug == fault.slug));
+        self.of_page(page).max(if has_repaired { Standing::Done } else { Standing::New })
     }
 
     /// What the essay's steps about a component, and the questions that have it, add up to.
@@ -275,9 +318,18 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Whether the learner is in the middle of a note that they have not done yet.
+    /// Whether the learner is in the middle of a trial or an exam, or of another page that they have not done yet.
     pub(super) fn is_under_way(&self, id: &str) -> bool {
-        self.open_step(id).is_some() && !self.of_page(id).is_done()
+        if self.trials.iter().chain(&self.exams).any(|exam| exam.is_unfinished() && exam.page() == id) {
+            return true;
+        }
+
+        let is_begun = match id.strip_prefix("labs/") {
+            Some(slug) => self.unfinished_labs.iter().any(|lab| lab == slug),
+            None if id == etcd_way::COMMANDS => (1..FIRST_ROUND).contains(&self.answered_commands()),
+            None => self.open_step(id).is_some(),
+        };
+        is_begun && !self.of_page(id).is_done()
     }
 
     /// The number and the ID of the step at which the learner has left a note or a chapter, unless that is its
@@ -309,6 +361,8 @@ pub struct TrackProgress<'a> {
     pub standings: Vec<Standing>,
     /// The same as their marks show it.
     pub marks: Vec<Standing>,
+    /// Whether the learner is in the middle of each item.
+    under_way: Vec<bool>,
     score: Option<String>,
 }
 
@@ -318,6 +372,7 @@ impl<'a> TrackProgress<'a> {
             track,
             standings: track.items.iter().map(|item| history.standing(item)).collect(),
             marks: track.items.iter().map(|item| history.mark(item)).collect(),
+            under_way: track.items.iter().map(|item| history.is_under_way(&item.id)).collect(),
             score: track.items.iter().find_map(|item| history.score(item)),
         }
     }
@@ -342,23 +397,25 @@ impl<'a> TrackProgress<'a> {
         has_begun.then_some(text)
     }
 
-    /// The first new item from a position on, or else the first one that was left out.
-    pub(super) fn open_from(&self, start: usize) -> Option<&'a Item> {
-        let mut order = (start..self.standings.len()).chain(0..start);
-        order.find(|at| self.standings[*at] == Standing::New).map(|at| &self.track.items[at])
+    /// Whether the item at an index is still to be done. A track lets you skip a page, but the way to a restore does not.
+    fn is_left(&self, index: usize) -> bool {
+        let standing = self.standings[index];
+        if etcd_way::is(self.track) { !standing.is_done() } else { standing == Standing::New }
     }
 
-    /// The note that the learner has left in its middle, or else the first unfinished page; `None` if the track is over.
-    pub fn current(&self, history: &History<'_>) -> Option<&'a Item> {
-        let is_followed = history.followed().is_some_and(|followed| followed.slug == self.track.slug);
-        let is_last = |item: &Item| history.learning.last.as_ref().is_some_and(|(id, _)| id == page_of(&item.id));
-        let begun = self.track.items.iter().find(|item| is_followed && is_last(item) && history.is_under_way(&item.id));
-        if begun.is_some() || self.is_passed() {
-            return begun;
-        }
+    /// Whether the item at an index is still to be done, or half-done.
+    pub(super) fn is_open(&self, index: usize) -> bool {
+        self.is_left(index) || self.under_way[index]
+    }
 
-        let mut items = self.track.items.iter().zip(&self.standings);
-        let unfinished = items.find(|(item, standing)| **standing == Standing::New || history.is_under_way(&item.id));
-        unfinished.map(|(item, _)| item)
+    /// The first open item from an index on, or else the first one before it that was left out.
+    pub(super) fn open_from(&self, start: usize) -> Option<&'a Item> {
+        let ahead = (start..self.standings.len()).find(|index| self.is_open(*index));
+        ahead.or_else(|| (0..start).find(|index| self.is_left(*index))).map(|index| &self.track.items[index])
+    }
+
+    /// The same after the item at an index, and never that item.
+    pub(super) fn open_after(&self, index: usize) -> Option<&'a Item> {
+        self.open_from(index + 1).filter(|item| item.id != self.track.items[index].id)
     }
 }

@@ -7,7 +7,7 @@ use lesson::syllabus::Remedy;
 use page::store::Kind;
 use page::store::kinds::exams::{self, Exam, Sheet};
 use page::today::{Round, suggestions};
-use page::track::Lead;
+use page::track::{Lead, Vantage};
 use page::trial::Outcome;
 
 const MISSED: &str = "default-deny";
@@ -30,7 +30,7 @@ fn remedy() -> &'static Remedy {
 }
 
 fn advice(records: &[(Kind, &str)]) -> Lead {
-    with_history(&COURSE, records, |history| history.advice())
+    with_history(&COURSE, records, |history| history.next(Vantage::Home))
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn every_page_leads_to_the_task_that_you_got_wrong() {
     ];
 
     with_history(&COURSE, &records, |history| {
-        assert_eq!(history.advice().address, remedy().path);
+        assert_eq!(history.next(Vantage::Home).address, remedy().path);
         assert_eq!(format!("labs/{}", history.advised_labs()[0]), remedy().path);
         assert_eq!(suggestions(&history, 100)[0].reason, "Continue “CKA”");
 
@@ -52,7 +52,7 @@ fn every_page_leads_to_the_task_that_you_got_wrong() {
 
         let round = Round::plan(&history, 100);
         assert_eq!(round.turns[0].lead().unwrap().address, "exam#retry-default-deny");
-        assert_eq!(round.onward(&history), history.advice());
+        assert_eq!(round.onward(&history), history.next(Vantage::Home));
     });
 }
 
@@ -109,7 +109,7 @@ fn a_trial_leads_to_the_task_that_you_tried_and_then_into_its_track() {
         &[(Kind::Trials, &exams::to_text(&[attempt])), (Kind::Levels, "seen trials/cka")],
         |history| {
             assert_eq!(history.close_gap(&gaps).unwrap().reason, "Read this first, because task 2 needs it");
-            assert_eq!(history.advice().reason, "Continue “CKA”");
+            assert_eq!(history.next(Vantage::Home).reason, "Continue “CKA”");
         },
     );
 }

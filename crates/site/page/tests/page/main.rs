@@ -5,6 +5,7 @@ mod arrangements;
 mod attempts;
 mod breakage;
 mod console;
+mod continuation;
 mod disks;
 mod drills;
 mod flows;

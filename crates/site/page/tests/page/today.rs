@@ -11,7 +11,7 @@ use page::store::kinds::exams::{self, Exam, Sheet};
 use page::store::kinds::learning::{Miss, Record};
 use page::store::{Kind, Records, Store, memory::Profile};
 use page::today::{Exercise, Round, days_until_next, is_returning, suggestions};
-use page::track::{Course, History};
+use page::track::{Course, History, Vantage};
 use protocol::Session;
 use std::collections::BTreeSet;
 
@@ -73,7 +73,7 @@ fn turns(records: &[(Kind, &str)]) -> Vec<String> {
 }
 
 fn advice(records: &[(Kind, &str)]) -> String {
-    with_today(records, |history| history.advice().address)
+    with_today(records, |history| history.next(Vantage::Home).address)
 }
 
 fn next(records: &[(Kind, &str)]) -> String {
@@ -103,6 +103,7 @@ fn a_round_brings_back_each_kind_of_miss_once() {
         "labs/b#again",
     ];
     assert_eq!(turns(&ALL_KINDS), expected);
+    assert_eq!(plan(&ALL_KINDS).contents(), "3 questions, 2 drills, 1 task, 1 lab");
     assert_eq!(turns(&[]), [""; 0]);
     assert_eq!(with_today(&ALL_KINDS, |history| days_until_next(&history, TODAY)), Some(2));
 }

@@ -4,9 +4,9 @@ use crate::drills::CONTENT;
 use crate::today::with_history;
 use lesson::site::ESSAY;
 use lesson::syllabus::{NoteEntry, StepEntry, Syllabus};
-use lesson::track::{CHOICES, ESSENTIALS, Item, ItemKind, Outline};
+use lesson::track::{CHOICES, ESSENTIALS, EXAMS, Item, ItemKind, Outline};
 use page::store::{Kind, kinds::learning::Level};
-use page::track::{Course, Gap, Standing, TrackProgress};
+use page::track::{Course, Gap, Standing, TrackProgress, Vantage};
 use protocol::decisions::{COMPONENTS, Component};
 use std::sync::LazyLock;
 
@@ -49,15 +49,18 @@ fn records<'a>(learning: &'a str, levels: &'a str) -> [(Kind, &'a str); 2] {
 
 #[test]
 fn going_on_leads_once_through_a_track_to_the_choice_and_earns_nothing_but_seen() {
-    for slug in CHOICES {
+    for slug in CHOICES.into_iter().chain(EXAMS) {
         with_history(&COURSE, &records(&format!("track {slug}"), "alone trials/essentials"), |mut history| {
-            let mut lead = history.continuation();
+            let mut lead = history.next(Vantage::Home);
             let mut visited = Vec::new();
             loop {
                 lead.following.apply(&mut history.learning);
-                let Some(onward) = history.onward(&lead.address) else { break };
+                if history.position(&lead.address).is_none() {
+                    break;
+                }
+                let next = history.next(Vantage::EndOf(&lead.address));
                 assert!(!visited.contains(&lead.address), "{} comes twice", lead.address);
-                visited.push(std::mem::replace(&mut lead, onward.lead).address);
+                visited.push(std::mem::replace(&mut lead, next).address);
             }
             assert_eq!(lead.address, "learn#choose");
 
@@ -99,7 +102,7 @@ fn the_essentials_lead_from_chapter_to_chapter_and_then_to_the_choice() {
 
     with_history(&COURSE, &[], |mut history| {
         for (item, next) in items.iter().zip(&items[1..]) {
-            assert_eq!(history.continuation().address, item.path);
+            assert_eq!(history.next(Vantage::Home).address, item.path);
             let (note, chapter) = COURSE.syllabus.chapter(item.id.trim_start_matches("notes/")).unwrap();
             for step in &note.steps[chapter.steps.clone()] {
                 assert_eq!(history.standing(item), Standing::New);
@@ -111,10 +114,10 @@ fn the_essentials_lead_from_chapter_to_chapter_and_then_to_the_choice() {
             if next.path.starts_with(&format!("{page}#")) {
                 assert_eq!(history.of_page(&page), Standing::New, "one chapter does not finish its note");
             } else {
-                assert_eq!(history.onward(&page).unwrap().lead.address, next.path);
+                assert_eq!(history.next(Vantage::EndOf(&page)).address, next.path);
             }
         }
-        assert_eq!(history.onward("trials/essentials").unwrap().lead.address, "learn#choose");
+        assert_eq!(history.next(Vantage::EndOf("trials/essentials")).address, "learn#choose");
     });
 }
 
@@ -126,7 +129,7 @@ fn an_essay_that_was_begun_before_it_had_chapters_keeps_its_place_and_ticks_them
 
     for track in ["", "track architecture\n"] {
         with_history(&COURSE, &records(&format!("{track}last {ESSAY} How Kubernetes works"), &levels), |history| {
-            let lead = history.continuation();
+            let lead = history.next(Vantage::Home);
             assert_eq!(lead.address, format!("{ESSAY}#step-crash-again"));
             assert_eq!(lead.title, "The kubelet restarts containers, step 2");
 
@@ -151,8 +154,8 @@ fn a_finished_note_that_was_merged_gives_its_level_to_the_new_one() {
 
 #[test]
 fn only_a_track_before_the_essentials_leads_to_them() {
-    with_history(&COURSE, &[], |history| {
-        let after = |slug| history.after_track(COURSE.track(slug).unwrap()).address;
+    with_history(&COURSE, &records("", "alone trials/from-zero\nalone trials/etcd"), |history| {
+        let after = |slug| history.next(Vantage::Track(COURSE.track(slug).unwrap())).address;
         assert!(after("from-zero").starts_with(ESSAY));
         assert_eq!(after("etcd"), "learn#choose");
     });
@@ -167,7 +170,7 @@ fn every_track_ends_with_its_trial() {
 }
 
 #[test]
-fn a_visit_continues_where_you_were() {
+fn a_record_of_an_earlier_release_continues_where_you_were() {
     for (learning, levels, expected) in [
         ("", "", "notes/a"),
         ("last notes/a A", "place a second 2 3", "notes/a#step-second"),
@@ -176,7 +179,7 @@ fn a_visit_continues_where_you_were() {
         ("last notes/a A", "place a gone 2 3", "notes/a"),
         ("last notes/a A", "place a end 4 3\nhelped notes/a#end", "labs/b"),
         ("track architecture\nlast labs/b B", "seen notes/a\nseen labs/b", "drills#x/y,x/z"),
-        ("track architecture\nlast labs/b B", "alone labs/b", "notes/a"),
+        ("track architecture\nlast labs/b B", "alone labs/b", "drills#x/y,x/z"),
         ("track architecture\nlast labs/b B", "seen notes/a\nplace a second 2 3", "notes/a#step-second"),
         ("track architecture\nlast trials/architecture T", "seen trials/architecture", "notes/a"),
         ("track architecture", "alone trials/architecture\nalone notes/a", "learn#choose"),
@@ -185,12 +188,12 @@ fn a_visit_continues_where_you_were() {
         ("last labs/other O", "", "labs/other"),
         ("track removed", "", "notes/a"),
     ] {
-        let lead = with_history(&course(), &records(learning, levels), |history| history.continuation());
+        let lead = with_history(&course(), &records(learning, levels), |history| history.next(Vantage::Home));
         assert_eq!(lead.address, expected, "{learning} {levels}");
     }
 
     let labs_only = [(Kind::Learning, "last labs/b B"), (Kind::Labs, "solved b")];
-    assert_eq!(with_history(&course(), &labs_only, |history| history.continuation().address), "labs");
+    assert_eq!(with_history(&course(), &labs_only, |history| history.next(Vantage::Home).address), "labs");
 }
 
 #[test]
@@ -201,12 +204,14 @@ fn only_a_page_of_your_track_leads_on_in_it() {
         ("track architecture", "notes/c", None),
         ("", "labs/b", None),
         ("track architecture", "drills#x/y,x/z", Some("trials/architecture")),
-        ("track architecture", "drills#etcdctl", None),
+        ("track architecture", "drills#kubectl", None),
         ("track etcd\nlast etcd/repair R", "incidents#easy-3-etcd", Some("notes/a")),
         ("track etcd", "incidents#today", None),
     ] {
-        let onward = with_history(&course(), &records(learning, ""), |history| history.onward(address));
-        assert_eq!(onward.map(|onward| onward.lead.address).as_deref(), expected, "{learning} {address}");
+        let onward = with_history(&course(), &records(learning, ""), |history| {
+            history.position(address).map(|_| history.next(Vantage::EndOf(address)).address)
+        });
+        assert_eq!(onward.as_deref(), expected, "{learning} {address}");
     }
 }
 
@@ -220,7 +225,8 @@ fn a_note_of_an_earlier_release_and_its_part_count_by_the_closing_task() {
         ("alone notes/a", Standing::Alone),
     ] {
         with_history(&course(), &records("", levels), |history| {
-            assert_eq!([history.of_page("notes/a"), history.of_part(Component::Etcd)], [expected; 2], "{levels}");
+            assert_eq!(history.of_page("notes/a"), expected, "{levels}");
+            assert_eq!(history.of_part(Component::Etcd), expected.max(Standing::Seen), "a begun note counts");
         });
     }
 }
@@ -271,13 +277,17 @@ fn the_work_in_the_essay_lights_up_its_components() {
 }
 
 #[test]
-fn a_step_or_a_question_only_lights_up_its_own_components() {
+fn a_page_a_step_or_a_question_only_lights_up_its_own_components() {
     let lit = |levels: &str| {
         let standings = with_history(&COURSE, &records("", levels), |it| COMPONENTS.map(|(part, _)| it.of_part(part)));
         let parts = COMPONENTS.iter().zip(standings).filter(|(_, standing)| *standing != Standing::New);
         Vec::from_iter(parts.map(|((_, name), standing)| format!("{name}: {standing:?}"))).join(", ")
     };
 
+    assert_eq!(lit("alone labs/restore-cluster"), "etcd: Alone");
+    assert_eq!(lit("helped labs/silent-scheduler"), "scheduler: Helped");
+    assert_eq!(lit("helped notes/job-controller"), "controllers: Helped");
+    assert_eq!(lit("alone labs/scale"), "");
     assert_eq!(lit(&format!("helped {ESSAY}#call-by-name")), "coredns: Seen");
     assert_eq!(lit(&format!("alone {ESSAY}#start-scheduler")), "scheduler: Done");
     assert_eq!(lit("alone questions/find-on-node"), "kubelet: Done, runtime: Done, kube-proxy: Done");
@@ -358,6 +368,6 @@ fn what_an_earlier_release_has_finished_stays_finished() {
 #[test]
 fn a_look_at_the_overview_still_leads_to_the_essentials() {
     with_history(&COURSE, &records("last notes/cluster-architecture Cluster architecture", ""), |history| {
-        assert_eq!(history.continuation().reason, "Start “How Kubernetes works”");
+        assert_eq!(history.next(Vantage::Home).reason, "Start “How Kubernetes works”");
     });
 }

@@ -37,6 +37,13 @@ pub enum Learned {
 impl Learned {
     /// Writes it for the note with this slug. `today` is the local day since 1970.
     pub(in crate::reading) fn write(self, record: &mut Record, note: &str, today: u32) {
+        // Repeating a step, as Today has you do, does not move the place at which you continue.
+        if let Self::Step(step, _) | Self::Finished { step, .. } = &self
+            && record.levels.of_step(note, step).is_none()
+        {
+            record.work_on(&format!("notes/{note}"));
+        }
+
         let levels = &mut record.levels;
         match self {
             Self::Step(step, level) => levels.reach_step(note, &step, level),

@@ -12,6 +12,8 @@ pub const HEAD: &str = "kubarium-learning 1";
 pub(super) const INTERVALS: [u32; 4] = [1, 3, 7, 21];
 /// The most items of a list. The site has far fewer notes and questions.
 const ITEMS_MAX: usize = 1_000;
+/// The most pages in [`Record::worked`].
+const WORKED_MAX: usize = 20;
 
 /// The whole record.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -20,10 +22,21 @@ pub struct Record {
     pub track: String,
     /// The path and the title of the note or lab that was open last.
     pub last: Option<(String, String)>,
+    /// The pages that the learner has worked on, the latest first.
+    pub worked: Vec<Work>,
     /// The IDs of the pages that were finished in an earlier release, which had no levels.
     pub done: Vec<String>,
     pub cards: Vec<Card>,
     pub levels: Levels,
+}
+
+/// A page that the learner has worked on, or has opened as a page of a track.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Work {
+    /// Its ID, without a chapter.
+    pub page: String,
+    /// [`Record::track`] at that time.
+    pub track: String,
 }
 
 /// A question that was answered wrongly.
@@ -84,6 +97,15 @@ impl Record {
         self.levels.of(path)
     }
 
+    /// Makes the page with this ID the one from which the learner continues.
+    pub fn work_on(&mut self, page: &str) {
+        if is_path(page) {
+            self.worked.retain(|work| work.page != page);
+            self.worked.insert(0, Work { page: page.to_owned(), track: self.track.clone() });
+            self.worked.truncate(WORKED_MAX);
+        }
+    }
+
     /// Adds an ID to [`Self::done`].
     pub fn finish(&mut self, step: &str) {
         if self.done.len() < ITEMS_MAX && !self.done.iter().any(|done| done == step) {
@@ -118,6 +140,7 @@ impl Record {
         let mut lines = vec![HEAD.to_owned()];
         lines.extend((!self.track.is_empty()).then(|| format!("track {}", self.track)));
         lines.extend(self.last.iter().map(|(path, title)| format!("last {path} {title}")));
+        lines.extend(self.worked.iter().map(|Work { page, track }| format!("worked {page} {track}").trim_end().into()));
         lines.extend(self.done.iter().map(|step| format!("done {step}")));
         let card = |card: &Card| format!("review {} {} {} {}", card.note, card.question, card.streak, card.due);
         lines.extend(self.cards.iter().map(card));
@@ -137,6 +160,15 @@ impl Record {
             ("last", rest) if self.last.is_none() => {
                 let (path, title) = rest.split_once(' ').filter(|(path, _)| is_path(path))?;
                 self.last = Some((crate::track::page_of(&MOVED.key(path)).to_owned(), title.to_owned()));
+            }
+            ("worked", rest) if self.worked.len() < WORKED_MAX => {
+                let mut words = rest.split(' ');
+                let key = MOVED.key(words.next().filter(|page| is_path(page))?);
+                let page = crate::track::page_of(&key).to_owned();
+                let track = words.next().filter(|track| is_slug(track)).unwrap_or_default().to_owned();
+                if self.worked.iter().all(|work| work.page != page) {
+                    self.worked.push(Work { page, track });
+                }
             }
             ("done", step) if super::levels::is_key(step) => self.finish(&MOVED.key(step)),
             ("review", rest) if self.cards.len() < ITEMS_MAX => {
@@ -183,11 +215,11 @@ mod tests {
 
     #[test]
     fn a_record_can_be_read_again_and_other_lines_are_skipped() {
-        let text =
-            "kubarium-learning 1\ntrack cka\nlast notes/pods Pods and more\ndone notes/pods\nreview pods 7 1 20\n";
+        let text = "kubarium-learning 1\ntrack cka\nlast notes/pods Pods and more\nworked labs/scale cka\n\
+            worked notes/pods\ndone notes/pods\nreview pods 7 1 20\n";
         let mut record = Record::default();
         record.merge(
-            "last //elsewhere Title\nlast /elsewhere Title\ndone <b>\nreview ../x 1 1 1\nreview pods 7 x 1\nnew a",
+            "last //elsewhere Title\nlast /elsewhere Title\ndone <b>\nreview ../x 1 1 1\nreview pods 7 x 1\nworked //x\nnew a",
         );
         assert_eq!(record, Record::default());
         record.merge(&text.repeat(2));

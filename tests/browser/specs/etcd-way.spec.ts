@@ -1,0 +1,108 @@
+// The way through etcdctl on /etcd. crates/site/page/tests/page/continuation.rs has the rules.
+import type { Page } from '@playwright/test';
+import { drawnValue } from '../support/lab-values';
+import { button, door, excess, expect, test, violations } from '../support/site';
+import { labIsReady, taskBar, taskButton } from '../support/task';
+
+const DAY = 24 * 60 * 60 * 1000;
+const CERTIFICATES = '--cacert ca.crt --cert server.crt --key server.key';
+
+const card = (page: Page) => page.locator('#main .etcd-way');
+const mainButton = (page: Page) => card(page).locator('.primary');
+
+/** Answers each drill with the line that its example shows, or gives up. */
+async function playRound(page: Page) {
+  const prompt = page.getByRole('textbox', { name: 'Your command' });
+  const example = page.locator('.drill-answer code');
+
+  for (let turn = 1; turn <= 12; turn += 1) {
+    await expect(page.getByRole('img', { name: `Drill ${turn} of 12` })).toBeVisible();
+    await expect(page.locator('.drills .task-bar')).toHaveAttribute('data-state', 'open');
+    if ((await prompt.getAttribute('placeholder')) !== 'Type it yourself') {
+      await prompt.fill('?');
+      await prompt.press('Enter');
+    }
+    await prompt.fill(await example.innerText());
+    await prompt.press('Enter');
+    await expect(prompt).toHaveAttribute('placeholder', 'Press Enter to go on');
+    await prompt.press('Enter');
+  }
+}
+
+test('the card on /etcd has the same four exercises with and without progress', { tag: '@gate' }, async ({ site, page }) => {
+  const exercises = ['Everyday commands', 'Save a backup', 'Restore a cluster', 'Restore against the clock'];
+  await site.open('etcd');
+  await expect(card(page).getByRole('listitem').getByRole('link')).toHaveText(exercises);
+  await expect(mainButton(page)).toHaveText('Start the drills');
+
+  await page.evaluate(() => {
+    localStorage.setItem('kubarium.drills', 'drill keys/put 1 1\ndrill keys/get 1 1\n');
+    localStorage.setItem('kubarium.progress', 'kubarium-progress 1\nsolved backup\n');
+  });
+  await page.reload();
+  await expect(mainButton(page)).toHaveText('Repeat 2 commands');
+  await expect(card(page).getByRole('listitem').getByRole('link')).toHaveText(exercises);
+  await expect(card(page)).toContainText(/2 of 40 known.*2 due.*solved/);
+  expect(await violations(page, '.etcd-way')).toEqual([]);
+
+  await door(page, 'Practice').click();
+  await expect(page.getByRole('region', { name: 'What is due' })).toContainText('Due today: 2 drills.');
+  await door(page, 'Learn').click();
+  await expect(page.getByRole('link', { name: 'etcd: done' })).toBeVisible();
+});
+
+test('main buttons lead from the drills to the timed restore, and a day later to what is due', async ({ site, page }) => {
+  test.slow();
+  const next = (title: RegExp) => page.locator('.signpost').filter({ hasText: title }).first();
+
+  await site.open('etcd');
+  await mainButton(page).click();
+  await playRound(page);
+  await next(/Save a backup/).click();
+
+  await labIsReady(page);
+  await site.answers();
+  const save = `snapshot save /opt/backup/${await drawnValue(page, 'file')}.db`;
+  await site.run(`etcdctl --command-timeout 1s ${save}`);
+  await expect(site.log.locator('.tip-card')).toContainText('only accepts TLS');
+  await expect(site.log.locator('.tip-command')).toHaveCount(0);
+  await site.input.press('Control+c');
+  await site.run(`cd /etc/kubernetes/pki/etcd; etcdctl --endpoints https://127.0.0.1:2379 ${CERTIFICATES} ${save}`);
+  await page.getByRole('region', { name: 'After the lab' }).getByRole('link', { name: /Restore a cluster/ }).click();
+
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Restore a cluster from a backup');
+  await labIsReady(page);
+  await site.answers();
+  const snapshot = `${await drawnValue(page, 'folder')}/${await drawnValue(page, 'file')}`;
+  await site.outputOf(`etcdutl snapshot restore ${snapshot} --data-dir /var/lib/etcd-restored`, 90_000);
+  await taskButton(page, 'Check').click();
+  await expect(taskBar(page).locator('.restore-chain .is-broken')).toContainText('hostPath');
+  await site.run(`sed -i 's#path: /var/lib/etcd#&-restored#' /etc/kubernetes/manifests/etcd.yaml; sleep 60`);
+  await page.getByRole('region', { name: 'After the lab' }).getByRole('link', { name: /against the clock/ }).click({ timeout: 240_000 });
+
+  await button(page, 'Start the restore').click();
+  const task = page.locator('.exam-task');
+  await expect(task).toContainText('/opt/task/');
+  const word = /\/opt\/task\/(\w+)\.db/.exec(await task.innerText())?.[1];
+  await expect(site.input).toBeEditable({ timeout: 90_000 });
+  await site.run(await task.getByRole('button').first().innerText());
+  await site.answers();
+  await site.outputOf(`sudo etcdutl snapshot restore /opt/task/${word}.db --data-dir /var/lib/etcd-${word}`, 90_000);
+  await site.outputOf(`sudo sed -i 's#path: /var/lib/etcd#&-${word}#' /etc/kubernetes/manifests/etcd.yaml`);
+  await expect(page.locator('.exam-top, .exam-page').filter({ hasText: /Weight|Flag|Task 1|End the exam/ })).toHaveCount(0);
+  await taskButton(page, 'Finish').click();
+  await button(page, 'Yes, check my cluster').click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText(/^Restored in \d:\d\d$/, { timeout: 240_000 });
+  await expect(next(/Operate etcd/)).toBeVisible();
+  expect(await violations(page, '.exam-page')).toEqual([]);
+
+  await door(page, 'etcdctl').click();
+  await expect(card(page)).toContainText(/best \d:\d\d/);
+  await expect(mainButton(page)).toHaveText('Learn more commands');
+
+  await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
+  await page.setViewportSize({ width: 390, height: 664 });
+  await page.reload();
+  await expect(mainButton(page)).toHaveText('Repeat 6 commands');
+  expect(await excess(page)).toBeLessThanOrEqual(0);
+});
