@@ -1,7 +1,7 @@
 // The way through etcdctl on /etcd. crates/site/page/tests/page/continuation.rs has the rules.
 import type { Page } from '@playwright/test';
 import { drawnValue } from '../support/lab-values';
-import { button, door, excess, expect, test, violations } from '../support/site';
+import { button, door, excess, expect, type Site, test, violations } from '../support/site';
 import { labIsReady, taskBar, taskButton } from '../support/task';
 
 const DAY = 24 * 60 * 60 * 1000;
@@ -27,6 +27,24 @@ async function playRound(page: Page) {
     await expect(prompt).toHaveAttribute('placeholder', 'Press Enter to go on');
     await prompt.press('Enter');
   }
+}
+
+/** Starts the timed restore, and only writes the new directory. Returns the word in its paths. */
+async function restoreAgainstTheClock(site: Site, page: Page) {
+  await button(page, 'Start the restore').click();
+  const task = page.locator('.exam-task');
+  await expect(task).toContainText('/opt/task/');
+  const word = /\/opt\/task\/(\w+)\.db/.exec(await task.innerText())?.[1];
+  await expect(site.input).toBeEditable({ timeout: 90_000 });
+  await site.run(await task.getByRole('button').first().innerText());
+  await site.answers();
+  await site.outputOf(`sudo etcdutl snapshot restore /opt/task/${word}.db --data-dir /var/lib/etcd-${word}`, 90_000);
+  return word;
+}
+
+async function finish(page: Page) {
+  await taskButton(page, 'Finish').click();
+  await button(page, 'Yes, check my cluster').click();
 }
 
 test('the card on /etcd has the same four exercises with and without progress', { tag: '@gate' }, async ({ site, page }) => {
@@ -80,18 +98,10 @@ test('main buttons lead from the drills to the timed restore, and a day later to
   await site.run(`sed -i 's#path: /var/lib/etcd#&-restored#' /etc/kubernetes/manifests/etcd.yaml; sleep 60`);
   await page.getByRole('region', { name: 'After the lab' }).getByRole('link', { name: /against the clock/ }).click({ timeout: 240_000 });
 
-  await button(page, 'Start the restore').click();
-  const task = page.locator('.exam-task');
-  await expect(task).toContainText('/opt/task/');
-  const word = /\/opt\/task\/(\w+)\.db/.exec(await task.innerText())?.[1];
-  await expect(site.input).toBeEditable({ timeout: 90_000 });
-  await site.run(await task.getByRole('button').first().innerText());
-  await site.answers();
-  await site.outputOf(`sudo etcdutl snapshot restore /opt/task/${word}.db --data-dir /var/lib/etcd-${word}`, 90_000);
+  const word = await restoreAgainstTheClock(site, page);
   await site.outputOf(`sudo sed -i 's#path: /var/lib/etcd#&-${word}#' /etc/kubernetes/manifests/etcd.yaml`);
   await expect(page.locator('.exam-top, .exam-page').filter({ hasText: /Weight|Flag|Task 1|End the exam/ })).toHaveCount(0);
-  await taskButton(page, 'Finish').click();
-  await button(page, 'Yes, check my cluster').click();
+  await finish(page);
   await expect(page.getByRole('heading', { level: 1 })).toHaveText(/^Restored in \d:\d\d$/, { timeout: 240_000 });
   await expect(next(/Operate etcd/)).toBeVisible();
   expect(await violations(page, '.exam-page')).toEqual([]);
@@ -105,4 +115,16 @@ test('main buttons lead from the drills to the timed restore, and a day later to
   await page.reload();
   await expect(mainButton(page)).toHaveText('Repeat 6 commands');
   expect(await excess(page)).toBeLessThanOrEqual(0);
+});
+
+test('a timed restore that has failed shows where its chain is broken', async ({ site, page }) => {
+  await site.open('exam#timed-restore');
+  const word = await restoreAgainstTheClock(site, page);
+  await finish(page);
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Not restored yet', { timeout: 240_000 });
+  await expect(page.locator('.exam-page .primary')).toHaveText(['Restore it again']);
+
+  await button(page, 'Open my cluster as I left it').click();
+  await button(page, 'Check it as it is now').click();
+  await expect(page.locator('.exam-again .restore-chain')).toContainText(`/var/lib/etcd-${word}`, { timeout: 120_000 });
 });

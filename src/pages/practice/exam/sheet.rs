@@ -93,7 +93,7 @@ pub fn CheckedGoals(task: Task, seed: u64, misses: Misses) -> impl IntoView {
     if has_missed {
         PracticeFacet::from_context().send(&ToWorld::Debrief(String::new()));
     }
-    view! { <Goals task seed misses />{has_missed.then(BrokenRestore)} }
+    view! { {has_missed.then(BrokenRestore)}<Goals task seed misses /> }
 }
 
 /// Checks a task again, for practice. It is hidden unless the task's cluster is open.
