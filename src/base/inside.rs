@@ -10,9 +10,10 @@ fn addressed(router: Router) -> Option<Target> {
     Target::parse(&js_sys::decode_uri_component(&router.parameter(Parameter::Inside)?).ok()?.as_string()?)
 }
 
-/// A focus belongs to the replay of a command, which has an address of its own.
+/// A focus has no address. It belongs to the replay of a command, or to a link in the inside that has one.
 fn open(shown: &ShownLink) -> Option<Target> {
-    shown.inside.get().filter(|target| target.focus.is_none())
+    shown.inside.track();
+    untrack(|| shown.with(|shown| shown.trail().find(|target| target.focus.is_none()).cloned()))
 }
 
 /// Opens the inside that the address names, or closes one that it does not name.

@@ -78,6 +78,7 @@ fn Watched(watched: Memo<Option<Box<Revisions>>>) -> impl IntoView {
     let press = move |event: &web_sys::Event| match painted.pressed(event) {
         Some(Action::Select(id)) => selection.set(Some(id)),
         Some(Action::Decode(version)) => world.shown.open(Closeup::Decoded(version)),
+        Some(Action::Enter(target)) => world.shown.send(ShownEvent::InsideEntered(target)),
         Some(Action::Run(command)) => {
             layout.reveal(Pane::Console);
             world.run(command);

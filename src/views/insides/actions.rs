@@ -4,7 +4,7 @@ use super::state::Inside;
 use crate::link::{reading::SuggestedLine, world_link::InsidesFacet};
 use crate::views::rows::Rows;
 use leptos::prelude::*;
-use picture::insides::suggestions::{self, Situation, Suggestion};
+use picture::insides::suggestions::{self, Interruption, Situation, Suggestion};
 use protocol::decisions::Report;
 
 /// Commands that make the component act, in one row with the children.
@@ -23,6 +23,17 @@ pub fn Suggestions(inside: Inside, situation: Memo<Situation>, children: Childre
         world.run(line);
     };
 
+    let interruption = Memo::new(move |_| {
+        let interruption = suggestions::interruption(inside.shown.read().as_ref()?, situation.get());
+        interruption.filter(|it| it.command.is_none() || inside.controller.get().is_none())
+    });
+    let interrupt = move |_| {
+        if let Some(Interruption { process, fault, command, .. }) = interruption.get_untracked() {
+            world.press_fault(&process, fault);
+            command.into_iter().for_each(run);
+        }
+    };
+
     view! {
         <div class="in-actions">
             <Show when=move || !suggestions.read().is_empty()>
@@ -38,6 +49,11 @@ pub fn Suggestions(inside: Inside, situation: Memo<Situation>, children: Childre
                     {suggestion.get_untracked().0}
                 </button>
             </Rows>
+            <Show when=move || interruption.read().is_some()>
+                <button type="button" class="button small in-try" on:click=interrupt>
+                    {move || interruption.get().map(|it| it.label)}
+                </button>
+            </Show>
             {children()}
         </div>
     }

@@ -9,7 +9,7 @@ mod slide;
 mod state;
 
 use crate::base::lazy::{LazyView, wasm_split};
-use crate::base::shown::Closeup;
+use crate::base::shown::{Closeup, Panel, Selection};
 use crate::base::{
     component::target_of,
     dom,
@@ -62,9 +62,11 @@ fn Insides() -> impl IntoView {
     let component = Memo::new(move |last: Option<&Component>| {
         inside.target.read().as_ref().map(|target| target.component).or(last.copied()).unwrap_or(Component::Etcd)
     });
-    // With a focus, it is a step of a story, which has its own player.
     let is_latest = Memo::new(move |_| inside.target.read().as_ref().is_some_and(|target| target.focus.is_none()));
-    let setting = Signal::derive(move || if is_latest.get() { Setting::Alone } else { Setting::InStory });
+    let is_linked = Memo::new(move |_| world.shown.with(|shown| shown.trail().count() > 1));
+    // Any other inside with a focus is a step of a story, which has its own player.
+    let setting =
+        Signal::derive(move || if is_latest.get() || is_linked.get() { Setting::Alone } else { Setting::InStory });
     let situation = Memo::new(move |_| {
         // A new world begins with a new phase.
         world.phase.track();
@@ -92,24 +94,42 @@ fn Insides() -> impl IntoView {
                     <Show when=move || is_latest.get()>
                         <Suggestions inside situation><Tools inside component /></Suggestions>
                     </Show>
+                    <Show when=move || is_linked.get()>
+                        <div class="in-actions">
+                            <button type="button" class="button small" on:click=move |_| inside.show_latest()>
+                                "Return to the present"
+                            </button>
+                        </div>
+                    </Show>
                 </div>
             </div>
         </div>
     }
 }
 
-/// A panel about the component turns to the process that the inside shows.
+/// A panel about the component turns to the process that the inside shows, also when a link leads to another component.
 fn select_process(inside: Inside) {
     let shown = InsidesFacet::from_context().shown;
     let process = Memo::new(move |_| Some(inside.shown.get()?.process?.part));
     let component = |part: &protocol::Part| Some(target_of(part)?.component);
 
-    Effect::new(move || {
-        if let Some((process, selected)) = process.get().zip(shown.part.get_untracked())
-            && component(&process) == component(&selected)
-        {
+    Effect::new(move |before: Option<Option<Component>>| {
+        let before = before.flatten();
+        let Some(process) = process.get() else { return before };
+        let own = component(&process);
+
+        let is_about_it = match shown.panel.get_untracked() {
+            Some(Panel::Selection(Selection::Controller(_))) => before.is_some() && before != own,
+            _ => shown
+                .part
+                .get_untracked()
+                .and_then(|part| component(&part))
+                .is_some_and(|it| [own, before].contains(&Some(it))),
+        };
+        if is_about_it {
             shown.select(process);
         }
+        own
     });
 }
 
@@ -156,8 +176,13 @@ pub(crate) fn lazy_latest_decision(target: Target) -> LazyView {
 #[component]
 fn LatestDecision(target: Target) -> impl IntoView {
     let is_any_instance = target.instance.is_none();
+    let (open, component) = (InsidesFacet::from_context().shown.inside, target.component);
     let inside = Inside::of_figure(target, Pane::Cluster).for_any_step();
     let words = Memo::new(move |_| {
+        // The open inside has the same sentence.
+        if open.read().as_ref().is_some_and(|open| open.component == component) {
+            return None;
+        }
         let report = inside.report.get()?;
         // The panel itself says that a process is down, and what follows from that.
         if report.process.as_ref().is_some_and(|it| it.power != protocol::Power::Running || it.is_cut_off) {

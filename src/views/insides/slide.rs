@@ -228,6 +228,10 @@ fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoV
             world.shown.send(ShownEvent::Selected(Selection::Controller(name.clone())));
             inside.choose_controller(name);
         }
+        Some(Action::Enter(target)) => {
+            layout.reveal(Pane::Cluster);
+            inside.enter(target);
+        }
         Some(Action::Run(command)) => {
             layout.reveal(Pane::Console);
             world.run(command);

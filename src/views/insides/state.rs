@@ -1,7 +1,8 @@
 //! The state of one inside on the page: its subscription, its report, and the decision that you have selected.
 
+use crate::base::dom;
 use crate::base::layout::{Layout, Pane};
-use crate::base::shown::Closeup;
+use crate::base::shown::{Closeup, ShownEvent, ShownLink};
 use crate::link::world_link::{InsidesFacet, Narrator};
 use crate::views::hooks::Overridable;
 use leptos::prelude::*;
@@ -28,6 +29,21 @@ pub struct Inside {
     pub lesson: Signal<Option<Lesson>>,
     pub target: Signal<Option<Target>>,
     on_target: Callback<Target>,
+    /// The id of the decision that it shows unless you choose.
+    latest: Memo<Option<String>>,
+    /// What you had chosen in the insides that you have left by a link.
+    left: StoredValue<Vec<Bookmark>>,
+    page: &'static ShownLink,
+}
+
+/// What you have chosen in an inside.
+#[derive(Clone)]
+struct Bookmark {
+    target: Option<Target>,
+    controller: Option<String>,
+    selection: Option<String>,
+    /// The id of the latest decision at that time.
+    latest: Option<String>,
 }
 
 impl Inside {
@@ -90,10 +106,46 @@ impl Inside {
             let choice = Choice { allows_example: allows_example.get(), ..Choice::default() };
             Slide::new(report.read().as_ref(), choice).shown
         });
-        let selection = Overridable::until(move || latest.get());
-        let controller = Overridable::until(move || target.get());
+        let left = StoredValue::new(Vec::<Bookmark>::new());
+        let bookmark = move || {
+            let target = target.get();
+            left.read_value().iter().rfind(|bookmark| bookmark.target == target).cloned()
+        };
+        let selection = Overridable::new(move || {
+            let latest = latest.get();
+            bookmark().filter(|bookmark| bookmark.latest == latest)?.selection
+        });
+        let controller = Overridable::new(move || bookmark()?.controller);
 
-        Self { report, shown, allows_example, selection, controller, lesson: Signal::stored(None), target, on_target }
+        let lesson = Signal::stored(None);
+        let page = world.shown;
+        Self { report, shown, allows_example, selection, controller, lesson, target, on_target, latest, left, page }
+    }
+
+    /// Follows a link to another inside. When you come back, this one is as you have left it.
+    pub fn enter(self, other: Target) {
+        let bookmark = untrack(|| Bookmark {
+            target: self.target.get(),
+            controller: self.controller.get(),
+            selection: self.selection.get(),
+            latest: self.latest.get(),
+        });
+        self.left.update_value(|left| {
+            left.retain(|earlier| earlier.target != bookmark.target);
+            left.push(bookmark);
+        });
+
+        // The link itself disappears.
+        dom::focus_first(".insides");
+        self.page.send(ShownEvent::InsideEntered(other));
+    }
+
+    /// Turns from an earlier decision to the latest of the same process.
+    pub fn show_latest(self) {
+        if let Some(target) = self.target.get_untracked() {
+            dom::focus_first(".insides");
+            self.on_target.run(Target { focus: None, ..target });
+        }
     }
 
     /// An example is a moment of the past, at which most controllers had nothing to do.

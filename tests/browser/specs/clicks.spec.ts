@@ -128,7 +128,7 @@ test('each controller has a sentence, its note, and a command that makes it act'
     ['ReplicaSet', 'deployments', 'Delete a pod', /saw 2, so it created 1 pod/],
     ['EndpointSlice', 'endpoints-controllers', 'Scale to 4', /4 ready endpoints/],
     ['Deployment', 'deployments', 'Start a rollout', /updated 1 ReplicaSet/],
-    ['Node', 'node-controller', 'Stop a kubelet', /3 live nodes .* saw 2/],
+    ['Node', 'node-controller', 'Stop a kubelet', /worker1 has missed a heartbeat/],
   ] as const) {
     await page.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: new RegExp(`^${name}\\b`) }).click();
     await expect(site.panel.locator('.about')).toContainText(`The ${name} controller`, { ignoreCase: true });

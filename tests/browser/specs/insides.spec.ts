@@ -102,7 +102,7 @@ test('an example goes stage by stage, and gives way to what you do', async ({ si
   await expect(site.inside).not.toContainText('An example');
 
   await turnTo(site, 'kubelet');
-  await expect(picture).toContainText(/Volumes.*mounted.*Ready/);
+  await expect(picture).toContainText(/kubelet on worker\d.*sandbox at 10\.244.*running/);
 });
 
 test('an inside has an address, and Escape and Back return', async ({ site, page }) => {
@@ -162,6 +162,66 @@ test('each inside tells what its component does about a command, without scrolli
   }
 
   expect((await savePicture(page, 'PNG')).name).toMatch(/^[a-z]+(-[a-z\d]+)+\.png$/);
+});
+
+test('"acted next" leads with one pod from the Deployment controller to kube-proxy, and Back returns', { tag: '@gate' }, async ({ site, page }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await site.ready('./');
+  await button(page, 'Scale web up').click();
+  await expect(site.log).toContainText('scaled');
+  await site.outputOf('kubectl rollout status deployment web');
+  await site.lookInside('kube-controller-manager');
+  const deployment = page.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: 'Deployment' });
+  await deployment.click();
+
+  const [sees, writes] = ['Sees', 'Writes'].map((name) => site.inside.getByRole('group', { name, exact: true }));
+  await expect(sees).toContainText(/Deployment\s*web.*replicas: 3 4.*You/);
+  let pod = '';
+  for (const [change, next, component] of [
+    [/ReplicaSet.*replicas: 3 4/, 'ReplicaSet controller', 'kube-controller-manager'],
+    [/Pod.*created without a node/, 'scheduler', 'kube-scheduler'],
+    [/Pod.*nodeName: worker\d/, /^kubelet on worker\d$/, 'kubelet'],
+    [/Pod.*Ready: False True/, 'EndpointSlice controller', 'kube-controller-manager'],
+    [/EndpointSlice.*ready:.* true/, 'kube-proxy on 3 nodes', 'kube-proxy'],
+  ] as const) {
+    await expect(writes).toContainText(change);
+    const revision = await writes.getByRole('button', { name: /^rev\./ }).innerText();
+    const named = (await writes.innerText()).match(/web…\w{5}/)?.[0];
+    pod ||= named ?? '';
+    expect(named ?? pod).toBe(pod);
+
+    await writes.getByRole('button', { name: next }).press('Enter');
+    await expect(sees.getByRole('button', { name: /^rev\./ })).toHaveText(revision);
+    await expect(sees).toContainText(change);
+    await expect(site.inside.locator('.in-title')).toContainText(component);
+    await expect(site.inside).toBeFocused();
+  }
+  await expect(site.inside.locator('.in-branch.is-taken')).toContainText(pod);
+  await expect(site.panel).toHaveAccessibleName(/^kube-proxy /);
+  expect(await violations(page, '.insides')).toEqual([]);
+
+  await page.goBack();
+  await expect(caption(page)).toContainText('The EndpointSlice controller');
+  for (let step = 0; step < 4; step += 1) await button(page, 'Back to the picture').click();
+  await expect(deployment).toHaveAttribute('aria-pressed', 'true');
+  await expect(page).toHaveURL(/inside=controllers/);
+
+  // A revision leads to its row in etcd, and that to the inside of its author.
+  await writes.getByRole('button', { name: /^rev\./ }).click();
+  await site.inside.getByRole('row', { name: /Deployment.*replicas: 3 4/ }).first().getByRole('button', { name: 'You' }).click();
+  await expect(caption(page)).toContainText('deployments/scale for web passed every check');
+});
+
+test('a paused controller leaves its gap open, and corrects three changes at once', async ({ site, page }) => {
+  await site.ready('./?inside=controllers');
+  await button(page, 'Pause it, and scale').click();
+  await expect(site.inside).toContainText('the last of 3 changes');
+  await expect(caption(page)).toContainText('wants 4 up-to-date replicas and has 3');
+
+  await site.outputOf('sleep 2');
+  await button(page, 'Resume it').click();
+  await expect(caption(page)).toContainText('One correction covers all 3 changes');
+  await expect(site.panel).not.toContainText('One correction');
 });
 
 test('inside etcd, a write reaches a majority, and its members are one press away', async ({ site, page }) => {

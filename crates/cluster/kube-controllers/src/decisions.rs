@@ -26,7 +26,7 @@ pub(super) struct Passes {
 /// A pass for each controller. An example is the chain of passes that has led to the first pods of a workload.
 pub(super) fn report(controllers: &[Passes], inquiry: &Inquiry) -> Vec<Option<Reconciliation>> {
     if !inquiry.wants_example {
-        return controllers.iter().map(|passes| passes.last_until(inquiry.now)).collect();
+        return controllers.iter().map(|passes| passes.last_until(inquiry.now, inquiry.has_hindsight)).collect();
     }
 
     let creates_pods = |pass: &&Reconciliation| pass.actions.iter().any(|action| action.resource == "pods");
@@ -37,16 +37,16 @@ pub(super) fn report(controllers: &[Passes], inquiry: &Inquiry) -> Vec<Option<Re
 
     let pass = |passes: &Passes| {
         let example = passes.example.get().filter(|pass| passes.example.rank() == Some(rank) && pass.at <= end);
-        example.cloned().or_else(|| passes.last_until(Time(end)))
+        example.cloned().or_else(|| passes.last_until(Time(end), false))
     };
     controllers.iter().map(pass).collect()
 }
 
 impl Passes {
-    /// The last pass up to a time, without what the controller has seen later.
-    fn last_until(&self, time: Time) -> Option<Reconciliation> {
+    /// The last pass up to a time. Only with hindsight does it have what the controller has seen later.
+    fn last_until(&self, time: Time, has_hindsight: bool) -> Option<Reconciliation> {
         let (pass, seen_at) = self.latest.iter().rfind(|(pass, _)| pass.at <= time.as_micros())?;
-        let latest = if *seen_at <= time { pass.latest } else { pass.comparison };
+        let latest = if has_hindsight || *seen_at <= time { pass.latest } else { pass.comparison };
         Some(Reconciliation { latest, ..pass.clone() })
     }
 
@@ -66,6 +66,7 @@ impl Passes {
                 pass.latest = plan.comparison;
                 *seen_at = now;
             }
+            self.complete_example(key, plan);
             return;
         }
 
@@ -86,6 +87,18 @@ impl Passes {
         self.example.offer(Familiarity::of(&pass.object).filter(|_| makes_up), || Some(pass.clone()));
         remember(&mut self.latest, PASSES_MAX, (pass, now));
         key.clone_into(&mut self.key);
+    }
+
+    /// The example keeps the count of the pass that has found its gap closed.
+    fn complete_example(&mut self, key: &str, plan: &Plan) {
+        let (namespace, name) = split(key);
+        if let Some(example) = self.example.get_mut()
+            && (example.object.namespace.as_str(), example.object.name.as_str()) == (namespace, name)
+            && example.comparison.zip(plan.comparison).is_some_and(|(then, now)| then.desired == now.current)
+            && example.latest == example.comparison
+        {
+            example.latest = plan.comparison;
+        }
     }
 
     /// Whether its last pass has recently closed a gap in the same object, which says more than the tidying after it.

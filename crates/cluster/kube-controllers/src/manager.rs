@@ -159,6 +159,8 @@ pub struct ControllerManager {
     /// Whether the ranges of the nodes still have to be compared with them, which only happens at the start.
     must_check_ranges: bool,
     monitoring: options::Monitoring,
+    /// When it has woken from a pause, until it has read the events that have queued up meanwhile.
+    resumed_at: Option<Time>,
     log: Log,
 }
 
@@ -193,6 +195,7 @@ impl ControllerManager {
             ranges: options::Ranges::default(),
             must_check_ranges: false,
             monitoring: options::Monitoring::default(),
+            resumed_at: None,
             log: Log::new(Clock { epoch: config.epoch }),
         }
     }
@@ -466,6 +469,10 @@ impl Actor for ControllerManager {
                 }
             }
             Input::Stop => out.exit(0),
+            Input::Message { .. } if self.elector.next_wakeup().is_some_and(|due| due < now) => {
+                self.resumed_at = Some(now);
+            }
+            Input::Wakeup => self.resumed_at = None,
             _ => {}
         }
         for notification in self.client.handle(now, &input, out) {
@@ -473,10 +480,16 @@ impl Actor for ControllerManager {
         }
         self.client.log_forbidden_watch(now, &mut self.log);
         self.elector.tick(now, &mut self.client, &mut self.log, out);
-        self.run_workers(now, out);
+        // An informer empties its socket in less time than a worker needs for a request, so a key is only queued once.
+        if self.resumed_at.is_none() {
+            self.run_workers(now, out);
+        }
     }
 
     fn next_wakeup(&self) -> Option<Time> {
+        if self.resumed_at.is_some() {
+            return self.resumed_at;
+        }
         // Without a free worker, keys that are due wait for a response or for the end of a worker's time.
         let queues = self.states.iter().zip(CONTROLLERS).filter_map(|(state, controller)| {
             state.queue.next_wakeup().filter(|_| state.queue.busy() < controller.workers)
@@ -492,6 +505,7 @@ impl Actor for ControllerManager {
         self.elector = self.elector.restarted();
         self.states = vec![ControllerState::default(); CONTROLLERS.len()];
         self.calls.clear();
+        self.resumed_at = None;
         self.must_check_ranges = false;
     }
 
@@ -527,7 +541,14 @@ impl Daemon for ControllerManager {
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
         let loops = options::controller_names().zip(&self.is_on).zip(decisions::report(&self.passes, inquiry));
         let loops = loops.map(|((name, is_on), pass)| ControlLoop { name: name.into(), is_enabled: *is_on, pass });
-        Some(Decisions::Controllers(ControlLoops { is_leader: self.is_leader(), loops: loops.collect() }))
+        let monitor = CONTROLLERS.iter().position(|controller| std::ptr::eq(*controller, &nodes::LIFECYCLE))?;
+
+        Some(Decisions::Controllers(ControlLoops {
+            is_leader: self.is_leader(),
+            loops: loops.collect(),
+            heartbeats: nodes::heartbeats(&self.client, &self.states[monitor].memory),
+            grace_period: self.monitoring.grace.0,
+        }))
     }
 
     fn summary(&self) -> Summary {

@@ -5,10 +5,12 @@ use crate::controller::{Call, Controller, Enqueued, Memory, Plan, View};
 use crate::pods;
 use json::{Value, json};
 use kube_api::{Object, Patch};
-use kube_runtime::client::{Change, EventSpec, key, kinds};
+use kube_runtime::client::{Change, Client, EventSpec, Key, key, kinds};
 use kube_types::{Condition, NodeCondition, NodeSpec, Taint, Typed};
+use protocol::decisions::Heartbeat;
 use sim::Micros;
 use sorted::SortedSet;
+use std::collections::BTreeMap;
 
 pub(super) static IPAM: Controller = Controller {
     account: "node-controller",
@@ -114,6 +116,16 @@ fn monitor_node_health(view: &mut View) -> Plan {
     }
     plan.compared(nodes.len(), alive);
     plan
+}
+
+/// When the monitor has last seen each node's heartbeat change, for the picture of its inside.
+pub(super) fn heartbeats(client: &Client, memory: &BTreeMap<Key, Memory>) -> Vec<Heartbeat> {
+    let heartbeat = |(name, memory): (&Key, &Memory)| {
+        let node = client.cache(&kinds::NODES).by_key(name)?;
+        let is_lost = failure(node) == Some("unreachable");
+        Some(Heartbeat { node: node.name().to_owned(), seen_at: memory.at.as_micros(), is_lost })
+    };
+    memory.iter().filter_map(heartbeat).collect()
 }
 
 /// An event about a node that this controller starts or stops to monitor (`pkg/controller/util/node`,

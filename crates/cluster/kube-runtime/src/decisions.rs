@@ -28,6 +28,8 @@ pub struct Inquiry {
     pub component: Component,
     /// A component that keeps a record leaves out what it has decided after this time.
     pub now: Time,
+    /// Whether the decisions up to that time come with what has become of them since.
+    pub has_hindsight: bool,
     /// Asks a component of the control plane for its [`Exemplar`]s instead of its latest decisions.
     pub wants_example: bool,
 }

@@ -41,13 +41,15 @@ pub enum Since {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WriteRow {
     pub revision: i64,
+    /// The world time at which etcd has stored it.
+    pub at: u64,
     pub difference: Difference,
     pub author: Author,
     /// Whether the author has called etcd itself, and not an API server.
     pub is_direct: bool,
     pub cause: WriteCause,
     /// Who has acted because of it, in that order.
-    pub next: Vec<Author>,
+    pub next: Vec<Reaction>,
     /// The number of similar writes that it stands for, such as those of a pod's siblings.
     pub similar: u32,
     /// Whether etcd has compacted this revision.
@@ -60,6 +62,15 @@ impl WriteRow {
         let is_deleted = self.difference.verb == WriteVerb::Delete;
         KeyVersion { key: self.difference.key.clone(), revision: self.revision - i64::from(is_deleted) }
     }
+}
+
+/// What a component has done first because of a write.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reaction {
+    pub author: Author,
+    /// The world time and the revision of its own write. kube-proxy makes none, and has the revision that it has seen.
+    pub at: u64,
+    pub revision: i64,
 }
 
 /// Who has asked for a write.

@@ -8,6 +8,7 @@ mod checks;
 mod counts;
 mod drawing;
 mod follow;
+mod insides;
 mod session;
 mod stillness;
 mod stories;

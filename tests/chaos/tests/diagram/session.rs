@@ -74,6 +74,10 @@ impl Session {
         session
     }
 
+    pub fn world(&self) -> &world::World {
+        self.driver.world()
+    }
+
     pub fn send(&mut self, message: ToWorld) {
         self.driver.handle(message, &mut Vec::new());
     }

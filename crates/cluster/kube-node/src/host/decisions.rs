@@ -65,7 +65,14 @@ impl Host {
             let backend = |to: &SocketAddrV4| {
                 let received =
                     passages.iter().filter(|passage| passage.to == *to && Some(passage.flow) > counted_after);
-                Backend { address: to.ip().to_string(), port: to.port(), pod: None, connections: received.count() }
+                Backend {
+                    address: to.ip().to_string(),
+                    port: to.port(),
+                    pod: None,
+                    node: None,
+                    is_stale: false,
+                    connections: received.count(),
+                }
             };
             ServicePort {
                 service: ObjectName::new(entry.namespace, entry.name),

@@ -7,6 +7,7 @@ use super::status::{Place, status};
 use super::worker::{Lifecycle, PodWorker, Stage};
 use protocol::decisions::{
     ContainerState, ObjectName, Obstacle, PodProgress, PodStep, PodWorkers, ProbeResults, RuntimeState, SandboxState,
+    WantedContainer,
 };
 use sim::Time;
 
@@ -65,6 +66,11 @@ impl Kubelet {
             failure: (probe.failed > 0).then(|| probe.last_failure.clone()),
         });
 
+        let wanted = worker.pod.list("/spec/containers").iter().map(|container| WantedContainer {
+            name: container["name"].text().to_owned(),
+            image: container["image"].text().to_owned(),
+        });
+
         PodProgress {
             pod: ObjectName::new(worker.pod.namespace(), worker.pod.name()),
             // A sandbox outlives a restart of the kubelet.
@@ -75,6 +81,8 @@ impl Kubelet {
             obstacle,
             restarts: containers.iter().filter_map(|container| container["restartCount"].as_i64()).sum(),
             probes: probes.collect(),
+            volumes: worker.pod.list("/spec/volumes").iter().map(|volume| volume["name"].text().to_owned()).collect(),
+            containers: wanted.collect(),
         }
     }
 

@@ -76,7 +76,7 @@ impl Reader<'_> {
         credit_setup(&mut candidate.decisions, history);
 
         let Candidate { kind, object: ObjectName { namespace, name }, focus, decisions } = candidate;
-        let report = Report {
+        let mut report = Report {
             target: Target { focus: Some(focus), ..self.target.clone() },
             is_past: !matches!(self.target.component, Component::Dns)
                 && !process.and_then(|it| it.part.program()).is_some_and(|it| Program::ON_EVERY_NODE.contains(&it)),
@@ -84,6 +84,7 @@ impl Reader<'_> {
             decisions: Some(decisions),
             ..report.clone()
         };
+        self.add_surroundings(&mut report);
         Some(Example { subject: Subject { kind: kind.into(), namespace, name }, report })
     }
 
@@ -94,7 +95,12 @@ impl Reader<'_> {
                 self.present_example(self.decisions(actor, process)?)
             }
             Some(_) => {
-                let inquiry = Inquiry { component: self.target.component, now: Time(self.now), wants_example: true };
+                let inquiry = Inquiry {
+                    component: self.target.component,
+                    now: Time(self.now),
+                    has_hindsight: false,
+                    wants_example: true,
+                };
                 kept_example(self.cluster.sim.actor(actor)?.component()?.decisions(&inquiry)?)
             }
         }

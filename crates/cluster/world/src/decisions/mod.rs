@@ -1,6 +1,8 @@
 //! Asks a component for its decisions while the page shows its inside.
 
+mod backlog;
 mod examples;
+mod exchanges;
 mod network;
 mod revisions;
 
@@ -10,9 +12,9 @@ use crate::history::{History, SAMPLE};
 use crate::{Kubernetes, World, cluster::Cluster, view};
 use calendar::micros::SECOND;
 use kube_runtime::decisions::Inquiry;
-use protocol::decisions::{Component, Decisions, Process, Report, ServiceRules, Target};
+use protocol::decisions::{Companion, Comparison, Component, Decisions, Process, Report, ServiceRules, Target};
 use protocol::objects::Packed;
-use protocol::{FromWorld, Inside, Nodes, Part, Power, Program};
+use protocol::{FromWorld, Inside, Nodes, Part, Power, Program, Subject};
 use sim::{NodeId, Time};
 
 /// The shortest interval between two reports, in microseconds of wall time.
@@ -26,8 +28,11 @@ pub(crate) trait Objects {
     /// Whether a process holds the Lease of its component.
     fn is_elected(&self, process: &Part) -> bool;
 
-    /// Adds the endpoints of each Service that have no rule.
-    fn add_omitted(&self, cluster: &Cluster, rules: &mut ServiceRules);
+    /// Adds the node of each backend and, to the rules of the present, where they differ from the EndpointSlices.
+    fn compare_rules(&self, cluster: &Cluster, rules: &mut ServiceRules, is_present: bool);
+
+    /// What the controller of a Deployment, a ReplicaSet or a StatefulSet would count in the stored objects.
+    fn count_replicas(&self, cluster: &Cluster, workload: &Subject) -> Option<Comparison>;
 }
 
 /// Reports the insides that the page shows when one of them changes.
@@ -101,7 +106,8 @@ fn credit_setup(decisions: &mut Decisions, history: &History) {
 
 /// The answer of an actor, which may hold the state of two components.
 pub(crate) fn ask(cluster: &Cluster, actor: NodeId, component: Component, now: u64) -> Option<Decisions> {
-    cluster.sim.actor(actor)?.component()?.decisions(&Inquiry { component, now: Time(now), wants_example: false })
+    let inquiry = Inquiry { component, now: Time(now), has_hindsight: false, wants_example: false };
+    cluster.sim.actor(actor)?.component()?.decisions(&inquiry)
 }
 
 /// The actor that holds the state of one of the programs on every node.
@@ -153,7 +159,7 @@ impl<'a> Reader<'a> {
             credit_setup(decisions, history);
         }
 
-        let report = Report {
+        let mut report = Report {
             target: self.target.clone(),
             now: self.now.next_multiple_of(SECOND),
             prepared_at: self.history.map_or(0, |history| history.prepared_at),
@@ -161,6 +167,9 @@ impl<'a> Reader<'a> {
             instances: processes.iter().map(|(_, process)| process.instance.clone()).collect(),
             process: chosen.map(|(_, process)| process.clone()),
             decisions,
+            exchanges: Vec::new(),
+            backlog: None,
+            companion: None,
             example: None,
         };
         let example = self.example(&report, &processes).map(Box::new);
@@ -173,7 +182,25 @@ impl<'a> Reader<'a> {
             let target = &Target { instance: Some(instance.clone()), ..self.target.clone() };
             return Report { target: report.target, ..Reader { target, ..*self }.report() };
         }
+        self.add_surroundings(&mut report);
         Report { example, ..report }
+    }
+
+    /// Adds what a picture shows around the decisions.
+    fn add_surroundings(&self, report: &mut Report) {
+        report.companion = report.process.as_ref().and_then(|process| self.companion(process));
+        report.exchanges = self.exchanges(report);
+        report.backlog = self.backlog(report).map(Box::new);
+    }
+
+    fn companion(&self, process: &Process) -> Option<Companion> {
+        let program = match process.part.program()? {
+            Program::Kubelet => Program::Runtime,
+            Program::Runtime => Program::Kubelet,
+            _ => return None,
+        };
+        let power = self.power(self.cluster.node(&program.on(&process.instance).to_string())?);
+        Some(Companion { power, decisions: self.node_state(program, &process.instance, power) })
     }
 
     /// The time of the sample to show. The effect of a decision is only in the one after it.
@@ -232,28 +259,41 @@ impl<'a> Reader<'a> {
         match process.part.program() {
             None => self.revisions(&process.instance).map(Box::new).map(Decisions::Etcd),
             Some(program) if Program::ON_EVERY_NODE.contains(&program) => {
-                let mut state = self.node_state(program, process)?;
+                let mut state = self.node_state(program, &process.instance, process.power)?;
                 if let Decisions::Proxy(rules) = &mut state {
                     self.recount(rules, process);
                     self.name_backends(rules);
                 }
                 Some(state)
             }
-            Some(_) => self.ask(actor),
+            Some(Program::ApiServer) => self.ask(actor),
+            Some(_) => self.ask_for_focus(actor).or_else(|| self.ask(actor)),
         }
     }
 
-    fn node_state(&self, program: Program, process: &Process) -> Option<Decisions> {
-        let actor = state_holder(self.cluster, program, &process.instance)?;
+    /// The decisions up to the one that has led to the focused write. Others may have followed while etcd stored it.
+    fn ask_for_focus(&self, actor: NodeId) -> Option<Decisions> {
+        let write = self.world.write_log.of_kubernetes()?.at(self.focused_revision()?)?;
+        let now = Time(write.origin.as_ref().filter(|origin| origin.sender == actor)?.sent_at);
+        let inquiry = Inquiry { component: self.target.component, now, has_hindsight: true, wants_example: false };
+        self.cluster.sim.actor(actor)?.component()?.decisions(&inquiry)
+    }
+
+    fn focused_revision(&self) -> Option<i64> {
+        self.target.focus.as_ref()?.revision
+    }
+
+    fn node_state(&self, program: Program, node: &str, power: Power) -> Option<Decisions> {
+        let actor = state_holder(self.cluster, program, node)?;
         let record = self.history.map(|history| &history.nodes).filter(|record| record.has_begun());
 
         // A kubelet loses its state with its process.
-        if program == Program::Kubelet && process.power == Power::Stopped {
+        if program == Program::Kubelet && power == Power::Stopped {
             return record?.last_known(actor, program, self.now);
         }
         match record.filter(|_| self.is_past) {
             Some(record) => record.state_at(actor, program, self.sample_time()),
-            None => ask(self.cluster, actor, self.target.component, self.cluster.sim.now().as_micros()),
+            None => ask(self.cluster, actor, Component::Program(program), self.cluster.sim.now().as_micros()),
         }
     }
 

@@ -1,14 +1,17 @@
 //! The rules and the queries of the nodes, with the names of the pods that have their addresses.
 
-use super::{Reader, state_holder};
+use super::{Reader, ask, state_holder};
 use protocol::decisions::{Decisions, NameService, Process, ServicePort, ServiceRules};
 use protocol::{Nodes, Program};
 
 impl Reader<'_> {
     /// Gives recorded rules the connections up to the time that is shown, because a connection causes no snapshot.
+    /// The rules for a focused write get all connections that they have had since.
     pub(super) fn recount(&self, rules: &mut ServiceRules, process: &Process) {
         let host = state_holder(self.cluster, Program::KubeProxy, &process.instance).filter(|_| self.is_past);
-        let Some(Decisions::Proxy(present)) = host.and_then(|host| self.ask(host)) else { return };
+        let until = if self.focused_revision().is_some() { self.world.now() } else { self.now };
+        let present = host.and_then(|host| ask(self.cluster, host, self.target.component, until));
+        let Some(Decisions::Proxy(present)) = present else { return };
 
         for port in &mut rules.ports {
             let is_same = |other: &&ServicePort| {
@@ -33,8 +36,8 @@ impl Reader<'_> {
         }
 
         // The stored objects are not those of a focus's time.
-        if let Some(objects) = self.objects.filter(|_| self.target.focus.is_none()) {
-            objects.add_omitted(self.cluster, rules);
+        if let Some(objects) = self.objects {
+            objects.compare_rules(self.cluster, rules, self.target.focus.is_none());
         }
     }
 

@@ -88,13 +88,14 @@ impl Reader<'_> {
         Some(PendingWrite { description: entry.text.clone(), holders })
     }
 
-    pub(super) fn sheet<'a>(&'a self, member: NodeId, store: &'a Store, revision: i64) -> Sheet<'a> {
+    pub(super) fn sheet(&self, member: NodeId, store: &Store, revision: i64) -> Sheet<'_> {
         Sheet {
             cluster: self.cluster,
             writes: self.world.write_log.of_member(member),
-            store,
+            compacted: store.compact_revision(),
             revision,
             now: self.now,
+            has_hindsight: self.target.focus.is_some(),
             prepared_at: self.history.map_or(0, |history| history.prepared_at),
         }
     }

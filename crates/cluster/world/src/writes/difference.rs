@@ -22,6 +22,8 @@ pub(crate) struct Description {
     pub difference: Difference,
     /// Whether it tells a part of what has happened. The counts in a status, for example, only follow other writes.
     pub is_telling: bool,
+    /// The name of a Service, or that of the Service of an EndpointSlice.
+    pub service: Option<String>,
 }
 
 impl Description {
@@ -57,7 +59,7 @@ impl Description {
                 }
                 difference.lines.push(line);
             }
-            return Self { difference, is_telling: true };
+            return Self { difference, is_telling: true, service: None };
         };
 
         difference.object = Some(written(object));
@@ -74,7 +76,12 @@ impl Description {
             lines.truncate(LINES_MAX);
             difference.lines = lines;
         }
-        Self { difference, is_telling: is_telling && !ACCOMPANYING.contains(&object.kind()) }
+        let service = match object.kind() {
+            "Service" => Some(object.name().to_owned()),
+            "EndpointSlice" => object.label("kubernetes.io/service-name").map(str::to_owned),
+            _ => None,
+        };
+        Self { difference, is_telling: is_telling && !ACCOMPANYING.contains(&object.kind()), service }
     }
 }
 

@@ -148,6 +148,11 @@ impl Write {
         self.is_heartbeat() || self.key.starts_with(b"/registry/events/") && !self.is_yours()
     }
 
+    /// Whether kube-proxy makes its rules from its key.
+    pub fn is_routed(&self) -> bool {
+        ROUTED.iter().any(|prefix| self.key.starts_with(prefix))
+    }
+
     pub fn description(&self) -> &Description {
         let describe = || Description::of(&self.key, self.before.as_deref(), self.after.as_deref());
         self.description.get_or_init(|| Box::new(describe()))
@@ -218,7 +223,7 @@ impl ClusterWrites {
     }
 
     fn push(&mut self, write: Write) {
-        if ROUTED.iter().any(|prefix| write.key.starts_with(prefix)) {
+        if write.is_routed() {
             kube_runtime::decisions::remember(&mut self.routed, ROUTED_MAX, write.revision);
         }
         let now = write.at;

@@ -3,7 +3,7 @@
 use super::{ClusterWrites, Write};
 use crate::cluster::Cluster;
 use calendar::micros::SECOND;
-use kube_api::{EventKind, Request, Words, built_in, find as find_resource};
+use kube_api::{EventKind, Request, Verb, Words, built_in, find as find_resource};
 use kube_runtime::{Msg, Note};
 use machine_api::LEARNER;
 use protocol::writes::{Author, WriteCause};
@@ -29,6 +29,8 @@ pub(crate) struct Origin {
     /// The command that it follows from; 0 for none.
     pub command: u64,
     pub trigger: Trigger,
+    /// The world time at which the sender has sent its request.
+    pub sent_at: u64,
     /// The world times of the request to etcd, and of the response.
     pub asked_at: u64,
     pub answered_at: u64,
@@ -40,8 +42,8 @@ pub(crate) struct Origin {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Trigger {
     Command,
-    /// It has heard of a write. `event` is `None` if another controller in its process has got the response to that
-    /// write before the watch event, because they share a cache.
+    /// It has heard of a write. `event` is `None` if a controller in its process has got the response to that write
+    /// before the watch event, because they share a cache.
     Write {
         revision: i64,
         event: Option<EventKind>,
@@ -104,6 +106,7 @@ pub(super) fn find(
         member: reply.node,
         command: request.cause.root,
         trigger: Trigger::Unknown,
+        sent_at: request.at.as_micros(),
         asked_at: request.at.as_micros(),
         answered_at: reply.at.as_micros(),
         path: vec![request.id],
@@ -114,7 +117,7 @@ pub(super) fn find(
             origin.name = controller_of(request);
             origin.trigger = match writes.at(revision).is_some_and(Write::is_heartbeat) {
                 true => Trigger::Timer,
-                false => origin.find_trigger(cluster, sent),
+                false => origin.find_trigger(cluster, sent, request),
             };
             origin.review_trigger(writes, request);
         }
@@ -147,6 +150,13 @@ fn controller_of(request: &Request) -> Words {
     }
 }
 
+/// Whether an earlier request has changed the object of another.
+fn is_same_object(earlier: &Request, request: &Request) -> bool {
+    matches!(earlier.verb, Verb::Update | Verb::Patch(_))
+        && (&earlier.resource, &earlier.namespace, &earlier.name)
+            == (&request.resource, &request.namespace, &request.name)
+}
+
 /// Whether a kubelet's request reports a pod that is ready, or whose containers have run before.
 fn reports_start(request: &Request) -> bool {
     let Some(pod) = request.body.as_ref().filter(|pod| !pod.is_terminating()) else { return false };
@@ -165,6 +175,7 @@ impl Origin {
                 Msg::Call { .. } | Msg::Net(Net::Call { request: Http(_), .. }) => {
                     let first = self.add_to_path(cluster, message);
                     (self.sender, self.trigger) = (first.sent.node, Trigger::Unknown);
+                    self.sent_at = first.sent.at.as_micros();
                     return Some(first);
                 }
                 Msg::Net(Net::StreamItem { response: Etcd(etcd::rpc::Response::Watch(news)), .. }) => {
@@ -189,9 +200,11 @@ impl Origin {
         earlier.unwrap_or(message)
     }
 
-    /// What has made a component send a request. The responses to its own earlier requests only continue that work.
-    fn find_trigger(&mut self, cluster: &Cluster, call: &Record<Msg, Note>) -> Trigger {
+    /// What has made a component send a request. The responses to its own earlier requests only continue that work,
+    /// but a controller that a timer has woken goes on from its own write to the same object, as with a lost node's taints.
+    fn find_trigger(&mut self, cluster: &Cluster, call: &Record<Msg, Note>, asked: &Request) -> Trigger {
         let mut answered = None;
+        let mut own_write = None;
         for message in messages_before(cluster, call) {
             let has_waited = message.sent.at.as_micros() + REACTION_MAX < self.asked_at;
             match message.content {
@@ -208,12 +221,15 @@ impl Origin {
                         return Trigger::Write { revision, event: None };
                     }
                 }
+                Msg::Call { request, .. } if request.options.controller.is_some() && is_same_object(request, asked) => {
+                    own_write = own_write.or(answered.filter(|revision| *revision > 0));
+                }
                 Msg::Call { .. } => {}
                 // Nothing before it has reached the component.
                 _ => break,
             }
         }
-        Trigger::Timer
+        own_write.map_or(Trigger::Timer, |revision| Trigger::Write { revision, event: None })
     }
 
     /// A kubelet keeps the event that has brought it a pod as the cause of all its work on that pod. Once the pod has

@@ -4,12 +4,11 @@ use super::{ClusterWrites, Write, difference};
 use crate::World;
 use crate::cluster::Cluster;
 use etcd::rpc::{Event, EventType};
-use etcd::store::Store;
 use kube_runtime::decisions::{Familiarity, WORKLOADS};
 use protocol::decisions::ObjectName;
 use protocol::record::{Effect, LineRecord};
 use protocol::store::{Span, WriteVerb};
-use protocol::writes::{Author, Headline, Since, WriteCause, WriteRow, WriteTable};
+use protocol::writes::{Author, Headline, Reaction, Since, WriteCause, WriteRow, WriteTable};
 use protocol::{Part, Subject};
 use sorted::{SortedMap, SortedSet};
 
@@ -42,10 +41,13 @@ pub(crate) fn last_change(world: &World, now: u64) -> Option<(u64, Since)> {
 pub(crate) struct Sheet<'a> {
     pub cluster: &'a Cluster,
     pub writes: Option<&'a ClusterWrites>,
-    pub store: &'a Store,
+    /// The revision up to which the member has compacted its store.
+    pub compacted: i64,
     /// The last revision, and the world time.
     pub revision: i64,
     pub now: u64,
+    /// Whether a row also has the reactions that have come after that.
+    pub has_hindsight: bool,
     pub prepared_at: u64,
 }
 
@@ -81,7 +83,8 @@ impl<'a> Likeness<'a> {
 }
 
 impl<'a> Sheet<'a> {
-    fn all(&self) -> impl DoubleEndedIterator<Item = &'a Write> {
+    /// Oldest first.
+    pub fn all(&self) -> impl DoubleEndedIterator<Item = &'a Write> {
         let all = self.writes.into_iter().flat_map(ClusterWrites::iter);
         all.filter(|write| write.revision <= self.revision && write.at <= self.now)
     }
@@ -143,7 +146,7 @@ impl<'a> Sheet<'a> {
     /// A row for each of the latest events of a watch. `count` is the number of all.
     pub fn watched<'e>(&self, span: Span, events: impl Iterator<Item = &'e Event>, count: u64) -> WriteTable {
         let row = |event: &Event| match self.writes.and_then(|it| it.find(&event.kv.key, event.kv.mod_revision)) {
-            Some(write) => self.row(write, self.next(write, &SortedMap::new())),
+            Some(write) => self.lone_row(write),
             None => self.unrecorded_row(event),
         };
         let others = events.map(row).collect();
@@ -176,17 +179,23 @@ impl<'a> Sheet<'a> {
         }
     }
 
-    fn row(&self, write: &Write, next: Vec<Author>) -> WriteRow {
+    /// The row of a write outside of a chain.
+    pub fn lone_row(&self, write: &Write) -> WriteRow {
+        self.row(write, self.next(write, &SortedMap::new()))
+    }
+
+    fn row(&self, write: &Write, next: Vec<Reaction>) -> WriteRow {
         let author = write.author(self.cluster, self.prepared_at);
         WriteRow {
             revision: write.revision,
+            at: write.at,
             difference: write.description().difference.clone(),
             is_direct: write.origin.as_ref().is_none_or(|origin| origin.server.is_none()),
             cause: if author == Author::Setup { WriteCause::Command } else { write.write_cause() },
             author,
             next,
             similar: 0,
-            is_compacted: write.revision <= self.store.compact_revision(),
+            is_compacted: write.revision <= self.compacted,
         }
     }
 
@@ -201,42 +210,47 @@ impl<'a> Sheet<'a> {
 
         WriteRow {
             revision: event.kv.mod_revision,
+            at: self.now,
             difference,
             author: Author::Unknown,
             is_direct: false,
             cause: WriteCause::Unknown,
             next: Vec::new(),
             similar: 0,
-            is_compacted: event.kv.mod_revision <= self.store.compact_revision(),
+            is_compacted: event.kv.mod_revision <= self.compacted,
         }
     }
 
     /// Who has acted because of a write. Those who have only updated a status count if nobody has done more.
-    fn next(&self, write: &Write, chain: &SortedMap<u64, u32>) -> Vec<Author> {
+    fn next(&self, write: &Write, chain: &SortedMap<u64, u32>) -> Vec<Reaction> {
         if write.is_routine() {
             return Vec::new();
         }
+        let (last_revision, end) = if self.has_hindsight { (i64::MAX, u64::MAX) } else { (self.revision, self.now) };
         let later = self.writes.into_iter().flat_map(|writes| writes.since(write.revision + 1)).take(EXAMINED_MAX);
-        let later = later.take_while(|later| later.revision <= self.revision && later.at <= self.now);
+        let later = later.take_while(|later| later.revision <= last_revision && later.at <= end);
         let reactions = later.filter(|later| later.cause() == Some(write.revision) && !later.is_routine());
         let (main, minor): (Vec<&Write>, Vec<&Write>) =
             reactions.partition(|later| later.description().is_telling || chain.contains_key(&later.number));
 
         let author = |write: &Write| write.author(self.cluster, self.prepared_at);
-        let mut next: Vec<Author> = main.into_iter().map(author).collect();
+        let reaction = |later: &Write| Reaction { author: author(later), at: later.at, revision: later.revision };
+        let mut next: Vec<Reaction> = main.into_iter().map(reaction).collect();
         if write.description().is_telling {
-            let updates = write.rule_updates.iter().filter(|update| update.at <= self.now);
-            next.extend(updates.map(|update| Author::Process(Part::from(self.cluster.name_of(update.proxy)))));
+            for update in write.rule_updates.iter().filter(|update| update.at <= end) {
+                let author = Author::Process(Part::from(self.cluster.name_of(update.proxy)));
+                next.push(Reaction { author, at: update.at, revision: write.revision });
+            }
         }
         if next.is_empty() {
             let own = author(write);
-            next.extend(minor.into_iter().map(author).filter(|other| *other != own));
+            next.extend(minor.into_iter().map(reaction).filter(|other| other.author != own));
         }
 
-        let mut distinct = Vec::new();
-        for author in next {
-            if !distinct.contains(&author) {
-                distinct.push(author);
+        let mut distinct: Vec<Reaction> = Vec::new();
+        for reaction in next {
+            if distinct.iter().all(|earlier| earlier.author != reaction.author) {
+                distinct.push(reaction);
             }
         }
         distinct

@@ -42,7 +42,7 @@ fn line(row: &WriteRow) -> String {
         }
         other => format!("{other:?}"),
     };
-    let mut next: Vec<String> = row.next.iter().map(name).collect();
+    let mut next: Vec<String> = row.next.iter().map(|next| name(&next.author)).collect();
     next.dedup();
     let count = if row.similar > 0 { format!(" ×{}", row.similar + 1) } else { String::new() };
     format!("{kind} {change}{count}, by {} > {}", name(&row.author), next.join(", "))

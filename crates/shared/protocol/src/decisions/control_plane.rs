@@ -196,6 +196,19 @@ pub enum Placement {
 pub struct ControlLoops {
     pub is_leader: bool,
     pub loops: Vec<ControlLoop>,
+    /// What the node controller knows of each node now.
+    pub heartbeats: Vec<Heartbeat>,
+    /// How long it waits for a heartbeat.
+    pub grace_period: u64,
+}
+
+/// The last sign of life that the node controller has seen of a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Heartbeat {
+    pub node: String,
+    pub seen_at: u64,
+    /// Whether the node's condition `Ready` is `Unknown`.
+    pub is_lost: bool,
 }
 
 /// One controller.

@@ -2,9 +2,11 @@
 //! of decisions are oldest first.
 
 mod control_plane;
+mod exchange;
 mod node;
 
 pub use control_plane::*;
+pub use exchange::*;
 pub use node::*;
 
 use crate::{Part, Power, Program, Subject};
@@ -72,7 +74,7 @@ pub struct Focus {
     pub at: u64,
     /// The pod or, for kube-proxy, the Service that it was about.
     pub object: Option<ObjectName>,
-    /// The revision that it has led to.
+    /// The revision that it has led to or, for kube-proxy, the one that it has seen.
     pub revision: Option<i64>,
 }
 
@@ -92,6 +94,12 @@ pub struct Report {
     pub process: Option<Process>,
     /// `None` if they are not known for this time, or the component does not exist.
     pub decisions: Option<Decisions>,
+    /// What the component has seen and written for these decisions. The runtime has those of its kubelet.
+    pub exchanges: Vec<Exchange>,
+    /// What waits for a component that does not work.
+    pub backlog: Option<Box<Backlog>>,
+    /// The runtime of a kubelet, or the kubelet of a runtime, because they share their picture.
+    pub companion: Option<Companion>,
     /// What to show instead, until you have given this component something to decide. A report of the past has none.
     pub example: Option<Box<Example>>,
 }
@@ -103,6 +111,13 @@ pub struct Example {
     pub subject: Subject,
     /// Its target has a focus, which selects the decision. Its process can be another one than that of the outer report.
     pub report: Report,
+}
+
+/// Another process on the same node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Companion {
+    pub power: Power,
+    pub decisions: Option<Decisions>,
 }
 
 /// The process that a report is about.

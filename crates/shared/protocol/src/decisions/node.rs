@@ -25,6 +25,17 @@ pub struct PodProgress {
     pub retry_at: Option<u64>,
     pub restarts: i64,
     pub probes: Vec<ProbeResults>,
+    /// The names of its volumes.
+    pub volumes: Vec<String>,
+    /// Without its init containers.
+    pub containers: Vec<WantedContainer>,
+}
+
+/// A container in the `spec` of a pod.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WantedContainer {
+    pub name: String,
+    pub image: String,
 }
 
 /// What a kubelet is working on for a pod, in order.
@@ -122,6 +133,10 @@ pub struct Backend {
     pub port: u16,
     /// The pod that has this address according to the API.
     pub pod: Option<String>,
+    /// The node of that pod.
+    pub node: Option<String>,
+    /// Whether the Service's EndpointSlices no longer have this address.
+    pub is_stale: bool,
     /// How many of the connections that the node remembers went there since the backends last changed.
     pub connections: usize,
 }

@@ -139,6 +139,8 @@ pub enum Event {
     StoreClosed,
 
     CloseupOpened(Closeup),
+    /// A link in a picture leads to this inside, from which going back returns to that picture.
+    InsideEntered(Target),
     CloseupClosed,
 
     /// Also for the story that is playing, which then starts over.

@@ -40,7 +40,7 @@ struct Opened {
     /// Your latest `etcdctl`, while the diagram draws its way.
     call: Option<Call>,
     selection: Option<Selection>,
-    /// The last one is visible. There is at most one of each kind.
+    /// The last one is visible. There is at most one of each kind, except for insides that links have led to.
     closeups: Vec<Closeup>,
 }
 
@@ -113,6 +113,7 @@ impl Shown {
                 self.opened.closeups.retain(|other| discriminant(other) != discriminant(&closeup));
                 self.opened.closeups.push(closeup);
             }
+            Event::InsideEntered(target) => self.opened.closeups.push(Closeup::Inside(target)),
             Event::CloseupClosed => _ = self.opened.closeups.pop(),
 
             Event::StoryBegun(story) => {
@@ -270,6 +271,15 @@ impl Shown {
     /// The inside that has the place of the picture.
     pub fn inside(&self) -> Option<&Target> {
         if let Closeup::Inside(target) = self.closeup()? { Some(target) } else { None }
+    }
+
+    /// The insides through which links have led to the visible one, beginning with that.
+    pub fn trail(&self) -> impl Iterator<Item = &Target> {
+        self.opened
+            .closeups
+            .iter()
+            .rev()
+            .map_while(|it| if let Closeup::Inside(target) = it { Some(target) } else { None })
     }
 
     pub fn selection(&self) -> Option<&Selection> {

@@ -137,6 +137,18 @@ fn a_click_only_changes_the_panel_and_closing_that_returns_to_what_was_there() {
 }
 
 #[test]
+fn links_between_insides_lead_back_one_at_a_time() {
+    let insides = [Component::Etcd, Component::Dns, Component::Etcd].map(Target::new);
+    let mut shown = after(&Shown::default(), insides.clone().map(Event::InsideEntered));
+
+    for depth in (0..insides.len()).rev() {
+        assert_eq!((shown.inside(), shown.trail().count()), (Some(&insides[depth]), depth + 1));
+        shown.handle(Event::CloseupClosed);
+    }
+    assert_eq!(shown.closeup(), None);
+}
+
+#[test]
 fn a_closeup_only_changes_the_picture_and_leads_back() {
     for_all_states(|shown, _| {
         for closeup in closeups().into_iter().filter(|closeup| Some(closeup) != shown.closeup()) {

@@ -1,12 +1,15 @@
 //! A request passing the stages of the API server.
 
 use super::elements::{client_chip, client_name, count, div, excerpt, part, pressable, prose, span};
+use super::frame::exchange;
 use super::stages::{Sign, Stage, Station, Verdict, track};
-use super::{Action, Node, Picture, icons, selected};
-use crate::{element::el, panel::briefs};
+use super::{Action, Node, Picture, icons, links, selected};
+use crate::{element::el, panel::briefs, store::words::list};
 use page::shown::Brief;
-use protocol::Part;
-use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, ObjectName, Report};
+use protocol::decisions::{
+    ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, ObjectName, Report, Topic,
+};
+use protocol::{Part, Program};
 
 const MUTATIONS_MAX: usize = 4;
 
@@ -63,11 +66,15 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
     let name = if request.object.name.is_empty() { &request.resource } else { &request.object.name };
     let stations = track("in-long", stations, stage, &format!("{} {name}", request.verb), open(request).as_ref());
 
+    let next =
+        acted_next(request, report).map(|links| div(&format!("in-relation {}", stage.class(stage.last())), links));
+
     let is_shared = report.instances.len() > 1 && matches!(request.outcome, ApiOutcome::Stored { .. });
     let peers = if is_shared { " The other API servers hear of it from etcd, and tell theirs." } else { "" };
 
     Picture {
-        body: div("in-api", vec![asked, stations, response]),
+        body: div("in-api", vec![asked, stations, div("in-outcome", vec![response]).kids_after(next)]),
+        undone: None,
         lead_in,
         sentence: sentence(request) + peers,
         is_trouble: tone == "in-bad",
@@ -75,6 +82,13 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
         shown: Some(pages[index].clone()),
         pages,
     }
+}
+
+/// The links to those who have acted on the write of a request, after their label.
+fn acted_next(request: &ApiRequest, report: &Report) -> Option<Vec<Node>> {
+    let ApiOutcome::Stored { revision } = request.outcome else { return None };
+    let row = exchange(report, &Topic::Request(revision))?.written.as_ref()?;
+    Some([span("in-note", "acted next")].into_iter().chain(links::next(row)).collect())
 }
 
 pub fn id(request: &ApiRequest) -> String {
@@ -199,32 +213,55 @@ fn mutations(changes: &[FieldChange]) -> Vec<Node> {
     };
 
     let shown = if changes.len() > MUTATIONS_MAX { MUTATIONS_MAX - 1 } else { changes.len() };
-    let rest: Vec<String> = changes[shown..].iter().map(|change| change.path.join(".")).collect();
-    let more =
-        (!rest.is_empty()).then(|| span("", &format!("and {} more", rest.len())).with("title", &rest.join("\n")));
+    let rest = changes.len() - shown;
+    let more = (rest > 0).then(|| pressable(span("", &format!("and {rest} more")), explain_mutations(changes)));
     changes[..shown].iter().map(line).chain(more).collect()
+}
+
+fn explain_mutations(changes: &[FieldChange]) -> Action {
+    let fields: Vec<String> = changes.iter().map(|change| format!("`{}`", change.path.join("."))).collect();
+    let brief = Brief {
+        title: "What admission has changed".into(),
+        lead: "Before the API server validates an object, its admission plugins and webhooks may change it.",
+        facts: format!("Here, they have changed {}.", list(&fields)),
+        command: None,
+    };
+    Action::Explain(brief.into())
+}
+
+/// All whom the API server has told, each with one of its processes. A program on several nodes is named once.
+fn told(request: &ApiRequest) -> Vec<(String, &Part)> {
+    let mut names: Vec<(String, &Part)> = Vec::new();
+    for watcher in &request.watchers {
+        let name = match watcher.program().filter(|program| Program::ON_EVERY_NODE.contains(program)) {
+            Some(program) => {
+                let peers = request.watchers.iter().filter(|other| other.program() == Some(program));
+                let mut nodes: Vec<&str> = peers.filter_map(Part::node).collect();
+                nodes.sort_unstable();
+                nodes.dedup();
+                match nodes[..] {
+                    [] => program.name().to_owned(),
+                    [node] => format!("{} on {node}", program.name()),
+                    _ => format!("{} on {} nodes", program.name(), nodes.len()),
+                }
+            }
+            None => client_name(watcher),
+        };
+        if names.iter().all(|(known, _)| *known != name) {
+            names.push((name, watcher));
+        }
+    }
+    names
 }
 
 fn watchers(request: &ApiRequest) -> Station {
     const WORDS: Sign = ["Notify", "Who watches?", icons::BELL];
 
-    let mut groups: Vec<(String, &Part, usize)> = Vec::new();
-    for watcher in &request.watchers {
-        let name = client_name(watcher);
-        match groups.iter_mut().find(|(known, ..)| *known == name) {
-            Some((.., watches)) => *watches += 1,
-            None => groups.push((name, watcher, 1)),
-        }
-    }
-    if groups.is_empty() {
+    if request.watchers.is_empty() {
         let is_stored = matches!(request.outcome, ApiOutcome::Stored { .. });
         return Station::saying(WORDS, Verdict::Skipped, if is_stored { "nobody on this server" } else { "no change" });
     }
-
-    let chip = |(name, part, watches): (String, &Part, usize)| {
-        client_chip(part, &if watches > 1 { format!("{name} ×{watches}") } else { name })
-    };
-    Station::new(WORDS, Verdict::Passed, groups.into_iter().map(chip).collect())
+    Station::new(WORDS, Verdict::Passed, told(request).iter().map(|(name, part)| client_chip(part, name)).collect())
 }
 
 /// What a request asks for: `create the Pod web`, `list pods`.
@@ -253,8 +290,8 @@ pub fn sentence(request: &ApiRequest) -> String {
             )
         }
         (ApiOutcome::Stored { revision }, _) => format!(
-            "The request to {purpose} passed every check. The API server stored the change as revision {revision}, and told {}.",
-            count(request.watchers.len(), "watcher")
+            "The request to {purpose} passed every check. The API server stored the change as revision {revision}, and told all who watch: {}.",
+            list(&told(request).into_iter().map(|(name, _)| name).collect::<Vec<_>>())
         ),
         (ApiOutcome::Refused { .. }, ApiStage::Authorization) => {
             format!("No rule allows the user {user} to {verb} {resource}, so the request ends at authorization.")

@@ -1,20 +1,21 @@
 //! A name passing the search domains of its client, as CoreDNS sees it: one query after another.
 
 use super::elements::{card, count, div, pressable, qualified, span, with_icon};
+use super::frame::{Frame, Output, exchange};
 use super::stages::{Stage, Station, Verdict, Wire, fork, slot, track};
 use super::{Action, Node, Picture, icons, selected};
 use crate::element::el;
 use calendar::micros::SECOND;
 use protocol::Part;
-use protocol::decisions::{DnsAnswer, DnsQuery, NameService, ObjectName};
+use protocol::decisions::{DnsAnswer, DnsQuery, NameService, ObjectName, Report, Topic};
 
 /// The queries of a lookup follow each other within this time.
 const LOOKUP_GAP: u64 = SECOND / 10;
 
-pub fn draw(service: &NameService, selection: Option<&str>, stage: usize) -> Picture {
+pub fn draw(service: &NameService, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
     let lookups = lookups(&service.queries);
     if lookups.is_empty() {
-        return records(service, selection, stage);
+        return records(service, report, selection, stage);
     }
     let pages: Vec<String> = lookups.iter().map(|lookup| format!("{} {}", lookup[0].at, lookup[0].source)).collect();
     let index = selected(&pages, selection).unwrap_or(pages.len() - 1);
@@ -55,8 +56,13 @@ pub fn draw(service: &NameService, selection: Option<&str>, stage: usize) -> Pic
     let rows = (1..).zip(lookup).map(|(index, query)| query_row(query, stem, index, stage)).collect();
     let headings = ["A client asks", "With each search domain", "CoreDNS answers"].map(|name| span("in-heading", name));
 
+    let drawing = div("in-dns in-own", vec![div("in-headings", headings.into()), fork(vec![source], rows)]);
+    let is_named = |service: &&ObjectName| name.starts_with(&format!("{}.{}.svc.", service.name, service.namespace));
+    let named = service.records.iter().map(|(service, _)| service).find(is_named);
+
     Picture {
-        body: div("in-dns", vec![div("in-headings", headings.into()), fork(vec![source], rows)]),
+        body: frame(report, named, stage).around(drawing),
+        undone: None,
         lead_in,
         sentence,
         is_trouble: !matches!(answer, DnsAnswer::Records(_) | DnsAnswer::Forwarded(_)),
@@ -66,6 +72,12 @@ pub fn draw(service: &NameService, selection: Option<&str>, stage: usize) -> Pic
     }
 }
 
+/// The frame with the write from which CoreDNS knows a Service.
+fn frame<'a>(report: &'a Report, service: Option<&ObjectName>, stage: Stage) -> Frame<'a> {
+    let exchange = service.and_then(|service| exchange(report, &Topic::Service(service.clone())));
+    Frame { output: Output::Never, ..Frame::new("all Services and EndpointSlices", exchange, stage) }
+}
+
 /// A name whose lines only break after a dot.
 fn dotted(stem: &str, domain: &str) -> Node {
     let labels = |name: &str| name.split_inclusive('.').map(|label| span("in-word", label)).collect();
@@ -73,13 +85,13 @@ fn dotted(stem: &str, domain: &str) -> Node {
 }
 
 /// What it knows, before anybody has asked.
-fn records(service: &NameService, selection: Option<&str>, stage: usize) -> Picture {
+fn records(service: &NameService, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
     if service.servers.is_empty() {
         return Picture::idle("No name server answers", "CoreDNS runs in the pods of a Deployment in kube-system.");
     }
     let pages: Vec<String> = service.records.iter().map(|(name, _)| qualified(name)).collect();
     let index = selected(&pages, selection).unwrap_or(0);
-    let Some((ObjectName { namespace, name }, address)) = service.records.get(index) else {
+    let Some((known @ ObjectName { namespace, name }, address)) = service.records.get(index) else {
         return Picture::idle("No Service has a name yet", "CoreDNS learns of each Service from the API server.");
     };
 
@@ -95,10 +107,11 @@ fn records(service: &NameService, selection: Option<&str>, stage: usize) -> Pict
         station(["Name", "What is it called?", icons::TAG], dotted(name, &format!(".{namespace}.svc"))),
         station(["Answer", "Where is it?", icons::PIN], el("b", "").text(address)),
     ];
-    let stations = track("", stations, Stage::new(stage, &lead_in), name, Some(&open));
+    let stage = Stage::new(stage, &lead_in);
+    let stations = track("", stations, stage, name, Some(&open));
 
     Picture {
-        body: div("in-records", vec![stations]),
+        body: frame(report, Some(known), stage).around(div("in-records in-own", vec![stations])),
         lead_in,
         sentence: format!("No lookup is on record. A pod that asks for {name}.{namespace} gets the answer {address}."),
         shown: Some(pages[index].clone()),

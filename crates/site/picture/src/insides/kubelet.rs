@@ -1,27 +1,15 @@
 //! The pods of a kubelet on their way from volumes to readiness.
 
-use super::elements::{ago, count, div, duration, excerpt, is_system, part, qualified, span};
-use super::stages::{Sign, Stage, Station, Verdict, track};
-use super::{Action, Node, Picture, icons, selected};
+use super::assembly::{Assembly, departed};
+use super::elements::{excerpt, is_system, qualified};
+use super::stages::Stage;
+use super::{Picture, selected};
 use protocol::decisions::{PodProgress, PodStep, PodWorkers, ProbeResults, Report};
 
-/// Each step with its name, its question, and its result.
-const STEPS: [(PodStep, Sign, &str); 5] = [
-    (PodStep::Volumes, ["Volumes", "Its files", icons::FOLDER], "mounted"),
-    (PodStep::Sandbox, ["Sandbox", "Its network", icons::FENCE], "created"),
-    (PodStep::Image, ["Image", "Its program", icons::LAYERS], "present"),
-    (PodStep::Start, ["Start", "Its containers", icons::PLAY], "started"),
-    (PodStep::Readiness, ["Ready", "Its probes", icons::PULSE], "reported"),
-];
+/// The steps that have a stage of their own.
+const STEPS: [PodStep; 4] = [PodStep::Volumes, PodStep::Sandbox, PodStep::Image, PodStep::Start];
 
-pub fn draw(kubelet: &PodWorkers, report: &Report, is_live: bool, selection: Option<&str>, stage: usize) -> Picture {
-    let Report { now, is_past, .. } = *report;
-    if kubelet.pods.is_empty() {
-        return Picture::idle(
-            "No pods on this node",
-            "The kubelet waits for a pod that is assigned to its node, or for a static pod's manifest.",
-        );
-    }
+pub fn draw(kubelet: &PodWorkers, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
     let mut pods: Vec<&PodProgress> = kubelet.pods.iter().rev().collect();
     pods.sort_by_key(|pod| {
         (
@@ -32,28 +20,23 @@ pub fn draw(kubelet: &PodWorkers, report: &Report, is_live: bool, selection: Opt
     });
 
     let pages: Vec<String> = pods.iter().map(|pod| qualified(&pod.pod)).collect();
+    if let Some(picture) = departed(report, &pages, selection) {
+        return picture;
+    }
     let index = selected(&pages, selection).unwrap_or(0);
+    let Some(shown) = pods.get(index) else {
+        return Picture::idle(
+            "No pods on this node",
+            "The kubelet waits for a pod that is assigned to its node, or for a static pod's manifest.",
+        );
+    };
 
-    let shown = pods[index];
     let lead_in = lead_in(shown);
-    let stations = STEPS.iter().map(|(step, words, result)| {
-        let verdict = verdict(shown, *step);
-        Station::saying(*words, verdict, if verdict == Verdict::Passed { result } else { outcome(shown, verdict) })
-    });
-    let stage = Stage::new(stage, &lead_in);
-    let stations = track("", stations.collect(), stage, &shown.pod.name, Some(&Action::Open(part("Pod", &shown.pod))));
-
-    let heartbeat = span(
-        "in-note in-heartbeat",
-        &match kubelet.heartbeat_at {
-            _ if is_past => "♥ As its heartbeat, it renews the node's Lease.".into(),
-            Some(at) => format!("♥ Heartbeat: it renewed the node's Lease {}.", ago(now, at)),
-            None => "No heartbeat has reached an API server yet.".into(),
-        },
-    );
+    let assembly = Assembly::new(report, &shown.pod, &STEPS[..lead_in.len()], Stage::new(stage, &lead_in));
 
     Picture {
-        body: div("in-kubelet", vec![stations, state(shown, now, is_live, stage), heartbeat]),
+        body: assembly.draw(),
+        undone: None,
         lead_in,
         sentence: if kubelet.has_runtime {
             sentence(pods[index])
@@ -88,58 +71,17 @@ fn activity(step: PodStep) -> &'static str {
     }
 }
 
-fn verdict(pod: &PodProgress, step: PodStep) -> Verdict {
-    match pod.step {
-        PodStep::Stopping | PodStep::Ended => Verdict::Skipped,
-        reached if step < reached => Verdict::Passed,
-        reached if step > reached => Verdict::Skipped,
-        _ if is_in_trouble(pod) => Verdict::Failed,
-        _ => Verdict::Open,
-    }
-}
-
-fn outcome(pod: &PodProgress, verdict: Verdict) -> &'static str {
-    match verdict {
-        Verdict::Passed => "done",
-        Verdict::Failed => "fails",
-        Verdict::Open => "under way",
-        Verdict::Skipped if pod.step > PodStep::Ready => "over",
-        Verdict::Skipped => "not yet",
-    }
-}
-
 /// A sentence for each step before the one that the pod has reached.
 fn lead_in(pod: &PodProgress) -> Vec<String> {
     let source = if pod.is_static { "has a manifest on this node" } else { "is assigned to this node" };
     let sentences = [
-        format!("The pod {} {source}. The kubelet first mounts any volumes that it has.", pod.pod.name),
+        format!("The kubelet sees that the pod {} {source}. It first mounts the pod's volumes.", pod.pod.name),
         "The kubelet asks the runtime for a sandbox, which gives the pod's containers one network.".into(),
         "Each container needs its image on this node. The runtime pulls an image that is missing.".into(),
         "The kubelet asks the runtime to start the containers, and then keeps an eye on them.".into(),
     ];
-    let passed = STEPS.iter().zip(sentences).filter(|((step, ..), _)| verdict(pod, *step) == Verdict::Passed);
+    let passed = STEPS.iter().zip(sentences).filter(|(step, _)| **step < pod.step && pod.step <= PodStep::Ready);
     passed.map(|(_, sentence)| sentence).collect()
-}
-
-/// What the kubelet is doing about a pod, with its restarts and its probes.
-fn state(pod: &PodProgress, now: u64, is_live: bool, stage: Stage) -> Node {
-    let mut state = vec![match &pod.obstacle {
-        Some(obstacle) => span("of in-bad", &obstacle.reason),
-        None => span("", activity(pod.step)),
-    }];
-    state.extend(pod.is_static.then(|| span("", "static pod")));
-    state.extend((pod.restarts > 0).then(|| span("", &count(pod.restarts as usize, "restart"))));
-    state.extend(
-        pod.retry_at
-            .filter(|at| is_live && *at > now)
-            .map(|at| span("", &format!("next check in {}", duration(at - now)))),
-    );
-    for probe in pod.probes.iter().filter(|probe| probe.streak > 0) {
-        let (class, result) = if probe.failure.is_some() { ("of in-bad", "fails") } else { ("", "passes") };
-        state.push(span(class, &format!("{} {result}", probe.kind)));
-    }
-
-    div(if stage.is_last() { "in-state" } else { "in-state is-ahead" }, state)
 }
 
 fn sentence(pod: &PodProgress) -> String {
@@ -176,7 +118,12 @@ fn sentence(pod: &PodProgress) -> String {
         (None, None, PodStep::Ready) if pod.is_static => {
             format!("{name} is ready. The kubelet runs this static pod from a manifest, even without an API server.")
         }
-        (None, None, PodStep::Ready) => format!("The kubelet took {name} through every step, and reports it as ready."),
+        (None, None, PodStep::Ready) if pod.probes.iter().any(|probe| probe.kind == "Readiness") => {
+            format!("{name} runs and passes its readiness probe, so the kubelet reports it as ready.")
+        }
+        (None, None, PodStep::Ready) => {
+            format!("The runtime runs the containers of {name}, so the kubelet reports the pod as ready.")
+        }
         (None, None, PodStep::Ended) => {
             format!("All containers of {name} have ended, and the kubelet does not restart them.")
         }

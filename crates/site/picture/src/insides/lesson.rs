@@ -54,7 +54,9 @@ impl Lesson {
                 }
             }
             // A controller that you choose shows its last pass, whoever has caused it.
-            Some(Decisions::Controllers(manager)) if manager.is_leader && !has_selection => {
+            Some(Decisions::Controllers(manager))
+                if manager.is_leader && !has_selection && report.backlog.is_none() =>
+            {
                 for control_loop in &mut manager.loops {
                     control_loop
                         .pass

@@ -1,13 +1,16 @@
 //! The inside of each component: pure functions from its decisions to a picture, and a sentence for each stage.
 
 pub(crate) mod api_server;
+mod assembly;
 mod controllers;
 mod dns;
 mod elements;
 mod etcd;
+mod frame;
 pub(crate) mod icons;
 mod kubelet;
 mod lesson;
+mod links;
 mod names;
 pub mod profile;
 mod proxy;
@@ -28,7 +31,7 @@ use page::{
     cluster::Known,
     shown::{Brief, Selection},
 };
-use protocol::decisions::{ApiOutcome, Decisions, Focus, Report};
+use protocol::decisions::{ApiOutcome, Decisions, Focus, Report, Target, Topic};
 use protocol::{Part, Power};
 
 /// What a press on the picture of an inside asks for.
@@ -38,6 +41,8 @@ pub enum Action {
     Select(String),
     /// Turns to the controller with this name.
     ChooseController(String),
+    /// Follows a link to another inside.
+    Enter(Target),
     /// Runs a command in the console.
     Run(String),
     /// Opens the panel of a part, or of a pod whose namespace is not on record.
@@ -63,7 +68,12 @@ impl Action {
             }
             Self::Explain(brief) => Some(Selection::Brief(brief.clone())),
             Self::OpenKey(key) => Some(Selection::Key(key.clone().into_bytes())),
-            Self::Select(_) | Self::ChooseController(_) | Self::Run(_) | Self::Step(..) | Self::Decode(_) => None,
+            Self::Select(_)
+            | Self::ChooseController(_)
+            | Self::Enter(_)
+            | Self::Run(_)
+            | Self::Step(..)
+            | Self::Decode(_) => None,
         }
     }
 }
@@ -82,6 +92,8 @@ pub struct Picture {
     /// That of the last stage, which also makes sense without the others.
     pub sentence: String,
     pub is_trouble: bool,
+    /// What stays undone because its process does not work, as a sentence.
+    pub undone: Option<String>,
     /// World time in microseconds; `None` for a picture of the present state.
     pub decided_at: Option<u64>,
     /// The id of the decision, and the ids of all that you can page through.
@@ -110,7 +122,7 @@ impl Picture {
 pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Picture> {
     let is_running = report.process.as_ref().is_some_and(|process| process.power != Power::Stopped);
     let is_live = is_running && !report.is_past;
-    let focused = report.target.focus.as_ref().and_then(|focus| focused_id(report.decisions.as_ref()?, focus));
+    let focused = report.target.focus.as_ref().and_then(|focus| focused_id(report, focus));
     let selection = selection.or(focused.as_deref());
 
     let mut picture = match report.decisions.as_ref()? {
@@ -118,7 +130,7 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
             return None;
         }
         Decisions::Scheduler(scheduling) if is_live && !scheduling.is_leader => Picture::standby(),
-        Decisions::Controllers(loops) if is_live && !loops.is_leader => Picture::standby(),
+        Decisions::Controllers(loops) if is_live && !loops.is_leader && report.backlog.is_none() => Picture::standby(),
         Decisions::ApiServer(log) if report.is_past && log.requests.is_empty() => Picture::forgotten(),
         Decisions::Scheduler(scheduling) if report.is_past && scheduling.cycles.is_empty() => Picture::forgotten(),
         Decisions::Dns(names) if report.is_past && names.queries.is_empty() && focused.is_none() => {
@@ -128,12 +140,12 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
         Decisions::Etcd(revisions) => {
             etcd::draw(revisions, selection, report.target.focus.as_ref().and_then(|focus| focus.revision), stage)
         }
-        Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, is_live, selection, stage),
-        Decisions::Controllers(loops) => controllers::draw(loops, selection, stage),
-        Decisions::Kubelet(workers) => kubelet::draw(workers, report, is_live, selection, stage),
-        Decisions::Runtime(state) => runtime::draw(state, selection, stage),
-        Decisions::Proxy(rules) => proxy::draw(rules, selection, stage),
-        Decisions::Dns(names) => dns::draw(names, selection, stage),
+        Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, report, is_live, selection, stage),
+        Decisions::Controllers(loops) => controllers::draw(loops, report, selection, stage),
+        Decisions::Kubelet(workers) => kubelet::draw(workers, report, selection, stage),
+        Decisions::Runtime(state) => runtime::draw(state, report, selection, stage),
+        Decisions::Proxy(rules) => proxy::draw(rules, report, selection, stage),
+        Decisions::Dns(names) => dns::draw(names, report, selection, stage),
     };
     names::shorten(&mut picture);
     Some(picture)
@@ -148,14 +160,21 @@ pub fn latest_write(report: &Report) -> Option<String> {
 }
 
 /// The id of the decision that a focus selects.
-fn focused_id(decisions: &Decisions, focus: &Focus) -> Option<String> {
-    let object = focus.object.as_ref();
+fn focused_id(report: &Report, focus: &Focus) -> Option<String> {
+    let decisions = report.decisions.as_ref()?;
+    let topic = report.exchanges.iter().find(|exchange| exchange.is_focused).map(|exchange| &exchange.topic);
+    let object = match topic {
+        Some(Topic::Cycle { pod: object, .. } | Topic::Pod(object) | Topic::Service(object)) => Some(object),
+        Some(Topic::Request(_) | Topic::Loop(_)) | None => focus.object.as_ref(),
+    };
+
     match decisions {
         Decisions::ApiServer(log) => {
             let outcome = ApiOutcome::Stored { revision: focus.revision? };
             log.requests.iter().rfind(|request| request.outcome == outcome).map(api_server::id)
         }
         Decisions::Scheduler(state) => state.cycles.iter().rfind(|cycle| Some(&cycle.pod) == object).map(scheduler::id),
+        Decisions::Controllers(_) if let Some(Topic::Loop(name)) = topic => Some(name.clone()),
         // A time alone selects the main decision of that time, not the last reaction to it.
         Decisions::Controllers(_) if object.is_none() && focus.revision.is_none() => None,
         Decisions::Controllers(manager) => controllers::last_actor(manager, object),

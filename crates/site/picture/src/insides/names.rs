@@ -8,7 +8,7 @@ use super::{Node, Picture};
 const GENERATED: &str = "bcdfghjklmnpqrstvwxz2456789";
 
 pub fn shorten(picture: &mut Picture) {
-    for sentence in picture.lead_in.iter_mut().chain([&mut picture.sentence]) {
+    for sentence in picture.lead_in.iter_mut().chain([&mut picture.sentence]).chain(&mut picture.undone) {
         *sentence = without_hashes(sentence);
     }
     shorten_texts(&mut picture.body);

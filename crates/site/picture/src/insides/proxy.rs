@@ -1,19 +1,35 @@
-//! The address of a Service becoming that of a pod.
+//! kube-proxy above the kernel, whose rules turn the address of a Service into that of a pod.
 
 use super::elements::{bar, card, count, div, is_system, not_shown, of_object, span};
-use super::stages::{Stage, Wire, fork, slot};
+use super::frame::{Frame, Output, exchange, tile};
+use super::stages::{Stage, Wire, fork, traveler};
 use super::{Node, Picture, selected};
 use crate::element::el;
-use protocol::decisions::{Backend, ObjectName, ServicePort, ServiceRules};
+use protocol::decisions::{Backend, ObjectName, Report, ServicePort, ServiceRules, Source, Topic};
+use protocol::writes::{Headline, WriteRow};
+use protocol::{Power, Program};
 use std::cmp::Reverse;
 
-const CALL: usize = 0;
-const TRANSLATE: usize = 1;
-const REACH: usize = 2;
+/// The stages after the first, in which kube-proxy sees a change.
+const CHANGE: usize = 1;
+const CALL: usize = 2;
 
-const ROWS_MAX: usize = 4;
+const ROWS_MAX: usize = 5;
 
-pub fn draw(rules: &ServiceRules, selection: Option<&str>, stage: usize) -> Picture {
+/// What the write that kube-proxy has last seen says about an endpoint.
+struct News<'a> {
+    address: &'a str,
+    is_ready: bool,
+}
+
+impl<'a> News<'a> {
+    fn of(row: &'a WriteRow) -> Option<Self> {
+        let Headline::Field(line) = &row.difference.headline else { return None };
+        Some(Self { address: line.name.strip_suffix(" ready")?, is_ready: line.after.as_deref() == Some("true") })
+    }
+}
+
+pub fn draw(rules: &ServiceRules, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
     let pages: Vec<String> = rules.ports.iter().map(id).collect();
     let most_relevant = (0..pages.len()).max_by_key(|index| relevance(&rules.ports[*index]));
     let Some(index) = selected(&pages, selection).or(most_relevant) else {
@@ -24,60 +40,109 @@ pub fn draw(rules: &ServiceRules, selection: Option<&str>, stage: usize) -> Pict
     };
     let port = &rules.ports[index];
 
-    let lead_in = lead_in(port);
+    let exchange = exchange(report, &Topic::Service(port.service.clone()));
+    let is_behind = report.backlog.as_ref().is_some_and(|backlog| {
+        (&backlog.subject.namespace, &backlog.subject.name) == (&port.service.namespace, &port.service.name)
+    });
+    let news = match exchange.map(|exchange| &exchange.source) {
+        Some(Source::Write(row)) if !is_behind => News::of(row),
+        _ => None,
+    };
+    let added = news.as_ref().filter(|news| news.is_ready);
+    let added = added.and_then(|news| port.backends.iter().find(|backend| backend.address == news.address));
+
+    let lead_in = lead_in(port, added);
     let stage = Stage::new(stage, &lead_in);
+    let (rows, hidden) = rows(port, added, stage);
+    let legend = port.backends.iter().any(|backend| backend.connections > 0).then(|| {
+        let words = span("in-swatch", "recent connections, since the rules changed");
+        div(&format!("in-legend {}", stage.class(stage.last())), vec![words])
+    });
+    let head = div("in-foot", not_shown(hidden, "pod").into_iter().chain(legend).collect());
+    let drawing = vec![program(report), head, fork(kernel(port, report, news.as_ref(), stage), rows)];
 
-    let room = ROWS_MAX - usize::from(!port.omitted.is_empty());
-    let reached = reached(port);
-    let mut backends: Vec<&Backend> = port.backends.iter().take(room).collect();
-    if let Some(reached) = reached.filter(|reached| !backends.contains(reached)) {
-        backends[room - 1] = reached;
+    let frame = Frame { output: Output::Never, ..Frame::new("all Services and EndpointSlices", exchange, stage) };
+    let frame = if is_behind { frame.with_backlog(report) } else { frame };
+    Picture {
+        body: frame.around(div("in-proxy", drawing)),
+        lead_in,
+        sentence: sentence(port),
+        is_trouble: port.backends.is_empty(),
+        undone: is_behind.then(|| "The kernel still forwards connections, but by rules that are out of date.".into()),
+        decided_at: None,
+        shown: Some(pages[index].clone()),
+        pages,
     }
+}
 
-    let mut rows: Vec<_> = backends.into_iter().map(|backend| backend_row(port, backend, stage)).collect();
-    let omitted = port.omitted.iter().take(ROWS_MAX - rows.len());
-    rows.extend(omitted.map(|(pod, is_ready)| {
-        let reason = if *is_ready { "ready, but no rule here" } else { "not ready, so no rule" };
-        (Wire::Cut, vec![of_pod(card("in-off", pod, reason), port, pod)])
-    }));
-    let hidden = port.backends.len() + port.omitted.len() - rows.len();
-    if rows.is_empty() {
-        rows.push((Wire::Cut, vec![card("in-off", "No endpoint", "")]));
+fn outage(report: &Report) -> Option<&'static str> {
+    match report.process.as_ref()?.power {
+        Power::Stopped => Some("stopped"),
+        Power::Paused => Some("paused"),
+        Power::Running => None,
     }
+}
 
+fn program(report: &Report) -> Node {
+    let outage = outage(report);
+    let class = if outage.is_some() { "is-down" } else { "is-subject in-own" };
+    let state = span("in-note", outage.unwrap_or("carries no traffic"));
+    tile(&Program::KubeProxy.all(), class, Program::KubeProxy.name()).kid(state)
+}
+
+/// The connections on their way to the rules, and kube-proxy's arrow to those.
+fn kernel(port: &ServicePort, report: &Report, news: Option<&News>, stage: Stage) -> Vec<Node> {
+    let node = report.process.as_ref().map_or("this node", |process| &process.instance);
+    let (class, deed) = match news {
+        _ if outage(report).is_some() => ("is-cut", "no more changes"),
+        _ if !stage.has_reached(CHANGE) => ("", ""),
+        Some(News { is_ready: true, .. }) => ("is-lit", "adds a rule"),
+        Some(News { is_ready: false, .. }) => ("is-lit", "removes a rule"),
+        None => ("is-lit", "writes the rules"),
+    };
     let (tone, rule) = match port.backends.len() {
         0 => ("in-bad", "✕ let nothing through".to_owned()),
         1 => ("", "rewrite the address".to_owned()),
         _ if port.is_sticky => ("", "keep a client on one pod".to_owned()),
         choices => ("", format!("pick 1 of {choices} at random")),
     };
-    // Without a connection on record, the request has no pod to go to.
-    let is_at_rules = stage.is_at(TRANSLATE) || stage.is_at(REACH) && reached.is_none();
-    let request = format!("to {}", port.address);
-    let source = vec![
-        of_object(card(stage.class(CALL), &port.service.name, &pages[index]), "Service", &port.service)
-            .kid(slot(&request, stage.is_at(CALL))),
-        span("in-arrow", ""),
-        card(&format!("{tone} {}", stage.class(TRANSLATE)), "Kernel rules", &rule).kid(slot(&request, is_at_rules)),
-    ];
+    let rules = card(&format!("in-rules {tone}"), &port.service.name, &id(port)).kid(span("", &rule));
 
-    let headings = ["Call a Service", "Translate", "Reach a pod"].into_iter().enumerate();
-    let headings = div("in-headings", headings.map(|(index, name)| stage.heading(index, name)).collect());
-    let legend = port.backends.iter().any(|backend| backend.connections > 0).then(|| {
-        let words = "recent connections, since the endpoints last changed";
-        div(&format!("in-legend {}", stage.class(REACH)), vec![span("in-swatch", words)])
-    });
-    let foot = div("in-foot", not_shown(hidden, "pod").into_iter().chain(legend).collect());
+    // The dots move on with each connection.
+    let total: usize = port.backends.iter().map(|backend| backend.connections).sum();
+    let flow = if total == 0 { String::new() } else { format!("is-flowing is-phase-{}", total % 3) };
+    let label = if stage.is_at(CALL) { traveler("connection") } else { span("", "connections") };
 
-    Picture {
-        body: div("in-proxy", vec![headings, fork(source, rows), foot]),
-        lead_in,
-        sentence: sentence(port),
-        is_trouble: port.backends.is_empty(),
-        decided_at: None,
-        shown: Some(pages[index].clone()),
-        pages,
+    vec![
+        span("in-note in-kernel", &format!("kernel of {node}")),
+        div(&format!("in-line in-changes {class}"), vec![span("", deed)]),
+        div(&format!("in-line in-connections {flow}"), vec![label]),
+        of_object(rules, "Service", &port.service),
+    ]
+}
+
+/// A branch for some of the pods, and the number of the others.
+fn rows(port: &ServicePort, added: Option<&Backend>, stage: Stage) -> (Vec<(Wire, Vec<Node>)>, usize) {
+    let room = ROWS_MAX - usize::from(!port.omitted.is_empty());
+    let is_notable = |backend: &Backend| backend.is_stale || [added, picked(port)].contains(&Some(backend));
+    let mut backends: Vec<(usize, &Backend)> = port.backends.iter().enumerate().collect();
+    backends.sort_by_key(|(_, backend)| !is_notable(backend));
+    backends.truncate(room);
+    backends.sort_by_key(|(index, _)| *index);
+
+    let row = |(_, backend): (usize, &Backend)| backend_row(port, backend, added == Some(backend), stage);
+    let mut rows: Vec<_> = backends.into_iter().map(row).collect();
+    let omitted = port.omitted.iter().take(ROWS_MAX - rows.len());
+    rows.extend(omitted.map(|(pod, is_ready)| {
+        let reason = if *is_ready { "ready, but no rule here" } else { "not ready, so no rule" };
+        (Wire::Cut, vec![of_pod(card("in-off", pod, reason), port, pod)])
+    }));
+
+    let hidden = port.backends.len() + port.omitted.len() - rows.len();
+    if rows.is_empty() {
+        rows.push((Wire::Cut, vec![card("in-off", "No endpoint", "")]));
     }
+    (rows, hidden)
 }
 
 pub fn id(port: &ServicePort) -> String {
@@ -90,60 +155,81 @@ pub fn relevance(port: &ServicePort) -> impl Ord + use<> {
     (is_own, port.used_at, Reverse(port.port))
 }
 
-/// Where your last connection has gone or, without one, a connection that the node remembers.
-fn reached(port: &ServicePort) -> Option<&Backend> {
-    let picked = port.backends.iter().find(|backend| Some(&backend.address) == port.picked.as_ref());
-    picked.or(port.backends.iter().find(|backend| backend.connections > 0))
+/// Where your last connection has gone.
+fn picked(port: &ServicePort) -> Option<&Backend> {
+    port.backends.iter().find(|backend| Some(&backend.address) == port.picked.as_ref())
 }
 
 fn of_pod(card: Node, port: &ServicePort, name: &str) -> Node {
     of_object(card, "Pod", &ObjectName::new(&port.service.namespace, name))
 }
 
-fn backend_row(port: &ServicePort, backend: &Backend, stage: Stage) -> (Wire, Vec<Node>) {
+fn backend_row(port: &ServicePort, backend: &Backend, is_added: bool, stage: Stage) -> (Wire, Vec<Node>) {
+    let (class, wire) = match (backend.is_stale, is_added) {
+        (true, _) => ("in-bad", Wire::Possible),
+        (false, true) if stage.has_reached(CHANGE) => ("is-now", Wire::Taken),
+        (false, true) => ("in-off", Wire::Cut),
+        (false, false) => ("", Wire::Possible),
+    };
+    let place = match &backend.node {
+        Some(node) => format!("{}:{} on {node}", backend.address, backend.port),
+        None => format!("{}:{}", backend.address, backend.port),
+    };
+    let pod = match &backend.pod {
+        _ if backend.is_stale => card(class, "✕ Stale rule", &place),
+        Some(name) => of_pod(card(class, name, &place), port, name),
+        None => card(class, "Endpoint", &place),
+    };
+
+    // A column of zeros would look like an outage.
     let busiest = port.backends.iter().map(|backend| backend.connections).max().unwrap_or(0);
     let share = bar(&[("", backend.connections as i64)], busiest as i64);
-    let is_here = stage.is_at(REACH) && reached(port) == Some(backend);
-    let is_open = stage.is_at(TRANSLATE) || stage.is_at(REACH) && reached(port).is_none();
-
-    let name = backend.pod.as_deref().unwrap_or("Endpoint");
-    let pod = card(if is_here { "is-now" } else { "" }, name, &format!("{}:{}", backend.address, backend.port))
-        .kid(slot(&format!("to {}", backend.address), is_here));
-    let pod = if backend.pod.is_some() { of_pod(pod, port, name) } else { pod };
-    // A column of zeros would look like an outage.
     let score =
         if busiest == 0 { Vec::new() } else { vec![share, el("strong", "").text(&backend.connections.to_string())] };
-
-    let wire = if is_here || is_open { Wire::Taken } else { Wire::Possible };
-    (wire, vec![pod, div(&format!("in-score {}", stage.class(REACH)), score)])
+    (wire, vec![pod, div(&format!("in-score {}", stage.class(stage.last())), score)])
 }
 
-fn lead_in(port: &ServicePort) -> Vec<String> {
+fn lead_in(port: &ServicePort, added: Option<&Backend>) -> Vec<String> {
     let ServicePort { address, service, .. } = port;
-    let call = format!("A client calls the Service {} at {address}. No machine has that address.", service.name);
-    let rules = format!(
-        "The kernel of this node has rules for that address, which kube-proxy wrote in advance. They list {}.",
-        count(port.backends.len(), "endpoint")
-    );
-    if port.backends.is_empty() { vec![call] } else { vec![call, rules] }
+    let name = &service.name;
+    let (sight, change) = match added {
+        Some(backend) => (
+            format!(
+                "kube-proxy sees that {} is now a ready endpoint of {name}.",
+                backend.pod.as_ref().unwrap_or(&backend.address)
+            ),
+            format!(
+                "It adds a rule for {} to the kernel of its node, and then has nothing more to do.",
+                backend.address
+            ),
+        ),
+        None => (
+            format!("kube-proxy sees the Service {name} and its endpoints."),
+            format!(
+                "It writes rules for {} into the kernel of its node, and then has nothing more to do.",
+                count(port.backends.len(), "endpoint")
+            ),
+        ),
+    };
+    let call =
+        format!("A client calls {name} at {address}. No machine has that address, but the kernel has rules for it.");
+    vec![sight, change, call]
 }
 
 fn sentence(port: &ServicePort) -> String {
     let ServicePort { address, service, .. } = port;
     let name = &service.name;
-    let picked = reached(port).filter(|backend| Some(&backend.address) == port.picked.as_ref());
-    let yours =
-        picked.map(|it| format!(" Yours went to {}.", it.pod.as_ref().unwrap_or(&it.address))).unwrap_or_default();
+    let yours = picked(port)
+        .map(|it| format!(" Yours went to {}.", it.pod.as_ref().unwrap_or(&it.address)))
+        .unwrap_or_default();
 
     match port.backends.len() {
         0 => format!(
             "{name} has no ready endpoint for this node, so kube-proxy wrote a rule that blocks connections to {address}."
         ),
-        1 => format!(
-            "The rules from kube-proxy send each connection for {name} ({address}) to the only endpoint.{yours}"
-        ),
+        1 => format!("By kube-proxy's rules, the kernel sends each connection for {name} to the only endpoint.{yours}"),
         choices => format!(
-            "The rules from kube-proxy send each connection for {name} ({address}) to one of {choices} endpoints.{yours}"
+            "By kube-proxy's rules, the kernel sends each connection for {name} to one of {choices} endpoints.{yours}"
         ),
     }
 }

@@ -1,11 +1,12 @@
 //! A scheduling cycle: the pod, the filters, the scores and the binding.
 
 use super::elements::{bar, card, count, div, not_shown, of_object, part, pressable, qualified, span};
+use super::frame::{Frame, exchange};
 use super::stages::{Stage, Wire, fork};
 use super::{Action, Node, Picture, selected};
 use crate::element::el;
 use protocol::decisions::{
-    FeasibleNode, NodeLoad, ObjectName, Placement, RejectedNode, Resources, Scheduling, SchedulingCycle,
+    FeasibleNode, NodeLoad, ObjectName, Placement, RejectedNode, Report, Resources, Scheduling, SchedulingCycle, Topic,
 };
 use protocol::{Nodes, Part};
 
@@ -23,7 +24,7 @@ const BURST: u64 = 250_000;
 const SHADES: [&str; 6] = ["c-scheduler", "c-proxy", "c-kcm", "c-kubelet", "c-runtime", "c-apiserver"];
 
 /// The queue is only known for a scheduler that `is_live`.
-pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>, stage: usize) -> Picture {
+pub fn draw(scheduling: &Scheduling, report: &Report, is_live: bool, selection: Option<&str>, stage: usize) -> Picture {
     if scheduling.cycles.is_empty() {
         return Picture::idle(
             "No decision is on record",
@@ -72,15 +73,20 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>, sta
     };
     let headings = names.iter().enumerate().map(|(index, name)| stage.heading(index, name)).collect();
 
+    let drawing = vec![
+        div("in-headings", headings),
+        fork(vec![of_object(pod_card(cycle, stage), "Pod", &cycle.pod)], rows),
+        div("in-foot", queue.into_iter().chain(omitted).chain([legend]).collect()),
+    ];
+    let exchange = exchange(report, &Topic::Cycle { at: cycle.at, pod: cycle.pod.clone() });
+    let frame = Frame::new("all pods and nodes", exchange, stage).with_backlog(report);
+
     Picture {
-        body: div(
-            "in-scheduler",
-            vec![
-                div("in-headings", headings),
-                fork(vec![of_object(pod_card(cycle, stage), "Pod", &cycle.pod)], rows),
-                div("in-foot", queue.into_iter().chain(omitted).chain([legend]).collect()),
-            ],
-        ),
+        body: frame.around(div("in-scheduler in-own", drawing)),
+        undone: report
+            .backlog
+            .as_ref()
+            .map(|it| format!("Nobody picks a node for {}, so it stays Pending.", it.subject.name)),
         lead_in,
         sentence: sentence(cycle),
         is_trouble: matches!(
@@ -228,7 +234,7 @@ fn feasible_row<'a>(cycle: &SchedulingCycle, node: &'a FeasibleNode, deciding: &
     });
     let is_taken = stage.has_reached(FILTER) && (node == winner || !stage.has_reached(BIND));
 
-    let verdict = format!("fits: {}", free_words(&node.node));
+    let verdict = format!("✓ {}", free_words(&node.node));
     let cells = [node_card("", &node.node, cycle, &verdict, stage), score].into_iter().chain(binding).collect();
     (&node.node.name, (if is_taken { Wire::Taken } else { Wire::Possible }, cells))
 }

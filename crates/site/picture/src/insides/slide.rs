@@ -71,11 +71,17 @@ impl Slide {
     pub fn new(report: Option<&Report>, choice: Choice<'_>) -> Self {
         let Some(report) = report else { return Self::absent("Waiting for data from the cluster…".into(), None) };
 
-        let outage =
-            outage(report).map(|state| Sentence { text: format!("{state} {}", consequence(report)), is_trouble: true });
+        let tell_outage = |undone: Option<&str>| {
+            let state = outage(report)?;
+            let consequence = undone.map_or_else(|| consequence(report), str::to_owned);
+            Some(Sentence { text: format!("{state} {consequence}"), is_trouble: true })
+        };
+        let outage = tell_outage(None);
         let example = report.example.as_ref().filter(|_| choice.allows_example);
         let drawn = shown_report(report, choice.allows_example);
-        let narrowed = match choice.lesson.map(|lesson| lesson.narrow(drawn, choice.selection.is_some())).transpose() {
+        // A focus names its decision, whoever has caused it.
+        let lesson = choice.lesson.filter(|_| report.target.focus.is_none());
+        let narrowed = match lesson.map(|lesson| lesson.narrow(drawn, choice.selection.is_some())).transpose() {
             Ok(narrowed) => narrowed,
             Err(promise) => return Self::absent(promise.into(), outage),
         };
@@ -92,7 +98,8 @@ impl Slide {
             pager: pager(&picture, drawn).filter(|_| example.is_none()),
             body: Body::Drawn { picture: picture.body, is_down: outage.is_some() },
             lead_in: if outage.is_some() { Vec::new() } else { picture.lead_in },
-            sentence: outage.or(Some(Sentence { text: picture.sentence, is_trouble: picture.is_trouble })),
+            sentence: tell_outage(picture.undone.as_deref())
+                .or(Some(Sentence { text: picture.sentence, is_trouble: picture.is_trouble })),
             // If you select something else, the picture is no longer about the example's subject.
             example: example.filter(|_| choice.selection.is_none()).map(|example| example.subject.clone()),
             shown: picture.shown,

@@ -27,6 +27,11 @@ impl Stage {
         self.index == index
     }
 
+    /// The index of the last stage.
+    pub fn last(self) -> usize {
+        self.last
+    }
+
     pub fn is_last(self) -> bool {
         self.index == self.last
     }

@@ -4,10 +4,19 @@ use calendar::micros::SECOND;
 use page::cluster::Known;
 use protocol::decisions::{Component, Decisions, Report};
 use protocol::timeline::{DEPLOYMENT, NAMESPACE};
-use protocol::{Nodes, Program};
+use protocol::{Fault, Nodes, Part, PodState, Power, Program};
 
 /// The label of a button, and its command.
 pub type Suggestion = (&'static str, String);
+
+/// A button that pauses the process of an inside and changes the cluster meanwhile, or that resumes the process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Interruption {
+    pub label: &'static str,
+    pub process: Part,
+    pub fault: Fault,
+    pub command: Option<String>,
+}
 
 const CREATE_WEB: &str = "kubectl create deployment web --image=nginx --replicas=3 -n default";
 const EXPOSE_WEB: &str = "kubectl expose deployment web --name=website --port=80 -n default";
@@ -27,8 +36,9 @@ pub struct Situation {
     pub is_exercise: bool,
     /// Whether a story may break the cluster: no lab and no note depends on its state.
     pub allows_stories: bool,
-    /// Whether the Deployment of the first cluster has pods.
+    /// Whether the Deployment of the first cluster has pods, and whether it has four that stay.
     has_web: bool,
+    has_four: bool,
     /// Whether earlier commands have left pods.
     has_leftovers: bool,
 }
@@ -36,11 +46,13 @@ pub struct Situation {
 impl Situation {
     /// `is_prepared` says that a lab or a note has set up the cluster, and `is_exercise` that it has a task.
     pub fn new(known: &Known, nodes: Option<Nodes>, is_prepared: bool, is_exercise: bool) -> Self {
+        let web = || known.pods.iter().filter(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT);
         Self {
             has_kubernetes: nodes.is_some(),
             is_exercise,
             allows_stories: nodes.is_some_and(|nodes| !nodes.is_plain()) && !is_prepared,
-            has_web: known.pods.iter().any(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT),
+            has_web: web().next().is_some(),
+            has_four: web().filter(|pod| pod.state != PodState::Terminating).count() == 4,
             has_leftovers: known.pods.iter().any(|pod| pod.name.starts_with(PREFIX)),
         }
     }
@@ -65,6 +77,24 @@ pub fn commands(report: &Report, controller: Option<&str>, situation: Situation)
             .push(("Clean up", format!("kubectl delete rc,jobs,pods,secrets,namespaces -l {LABEL} -A --wait=false")));
     }
     commands
+}
+
+/// `None` for a component whose picture would not show what stays undone, and where something depends on the cluster.
+pub fn interruption(report: &Report, situation: Situation) -> Option<Interruption> {
+    let process = report.process.as_ref().filter(|_| situation.allows_stories && !situation.is_exercise)?;
+    let other_size = scale(if situation.has_four { 3 } else { 4 });
+    let command = match &report.decisions {
+        Some(Decisions::Controllers(_)) => [scale(7), scale(1), other_size].join("; "),
+        Some(Decisions::Proxy(rules)) if rules.ports.iter().any(|port| port.service.name == "website") => other_size,
+        _ => return None,
+    };
+
+    let (label, fault, command) = match process.power {
+        Power::Running if situation.has_web => ("Pause it, and scale", Fault::Pause, Some(command)),
+        Power::Paused => ("Resume it", Fault::Resume, None),
+        Power::Running | Power::Stopped => return None,
+    };
+    Some(Interruption { label, process: process.part.clone(), fault, command })
 }
 
 fn scale(replicas: u32) -> String {

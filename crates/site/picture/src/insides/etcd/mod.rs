@@ -2,9 +2,10 @@
 
 mod members;
 mod rows;
-mod words;
+pub(super) mod words;
 
 pub use members::{has_majority, trouble};
+pub(super) use rows::change;
 
 use super::elements::{count, div};
 use super::{Action, Node, Picture, names};
@@ -59,6 +60,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>, focus: Option<i64>, stag
         lead_in,
         sentence: trouble(store).unwrap_or(sentence),
         is_trouble: trouble(store).is_some(),
+        undone: None,
         decided_at: None,
         shown: Some(format!("since {}", table.began_at)),
         pages: Vec::new(),

@@ -1,12 +1,10 @@
 //! The rows of the table of writes.
 
-use super::super::elements::{div, pressable, span};
-use super::super::{Action, LAST_STAGE, Node};
+use super::super::elements::{div, span};
+use super::super::{Action, LAST_STAGE, Node, links};
 use super::{CLOSED, UNFOLDED, fold_button, id, members, read_button, words};
-use crate::component::Family;
 use crate::element::{button, el};
 use crate::follow::draw_line;
-use crate::icon::Icon;
 use crate::labels::cut;
 use protocol::decisions::Revisions;
 use protocol::writes::{Author, Difference, Encoding, Headline, Line, Since, WriteRow};
@@ -82,7 +80,7 @@ impl Rows<'_> {
             cell("writes-change", change(&row.difference)),
             author(row, self.store.has_kubernetes),
         ];
-        cells.extend(self.store.has_kubernetes.then(|| cell("writes-next", vec![span("", &words::next(row))])));
+        cells.extend(self.store.has_kubernetes.then(|| cell("writes-next", links::next(row))));
 
         let key = fnv1a::Fnv64::of(id(row).as_bytes());
         let class = if is_open { "writes-row is-open" } else { "writes-row" };
@@ -133,7 +131,7 @@ fn object(row: &WriteRow) -> Vec<Node> {
     parts.into_iter().chain(similar).collect()
 }
 
-fn change(difference: &Difference) -> Vec<Node> {
+pub fn change(difference: &Difference) -> Vec<Node> {
     match &difference.headline {
         Headline::Created => vec![el("ins", "").text("created")],
         Headline::CreatedWithoutNode => vec![el("ins", "").text("created"), span("", " without a node")],
@@ -158,12 +156,7 @@ fn field(Line { name, before, after }: &Line) -> Vec<Node> {
 }
 
 fn author(row: &WriteRow, has_kubernetes: bool) -> Node {
-    let part = row.author.part();
-    let class = part.as_ref().map_or(Family::Node, Family::of).class();
-    let icon = part.as_ref().and_then(Icon::of).map(Icon::among_text);
-    let name = pressable(el("b", "in-clipped").text(&words::name(&row.author)), part.map(Action::Open));
-
     let is_bypass = has_kubernetes && row.is_direct && row.author != Author::Lease;
     let remark = is_bypass.then(|| span("writes-note", "bypassed it"));
-    cell(&format!("writes-author {class}"), icon.into_iter().chain([name]).chain(remark).collect())
+    cell("writes-author", vec![links::author(row)]).kids_after(remark)
 }

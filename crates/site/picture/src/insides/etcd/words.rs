@@ -6,7 +6,7 @@ use crate::store::words::{list, short_span};
 use crate::timeline::words::sentence;
 use protocol::decisions::Revisions;
 use protocol::store::WriteVerb;
-use protocol::writes::{Author, Headline, Line, Since, WriteCause, WriteRow};
+use protocol::writes::{Author, Headline, Line, Reaction, Since, WriteCause, WriteRow};
 use protocol::{Part, Program};
 
 pub const ANNOTATION: &str = "All components watch the API server, which alone talks to etcd. \
@@ -98,25 +98,29 @@ fn program(author: &Author) -> Option<Program> {
     author.part()?.program()
 }
 
-/// Those who have acted next. The processes of one program on several nodes are counted.
-pub fn next(row: &WriteRow) -> String {
-    let mut names = Vec::new();
-    for author in &row.next {
-        let on_nodes = program(author).filter(|program| Program::ON_EVERY_NODE.contains(program));
-        let nodes = row.next.iter().filter(|other| program(other) == on_nodes).count();
+/// Those who have acted next, by name. The processes of one program on several nodes are counted, and the first stands for
+/// all.
+pub fn next(row: &WriteRow) -> Vec<(String, &Reaction)> {
+    let mut actors: Vec<(String, &Reaction)> = Vec::new();
+    for reaction in &row.next {
+        let on_nodes = program(&reaction.author).filter(|program| Program::ON_EVERY_NODE.contains(program));
+        let nodes = row.next.iter().filter(|other| program(&other.author) == on_nodes).count();
         let name = match on_nodes {
             Some(program) if nodes > 1 => format!("{} on {nodes} nodes", program.name()),
-            _ => name(author),
+            _ => name(&reaction.author),
         };
-        if !names.contains(&name) {
-            names.push(name);
+        if actors.iter().all(|(known, _)| *known != name) {
+            actors.push((name, reaction));
         }
     }
+    actors
+}
 
-    match (&names[..], &row.difference.headline) {
-        ([], Headline::CreatedWithoutNode | Headline::Bound(_) | Headline::MarkedForDeletion) => "nobody yet".into(),
-        ([], _) => "nobody".into(),
-        _ => names.join(", "),
+/// What to say if nobody has acted next.
+pub fn nobody(row: &WriteRow) -> &'static str {
+    match row.difference.headline {
+        Headline::CreatedWithoutNode | Headline::Bound(_) | Headline::MarkedForDeletion => "nobody yet",
+        _ => "nobody",
     }
 }
 
@@ -164,7 +168,7 @@ pub fn of_write(row: &WriteRow) -> String {
     let object = row.difference.object.as_ref();
     let is_pod = object.is_some_and(|object| object.subject.kind == "Pod");
     let node = object.and_then(|object| object.node.as_deref()).unwrap_or("its node");
-    let is_next = |wanted| row.next.iter().any(|author| program(author) == Some(wanted));
+    let is_next = |wanted| row.next.iter().any(|next| program(&next.author) == Some(wanted));
 
     let reaction = match (&row.difference.headline, row.next.first()) {
         (Headline::Bound(_), _) if is_next(Program::Kubelet) => {
@@ -182,7 +186,9 @@ pub fn of_write(row: &WriteRow) -> String {
         _ if is_next(Program::KubeProxy) => {
             "kube-proxy watches for that on every node, and changed its rules, which are not in etcd.".into()
         }
-        (_, Some(next)) => format!("{} watches such objects, so the API server sent it the change.", subject(next)),
+        (_, Some(next)) => {
+            format!("{} watches such objects, so the API server sent it the change.", subject(&next.author))
+        }
         (Headline::Bound(_) | Headline::MarkedForDeletion, None) => "No component has acted on it yet.".into(),
         (Headline::Field(Line { after: Some(taints), .. }), None) if taints.contains(":NoExecute") => {
             "The node's pods are evicted once their toleration for this taint runs out.".into()

@@ -39,10 +39,13 @@ fn the_api_server_shows_the_write_of_a_command_rather_than_its_last_read() {
 
     assert_looks_like("api-server", &picture);
     assert_answers(&picture, &[("web", open_pod("web")), ("scheduler", Action::Open(Program::Scheduler.all()))]);
-    assert_shows(&picture, &["create pods web", "by ClusterRole edit", "+ priority", "revision 42", "kubelet ×2"]);
+    assert_shows(
+        &picture,
+        &["create pods web", "by ClusterRole edit", "+ priority", "revision 42", "kubelet on 2 nodes"],
+    );
     assert_eq!(
         picture.sentence,
-        "The request to create the Pod web passed every check. The API server stored the change as revision 42, and told 3 watchers."
+        "The request to create the Pod web passed every check. The API server stored the change as revision 42, and told all who watch: scheduler and kubelet on 2 nodes."
     );
     assert!(!picture.is_trouble);
 }
@@ -85,6 +88,7 @@ pub fn store(stopped: usize) -> Revisions {
     };
     let write = |revision, verb, headline| WriteRow {
         revision,
+        at: 0,
         difference: Difference {
             key: "my color".into(),
             verb,
@@ -278,7 +282,7 @@ fn scaling(error: Option<&str>) -> Picture {
         control_loop("replicaset-controller", Some(creation)),
         control_loop("job-controller", None),
     ];
-    picture(Decisions::Controllers(ControlLoops { is_leader: true, loops }))
+    picture(manager(loops))
 }
 
 #[test]
@@ -287,10 +291,7 @@ fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
 
     assert_looks_like("controllers", &picture);
     assert_answers(&picture, &[("web-1", Action::Open(elements::part("ReplicaSet", &object("web-1"))))]);
-    assert_shows(
-        &picture,
-        &["What should be? 5 pods", "What is there? 3 pods", "created 2 pods", "Deployment ReplicaSet Job"],
-    );
+    assert_shows(&picture, &["Desired 5 pods", "Current 3 pods", "created 2 pods", "Deployment ReplicaSet Job"]);
     assert_eq!(picture.lead_in[1], "It counts what is there, and finds 3 pods. That is 2 too few.");
     assert_eq!(picture.sentence, "The ReplicaSet controller wanted 5 pods for web-1 and saw 3, so it created 2 pods.");
 }
@@ -312,7 +313,7 @@ fn a_controller_whose_numbers_agree_gives_its_reason_instead() {
         error: None,
     };
     let loops = vec![ControlLoop { name: "endpointslice-controller".into(), is_enabled: true, pass: Some(pass) }];
-    let picture = picture(Decisions::Controllers(ControlLoops { is_leader: true, loops }));
+    let picture = picture(manager(loops));
 
     assert!(!picture.body.words().contains('2'));
     assert!(picture.sentence.ends_with("updated 1 EndpointSlice. The reason: a pod is terminating."));
@@ -324,4 +325,30 @@ fn a_refused_action_of_a_controller_is_only_a_try() {
 
     assert!(picture.sentence.ends_with("so it tried to create 2 pods. That failed: exceeded quota"));
     assert!(picture.is_trouble);
+}
+
+#[test]
+fn the_gap_only_closes_when_the_result_has_come_back() {
+    let pass = Reconciliation {
+        at: NOW,
+        kind: "ReplicaSet".into(),
+        object: object("web-1"),
+        comparison: Some(Comparison { desired: 4, current: 3 }),
+        latest: Some(Comparison { desired: 4, current: 4 }),
+        reason: None,
+        actions: vec![protocol::decisions::Action { verb: "create".into(), resource: "pods".into(), count: 1 }],
+        error: None,
+    };
+    let missing = |pass: Reconciliation| {
+        let report = report(manager(vec![ControlLoop {
+            name: "replicaset-controller".into(),
+            is_enabled: true,
+            pass: Some(pass),
+        }]));
+        let at = |stage| with_class(&draw(&report, None, stage).expect("it runs").body, "in-missing").len();
+        (0..=picture_of(&report).lead_in.len()).map(at).collect::<Vec<_>>()
+    };
+
+    assert_eq!(missing(pass.clone()), [1, 1, 1, 0]);
+    assert_eq!(missing(Reconciliation { latest: pass.comparison, ..pass }), [1, 1, 1]);
 }

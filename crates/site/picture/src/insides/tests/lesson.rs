@@ -19,7 +19,7 @@ fn about_web(at: u64) -> [Decisions; 4] {
     [
         Decisions::Kubelet(PodWorkers { pods: vec![pod], heartbeat_at: None, has_runtime: true }),
         Decisions::Runtime(RuntimeState { images: Vec::new(), pulling: Vec::new(), sandboxes: vec![sandbox] }),
-        Decisions::Controllers(ControlLoops { is_leader: true, loops: vec![collector] }),
+        manager(vec![collector]),
         Decisions::Etcd(Box::new(store)),
     ]
 }
@@ -50,7 +50,7 @@ fn a_pod_has_the_dot_that_it_has_in_the_diagram() {
     };
     known.pods = vec![pod.into()];
 
-    for decisions in about_web(0).into_iter().take(3) {
+    for decisions in about_web(0).into_iter().take(2) {
         let mut body = picture(decisions).body;
         add_status_dots(&mut body, &known);
         assert_eq!(with_class(&body, "m-failing").len(), 1);

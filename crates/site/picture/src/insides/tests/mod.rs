@@ -50,14 +50,20 @@ fn report(decisions: Decisions) -> Report {
         instances: vec!["worker1".into()],
         process: Some(process),
         decisions: Some(decisions),
+        exchanges: Vec::new(),
+        backlog: None,
+        companion: None,
         example: None,
     }
 }
 
 /// The complete picture. On the way, it checks what has to hold at each stage of every picture.
 fn picture(decisions: Decisions) -> Picture {
-    let report = report(decisions);
-    let at = |stage| draw(&report, None, stage).expect("a running process has a picture");
+    picture_of(&report(decisions))
+}
+
+fn picture_of(report: &Report) -> Picture {
+    let at = |stage| draw(report, None, stage).expect("a running process has a picture");
     let whole = at(LAST_STAGE);
 
     for stage in 0..whole.lead_in.len() {
@@ -69,6 +75,10 @@ fn picture(decisions: Decisions) -> Picture {
     assert_eq!(at(whole.lead_in.len()).body, whole.body);
     assert_answers(&whole, &[]);
     whole
+}
+
+fn manager(loops: Vec<ControlLoop>) -> Decisions {
+    Decisions::Controllers(ControlLoops { is_leader: true, loops, heartbeats: Vec::new(), grace_period: 50 * SECOND })
 }
 
 fn with_class<'a>(node: &'a Node, class: &str) -> Vec<&'a Node> {
@@ -189,12 +199,12 @@ fn a_lesson_waits_for_your_service_which_then_opens_its_panel() {
     assert!(matches!(body(ObjectName::new("kube-system", "kube-dns")), Body::Absent(_)));
 
     let Body::Drawn { picture, .. } = body(object("shop")) else { panic!("the Service is yours") };
-    assert_eq!(picture.actions(), [&super::Action::Open(Part::service("default", "shop"))]);
+    assert!(picture.actions().contains(&&super::Action::Open(Part::service("default", "shop"))));
 }
 
 #[test]
 fn suggestions_fit_the_cluster_and_leave_a_lab_alone() {
-    let report = report(Decisions::Controllers(ControlLoops { is_leader: true, loops: Vec::new() }));
+    let report = report(manager(Vec::new()));
     let (scene, _) = first_scene();
     let labels = |known, is_exercise| {
         let situation = Situation::new(known, Some(Nodes::FEW), is_exercise, is_exercise);
@@ -209,7 +219,7 @@ fn suggestions_fit_the_cluster_and_leave_a_lab_alone() {
 
 #[test]
 fn a_kubelet_is_only_offered_for_stopping_where_no_note_depends_on_it() {
-    let report = report(Decisions::Controllers(ControlLoops { is_leader: true, loops: Vec::new() }));
+    let report = report(manager(Vec::new()));
     let first_label = |is_prepared| {
         let situation = Situation::new(&first_scene().0.known, Some(Nodes::FEW), is_prepared, false);
         commands(&report, Some("node-lifecycle-controller"), situation)[0].0

@@ -12,6 +12,8 @@ pub fn pod(name: &str, step: PodStep) -> PodProgress {
         retry_at: None,
         restarts: 0,
         probes: Vec::new(),
+        volumes: vec!["token".into()],
+        containers: vec![WantedContainer { name: "app".into(), image: "nginx".into() }],
     }
 }
 
@@ -19,8 +21,15 @@ fn open_service(name: &str) -> crate::insides::Action {
     crate::insides::Action::Open(Part::service("default", name))
 }
 
+/// A kubelet whose runtime has a sandbox for each pod, with a container once that has started.
 fn kubelet(pods: Vec<PodProgress>) -> Picture {
-    picture(Decisions::Kubelet(PodWorkers { pods, heartbeat_at: Some(NOW - 5 * SECOND), has_runtime: true }))
+    let sandboxes = pods.iter().map(|pod| {
+        let containers: &[_] = if pod.step > PodStep::Image { &[("app", 0, None)] } else { &[] };
+        SandboxState { pod: pod.pod.clone(), ..sandbox(containers) }
+    });
+    let companion = Some(Companion { power: Power::Running, decisions: Some(holding(sandboxes.collect())) });
+    let workers = PodWorkers { pods, heartbeat_at: Some(NOW - 5 * SECOND), has_runtime: true };
+    picture_of(&Report { companion, ..report(Decisions::Kubelet(workers)) })
 }
 
 #[test]
@@ -32,8 +41,8 @@ fn the_kubelet_puts_a_pod_in_trouble_before_newer_ones() {
 
     assert_looks_like("kubelet", &picture);
     assert_answers(&picture, &[("typo", open_pod("typo"))]);
-    assert_shows(&picture, &["ImagePullBackOff next check in 20 s", "Lease 5 s ago"]);
-    assert_eq!(place_of_traveler(&picture.body, "in-station").as_deref(), Some("typo ✕ Image Its program fails"));
+    assert_shows(&picture, &["ImagePullBackOff next check in 20 s", "heartbeat 5 s ago"]);
+    assert_shows(&picture, &["typo sandbox at 10.244.1.5 container app needs nginx volume token"]);
     assert_eq!(picture.pages, ["default/typo", "default/web"]);
     assert_eq!(picture.sentence, "The kubelet cannot get an image for typo: nginx:nope: not found");
     assert!(picture.is_trouble);
@@ -54,7 +63,7 @@ fn the_consequence_of_a_failing_probe_depends_on_its_kind() {
 }
 
 /// A sandbox with containers, each with its name, its attempt and its exit code.
-fn runtime(containers: &[(&str, i64, Option<i64>)]) -> Picture {
+fn sandbox(containers: &[(&str, i64, Option<i64>)]) -> SandboxState {
     let container = |&(name, attempt, exit_code): &(&str, i64, Option<i64>)| ContainerState {
         id: "0123".into(),
         name: name.into(),
@@ -63,16 +72,22 @@ fn runtime(containers: &[(&str, i64, Option<i64>)]) -> Picture {
         started_at: 0,
         exit_code,
     };
-    let sandbox = SandboxState {
+    SandboxState {
         pod: object("web"),
         since: 0,
         address: Some("10.244.1.5".into()),
         is_ready: true,
         containers: containers.iter().map(container).collect(),
-    };
+    }
+}
 
+fn holding(sandboxes: Vec<SandboxState>) -> Decisions {
     let images = vec!["docker.io/library/redis".into(), "docker.io/library/nginx".into()];
-    picture(Decisions::Runtime(RuntimeState { images, pulling: Vec::new(), sandboxes: vec![sandbox] }))
+    Decisions::Runtime(RuntimeState { images, pulling: Vec::new(), sandboxes })
+}
+
+fn runtime(containers: &[(&str, i64, Option<i64>)]) -> Picture {
+    picture(holding(vec![sandbox(containers)]))
 }
 
 #[test]
@@ -81,7 +96,10 @@ fn the_containers_of_a_sandbox_share_its_address() {
 
     assert_looks_like("runtime", &picture);
     assert_answers(&picture, &[("web", open_pod("web"))]);
-    assert_shows(&picture, &["Image nginx redis", "web 10.244.1.5", "app running nginx cache running nginx"]);
+    assert_shows(
+        &picture,
+        &["nginx redis 2 images", "web sandbox at 10.244.1.5", "app running nginx container cache running"],
+    );
     assert_eq!(
         picture.sentence,
         "The runtime runs 2 containers in the sandbox of web, where they share the address 10.244.1.5."
@@ -91,18 +109,25 @@ fn the_containers_of_a_sandbox_share_its_address() {
 #[test]
 fn the_runtime_only_shows_the_latest_attempt_of_a_container() {
     let restarted = runtime(&[("app", 0, Some(1)), ("app", 1, None)]);
-    assert_shows(&restarted, &["Containers app running, after 1 restart"]);
+    assert_shows(&restarted, &["10.244.1.5 container app running, 1 restart"]);
     assert!(restarted.sentence.starts_with("The runtime replaced app with a new container."));
     assert!(!restarted.is_trouble);
 
     let crashed = runtime(&[("app", 0, Some(137))]);
     assert!(crashed.sentence.starts_with("The container app of web exited with 137."));
+    assert_shows(&crashed, &["sandbox at 10.244.1.5 container app ✕ exited with 137"]);
     assert!(crashed.is_trouble);
 }
 
 fn proxy(ready: &[&str], unready: &[&str]) -> Picture {
-    let backend =
-        |pod: &&str| Backend { address: "10.244.1.5".into(), port: 8080, pod: Some((*pod).into()), connections: 0 };
+    let backend = |pod: &&str| Backend {
+        address: "10.244.1.5".into(),
+        port: 8080,
+        pod: Some((*pod).into()),
+        node: Some("worker1".into()),
+        is_stale: false,
+        connections: 0,
+    };
     let website = ServicePort {
         service: object("website"),
         address: "10.96.0.20".into(),
@@ -127,15 +152,17 @@ fn kube_proxy_shows_your_service_with_its_ready_pods() {
     assert_answers(&picture, &[("website", open_service("website")), ("web-1", open_pod("web-1"))]);
     assert_shows(&picture, &["website 10.96.0.20:80/TCP", "pick 1 of 2 at random", "web-3 not ready, so no rule"]);
     assert!(picture.sentence.ends_with("to one of 2 endpoints."));
-    assert_eq!(place_of_traveler(&picture.body, "in-branch"), None, "no connection is on record");
+    assert_shows(&picture, &["kernel of worker1", "web-1 10.244.1.5:8080 on worker1"]);
 }
 
 #[test]
-fn your_request_travels_to_the_pod_that_the_rules_picked_even_among_many() {
+fn the_pod_that_your_request_has_reached_is_shown_even_among_many() {
     let backend = |number: u8| Backend {
         address: format!("10.244.1.{number}"),
         port: 80,
         pod: Some(format!("web-{number}")),
+        node: None,
+        is_stale: false,
         connections: 1,
     };
     let port = ServicePort {
@@ -151,7 +178,7 @@ fn your_request_travels_to_the_pod_that_the_rules_picked_even_among_many() {
     };
     let picture = picture(Decisions::Proxy(ServiceRules { ports: vec![port] }));
 
-    assert!(place_of_traveler(&picture.body, "in-branch").is_some_and(|words| words.starts_with("web-6")));
+    assert_shows(&picture, &["web-6 10.244.1.6:80", "Not shown: 1 more pod"]);
     assert!(picture.sentence.ends_with("Yours went to web-6."));
 }
 

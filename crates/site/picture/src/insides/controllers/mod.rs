@@ -1,13 +1,22 @@
 //! The control loops: what each wanted, what it saw, and what it did about the difference.
 
-use super::elements::{count, div, excerpt, part, span};
-use super::stages::{Stage, Station, Verdict, track};
-use super::{Node, Picture, icons};
+mod countdown;
+mod drawing;
+
+use super::elements::{count, div, excerpt, part};
+use super::frame::{Frame, exchange};
+use super::stages::Stage;
+use super::{Node, Picture};
 use crate::element::{button, el};
 use calendar::micros::SECOND;
-use protocol::decisions::{Action, Comparison, ControlLoop, ControlLoops, ObjectName, Reconciliation};
+use drawing::{Deed, Finding, Loop, WayBack};
+use protocol::decisions::{
+    Action, Backlog, Comparison, ControlLoop, ControlLoops, Exchange, ObjectName, Reconciliation, Report, Source, Topic,
+};
+use protocol::{Part, Power};
 use std::cmp::Ordering;
 
+const NODES: &str = "node-lifecycle-controller";
 const AUTOSCALER: &str = "horizontal-pod-autoscaler-controller";
 /// The loops that compare numbers: the name in `--controllers`, the title, and what the loop counts.
 const COUNTING: [(&str, &str, &str); 12] = [
@@ -15,7 +24,7 @@ const COUNTING: [(&str, &str, &str); 12] = [
     ("replicaset-controller", "ReplicaSet", "pod"),
     ("endpointslice-controller", "EndpointSlice", "ready endpoint"),
     ("job-controller", "Job", "active pod"),
-    ("node-lifecycle-controller", "Node", "live node"),
+    (NODES, "Node", "live node"),
     ("serviceaccount-controller", "ServiceAccount", "default account"),
     ("serviceaccount-token-controller", "Token", "token"),
     ("replicationcontroller-controller", "Replication", "pod"),
@@ -28,25 +37,38 @@ const COUNTING: [(&str, &str, &str); 12] = [
 const ALWAYS_SHOWN: usize = 8;
 /// Passes that are this close to the latest one count as one chain of reactions.
 const CHAIN: u64 = 4 * SECOND;
-const DOTS_MAX: usize = 10;
+
+/// The stages of a pass that counts. The one after them closes the gap.
+const DESIRED: usize = 0;
+const CURRENT: usize = 1;
+const ACT: usize = 2;
 
 /// `selection` is the id of a pass, or the name of a controller.
-pub fn draw(manager: &ControlLoops, selection: Option<&str>, stage: usize) -> Picture {
+pub fn draw(manager: &ControlLoops, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
+    let is_running = report.process.as_ref().is_some_and(|process| process.power == Power::Running);
+    let counts_down = is_running && manager.is_leader && !report.is_past && !manager.heartbeats.is_empty();
+    let waiting = report.backlog.as_deref().filter(|backlog| backlog.gap.is_some());
+    let has_backlog = |it: &ControlLoop| waiting.is_some_and(|backlog| it.name == controller_of(backlog));
+    let is_urgent = |it: &ControlLoop| {
+        has_backlog(it) || it.name == NODES && counts_down && countdown::is_running_out(manager, report.now)
+    };
+
     let latest = manager.loops.iter().filter_map(acted_at).max().unwrap_or(0);
     let is_recent = |it: &ControlLoop| acted_at(it).is_some_and(|at| at + CHAIN >= latest);
     let importance = |it: &&ControlLoop| {
         let pass = it.pass.as_ref().filter(|_| is_recent(it));
         let differs = pass.and_then(|pass| pass.comparison).is_some_and(|found| found.desired != found.current);
         let changes_pods = pass.is_some_and(|pass| pass.actions.iter().any(|action| action.resource == "pods"));
-        (differs && unit(it) == "live node", changes_pods, differs, acted_at(it))
+        let has_merged = differs && changes_seen(it, report) > 1;
+        (is_urgent(it), differs && it.name == NODES, has_merged, changes_pods, differs, acted_at(it))
     };
 
     let is_selected = |it: &ControlLoop| selection.is_some_and(|chosen| chosen == it.name || chosen == id(it));
     let named = |name: &str| manager.loops.iter().find(|it| it.name == name);
     let mut loops: Vec<&ControlLoop> = COUNTING[..ALWAYS_SHOWN].iter().filter_map(|(name, ..)| named(name)).collect();
     loops.extend(named(AUTOSCALER).filter(|it| it.pass.is_some()));
-    let others =
-        manager.loops.iter().filter(|it| acted_at(it).is_some() && loops.iter().all(|fixed| fixed.name != it.name));
+    let has_work = |it: &&ControlLoop| acted_at(it).is_some() || has_backlog(it);
+    let others = manager.loops.iter().filter(has_work).filter(|it| loops.iter().all(|fixed| fixed.name != it.name));
     loops.extend(others.max_by_key(|it| (is_selected(it), importance(it))));
 
     let chosen = loops.iter().copied().find(|it| is_selected(it));
@@ -57,21 +79,119 @@ pub fn draw(manager: &ControlLoops, selection: Option<&str>, stage: usize) -> Pi
         .with("data-one-stop", "")
         .with("aria-label", "Controllers");
 
-    let pass = shown.pass.as_ref().filter(|_| shown.is_enabled);
-    let lead_in = pass.map_or_else(Vec::new, |pass| lead_in(shown, pass));
+    let picture = match shown.pass.as_ref().filter(|_| shown.is_enabled) {
+        _ if let Some(backlog) = waiting.filter(|_| has_backlog(shown)) => draw_backlog(shown, backlog, report),
+        Some(_) if shown.name == NODES && counts_down => countdown::draw(manager, report),
+        Some(pass) => draw_pass(shown, pass, report, stage),
+        None => {
+            let state = el("p", "in-empty").text(if shown.is_enabled { "Waiting for work" } else { "Disabled" });
+            let frame = Frame::new(watched(shown), None, Stage::new(stage, &[]));
+            Picture { body: frame.around(state), sentence: sentence(shown), ..Picture::default() }
+        }
+    };
+    Picture { body: div("in-loops", vec![choices, picture.body]), shown: Some(id(shown)), ..picture }
+}
+
+fn draw_pass(control_loop: &ControlLoop, pass: &Reconciliation, report: &Report, stage: usize) -> Picture {
+    let lead_in = lead_in(control_loop, pass);
     let stage = Stage::new(stage, &lead_in);
-    let decision = match pass {
-        Some(pass) => track("", stations(shown, pass), stage, object(pass), open(pass).as_ref()),
-        None => el("p", "in-empty").text(if shown.is_enabled { "Waiting for work" } else { "Disabled" }),
+    let comparison = telling_comparison(pass);
+    let returned = returned(pass).filter(|_| stage.is_last());
+    let acts_at = if comparison.is_some() { ACT } else { stage.last() };
+
+    let way_back = match returned {
+        Some(_) => Some(WayBack::Taken),
+        None if comparison.is_none() || pass.actions.is_empty() || pass.error.is_some() => None,
+        None => stage.has_reached(ACT).then_some(WayBack::Open),
+    };
+    let drawing = Loop {
+        object: (object(pass), open(pass)),
+        finding: match comparison {
+            Some(comparison) => Finding::Count { comparison, unit: unit(control_loop), returned },
+            None => Finding::Remark(pass.reason.as_deref().unwrap_or("what has changed")),
+        },
+        deed: match (&pass.error, pass.actions.is_empty()) {
+            (Some(_), _) => Deed::Failed(deeds(pass)),
+            (None, true) => Deed::Idle("nothing to do"),
+            (None, false) => Deed::Done(deeds(pass)),
+        },
+        way_back,
+        stage,
+        acts_at,
     };
 
+    let exchange = exchange(report, &Topic::Loop(control_loop.name.clone()));
+    let frame = Frame::new(watched(control_loop), exchange, stage);
+    let frame = Frame { writes_at: acts_at, way_back: way_back.map(WayBack::beginning), ..frame };
     Picture {
-        body: div("in-loops", vec![choices, decision]),
+        body: frame.around(drawing.draw()),
         lead_in,
-        sentence: sentence(shown),
-        is_trouble: shown.pass.as_ref().is_some_and(|pass| pass.error.is_some()),
-        shown: Some(id(shown)),
+        sentence: match changes_seen(control_loop, report) {
+            changes @ 2.. => format!("{} One correction covers all {changes} changes.", sentence(control_loop)),
+            _ => sentence(control_loop),
+        },
+        is_trouble: pass.error.is_some(),
         ..Picture::default()
+    }
+}
+
+/// The gap that nobody closes, as it is in etcd.
+fn draw_backlog(control_loop: &ControlLoop, backlog: &Backlog, report: &Report) -> Picture {
+    let Backlog { subject, gap: Some(comparison), .. } = backlog else { return Picture::standby() };
+    let stage = Stage::new(0, &[]);
+    let unit = unit(control_loop);
+    let drawing = Loop {
+        object: (&subject.name, Some(super::Action::Open(Part::of(subject)))),
+        finding: Finding::Count { comparison: *comparison, unit, returned: None },
+        deed: Deed::Idle("nobody acts"),
+        way_back: None,
+        stage,
+        acts_at: 0,
+    };
+
+    let Comparison { desired, current } = *comparison;
+    let object = format!("The {} {}", subject.kind, subject.name);
+    let undone = match desired == current {
+        true => format!("{object} has changed, and nobody acts on that."),
+        false => format!("{object} wants {} and has {current}, and the gap stays open.", count(desired, unit)),
+    };
+    let frame = Frame::new(watched(control_loop), None, stage);
+    Picture {
+        body: frame.with_backlog(report).around(drawing.draw()),
+        sentence: format!("It waits for the leader's Lease. {undone}"),
+        undone: Some(undone),
+        is_trouble: true,
+        ..Picture::default()
+    }
+}
+
+/// The number of changes to one object that the pass of a controller has dealt with.
+fn changes_seen(control_loop: &ControlLoop, report: &Report) -> u32 {
+    match exchange(report, &Topic::Loop(control_loop.name.clone())) {
+        Some(Exchange { source: Source::Write(row), written: Some(_), .. }) => row.similar + 1,
+        _ => 0,
+    }
+}
+
+fn controller_of(backlog: &Backlog) -> String {
+    format!("{}-controller", backlog.subject.kind.to_lowercase())
+}
+
+/// What a controller watches, after `cmd/kube-controller-manager/app`.
+fn watched(control_loop: &ControlLoop) -> &'static str {
+    match control_loop.name.trim_end_matches("-controller") {
+        "deployment" => "Deployments, ReplicaSets and pods",
+        "replicaset" => "ReplicaSets and pods",
+        "replicationcontroller" => "ReplicationControllers and pods",
+        "statefulset" => "StatefulSets, pods and their claims",
+        "daemonset" => "DaemonSets, pods and nodes",
+        "job" => "Jobs and pods",
+        "endpointslice" => "Services, pods, nodes and its slices",
+        "endpoints" => "Services, pods and Endpoints",
+        "node-lifecycle" => "nodes, their Leases and pods",
+        "serviceaccount" => "namespaces and ServiceAccounts",
+        "serviceaccount-token" => "Secrets and ServiceAccounts",
+        _ => "the objects that it looks after",
     }
 }
 
@@ -129,31 +249,10 @@ fn telling_comparison(pass: &Reconciliation) -> Option<Comparison> {
     pass.comparison.filter(|found| found.desired != found.current || pass.actions.is_empty())
 }
 
-fn stations(control_loop: &ControlLoop, pass: &Reconciliation) -> Vec<Station> {
-    let amount = |number: usize| el("b", "").text(&count(number, unit(control_loop)));
-    let verdict = if pass.error.is_some() { Verdict::Failed } else { Verdict::Passed };
-    let result = telling_comparison(pass).and(pass.latest).filter(|_| pass.latest != pass.comparison);
-
-    let deed = [el("b", "").text(&deeds(pass))].into_iter().chain(result.map(|it| dots(it.current, it.desired)));
-    let act = Station::new(["Act", "Close the gap", icons::BOLT], verdict, deed.collect());
-    let Some(Comparison { desired, current }) = telling_comparison(pass) else {
-        let finding = pass.reason.as_deref().unwrap_or(object(pass));
-        return vec![Station::saying(["Check", "What has changed?", icons::EYE], Verdict::Passed, finding), act];
-    };
-
-    vec![
-        Station::new(
-            ["Desired", "What should be?", icons::TARGET],
-            Verdict::Passed,
-            vec![amount(desired), dots(desired, desired)],
-        ),
-        Station::new(
-            ["Current", "What is there?", icons::EYE],
-            Verdict::Passed,
-            vec![amount(current), dots(current, desired)],
-        ),
-        act,
-    ]
+/// What the controller has counted once its own writes have come back; `None` until then.
+fn returned(pass: &Reconciliation) -> Option<usize> {
+    let (first, latest) = telling_comparison(pass).zip(pass.latest)?;
+    (latest.desired == first.desired && latest.current != first.current).then_some(latest.current)
 }
 
 fn lead_in(control_loop: &ControlLoop, pass: &Reconciliation) -> Vec<String> {
@@ -167,26 +266,22 @@ fn lead_in(control_loop: &ControlLoop, pass: &Reconciliation) -> Vec<String> {
         Ordering::Equal => "That is the desired number.".into(),
         Ordering::Greater => format!("That is {} too many.", current - desired),
     };
-    vec![
+    let mut sentences = vec![
         format!("{subject} wants {} for {}.{}", count(desired, unit(control_loop)), object(pass), reason(pass)),
         format!("It counts what is there, and finds {}. {gap}", count(current, unit(control_loop))),
-    ]
+    ];
+    if returned(pass).is_some() {
+        sentences.push(format!(
+            "It {}, with a request to the API server. Its own count stays at {current} until it sees the result.",
+            deeds(pass)
+        ));
+    }
+    sentences
 }
 
 /// What a pass has gone by, as a sentence after a space; empty if its numbers say it.
 fn reason(pass: &Reconciliation) -> String {
     pass.reason.as_ref().map(|reason| format!(" The reason: {reason}.")).unwrap_or_default()
-}
-
-/// A dot for each, a ring for each that is missing, and a red dot for each that is too many.
-fn dots(number: usize, desired: usize) -> Node {
-    let places = if number.max(desired) > DOTS_MAX { 0 } else { number.max(desired) };
-    let dot = |index| match (index < number, index < desired) {
-        (true, true) => span("in-dot", ""),
-        (true, false) => span("in-dot in-bad", ""),
-        (false, _) => span("in-dot in-missing", ""),
-    };
-    div("in-dots", (0..places).map(dot).collect())
 }
 
 fn deeds(pass: &Reconciliation) -> String {
@@ -225,6 +320,9 @@ fn sentence(control_loop: &ControlLoop) -> String {
     };
     let result = match (&pass.error, pass.latest) {
         (Some(error), _) => format!(" That failed: {}", excerpt(error, 100)),
+        (None, Some(latest)) if returned(pass).is_some() => {
+            format!(" Now its watch shows {} of {}.", latest.current, latest.desired)
+        }
         (None, Some(latest)) if pass.latest != pass.comparison => {
             format!(" Now it sees {} of {}.", latest.current, latest.desired)
         }
