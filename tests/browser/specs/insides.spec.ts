@@ -220,7 +220,7 @@ test('a paused controller leaves its gap open, and corrects three changes at onc
 
   await site.outputOf('sleep 2');
   await button(page, 'Resume it').click();
-  await expect(caption(page)).toContainText('One correction covers all 3 changes');
+  await expect(caption(page)).toContainText('One correction covers 3 changes');
   await expect(site.panel).not.toContainText('One correction');
 });
 

@@ -99,7 +99,7 @@ fn a_paused_controller_leaves_the_gap_open_and_then_corrects_three_changes_at_on
         session.fault("kube-controller-manager", Fault::Resume);
         session.wait(35 * SECOND);
         let resumed = Seen::at(&session, "controllers");
-        assert!(resumed.sentence.ends_with("One correction covers all 3 changes."), "{}", resumed.sentence);
+        assert!(resumed.sentence.ends_with("One correction covers 3 changes."), "{}", resumed.sentence);
         assert!(resumed.write("in-writes").ends_with("replicas: 3 4"), "{}", resumed.write("in-writes"));
     }
 }

@@ -180,7 +180,8 @@ impl<'a> Assembly<'a> {
 
     /// The kubelet's own line to the containers, if they have probes.
     fn probes(&self) -> Node {
-        let Some(probe) = self.main_probe().filter(|_| self.step.is_none()) else { return el("div", "in-probes") };
+        let is_probing = self.step.is_none() && self.power(Program::Kubelet) == Some(Power::Running);
+        let Some(probe) = self.main_probe().filter(|_| is_probing) else { return el("div", "in-probes") };
 
         let (tone, mark) = if probe.failure.is_some() { ("in-bad", "✕") } else { ("in-good", "✓") };
         let words = format!("{mark} {} probe {}", probe.kind.to_lowercase(), result(probe));

@@ -1,7 +1,7 @@
 //! A name passing the search domains of its client, as CoreDNS sees it: one query after another.
 
 use super::elements::{card, count, div, pressable, qualified, span, with_icon};
-use super::frame::{Frame, Output, exchange};
+use super::frame::{Frame, Output, Sight, exchange};
 use super::stages::{Stage, Station, Verdict, Wire, fork, slot, track};
 use super::{Action, Node, Picture, icons, selected};
 use crate::element::el;
@@ -75,7 +75,8 @@ pub fn draw(service: &NameService, report: &Report, selection: Option<&str>, sta
 /// The frame with the write from which CoreDNS knows a Service.
 fn frame<'a>(report: &'a Report, service: Option<&ObjectName>, stage: Stage) -> Frame<'a> {
     let exchange = service.and_then(|service| exchange(report, &Topic::Service(service.clone())));
-    Frame { output: Output::Never, ..Frame::new("all Services and EndpointSlices", exchange, stage) }
+    let frame = Frame { output: Output::Never, ..Frame::new("all Services and EndpointSlices", exchange, stage) };
+    if service.is_some() { frame } else { Frame { sight: Sight::Nothing("no cluster IP for this name"), ..frame } }
 }
 
 /// A name whose lines only break after a dot.

@@ -23,7 +23,8 @@ pub enum Sight<'a> {
         name: &'static str,
         news: String,
     },
-    Nothing,
+    /// With the reason.
+    Nothing(&'static str),
 }
 
 /// What the card on the right has.
@@ -71,7 +72,7 @@ impl<'a> Frame<'a> {
         let sight = match exchange.map(|exchange| &exchange.source) {
             Some(Source::Write(row)) => Sight::Write(row),
             Some(Source::Timer) => Sight::timer("has run out"),
-            Some(Source::Node | Source::Unknown) | None => Sight::Nothing,
+            Some(Source::Node | Source::Unknown) | None => Sight::Nothing("no change on record"),
         };
         let output = exchange.and_then(|exchange| exchange.written.as_ref()).map_or(Output::Nothing, Output::Write);
         let writes_at = stage.last();
@@ -104,11 +105,12 @@ impl<'a> Frame<'a> {
                 let source = div("in-origin", vec![icon(drawing), el("b", "").text(name)]);
                 ("is-local", vec![heading(title, None), source, el("p", "").kids(prose(news))])
             }
-            Sight::Nothing => ("is-empty", vec![heading(title, None), span("in-note", "no change on record")]),
+            Sight::Nothing(reason) => ("is-empty", vec![heading(title, None), span("in-note", reason)]),
         };
 
         let only_reads = if matches!(self.output, Output::Never) { ", and changes none of them" } else { "" };
-        let watches = span("in-note in-watches", &format!("It watches {}{only_reads}.", self.watches));
+        let subject = if self.names_kubelet { "The kubelet" } else { "It" };
+        let watches = span("in-note in-watches", &format!("{subject} watches {}{only_reads}.", self.watches));
         let side = vec![
             wire("watch"),
             div("in-edge", lines),

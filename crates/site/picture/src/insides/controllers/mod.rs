@@ -127,7 +127,7 @@ fn draw_pass(control_loop: &ControlLoop, pass: &Reconciliation, report: &Report,
         body: frame.around(drawing.draw()),
         lead_in,
         sentence: match changes_seen(control_loop, report) {
-            changes @ 2.. => format!("{} One correction covers all {changes} changes.", sentence(control_loop)),
+            changes @ 2.. => format!("{} One correction covers {changes} changes.", sentence(control_loop)),
             _ => sentence(control_loop),
         },
         is_trouble: pass.error.is_some(),
