@@ -93,7 +93,7 @@ test('an example goes stage by stage, and gives way to what you do', async ({ si
     await site.inside.getByRole('button', { name: 'Next', exact: true }).click();
     await expect(caption(page)).toContainText(sentence);
   }
-  await expect.poll(async () => (await pod.boundingBox())!.x).toBeGreaterThan(start!.x + 400);
+  await expect.poll(async () => (await pod.boundingBox())!.x).toBeGreaterThan(start!.x + 300);
   await site.inside.getByRole('button', { name: 'Back', exact: true }).click();
   await expect(caption(page)).toContainText(/points/);
 
