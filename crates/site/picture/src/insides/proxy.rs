@@ -181,6 +181,8 @@ fn backend_row(port: &ServicePort, backend: &Backend, is_added: bool, stage: Sta
         None => card(class, "Endpoint", &place),
     };
 
+    let pod = pod.kids_after((wire == Wire::Taken).then(|| span("in-new", "new rule")));
+
     // A column of zeros would look like an outage.
     let busiest = port.backends.iter().map(|backend| backend.connections).max().unwrap_or(0);
     let share = bar(&[("", backend.connections as i64)], busiest as i64);
