@@ -13,7 +13,16 @@ export function makeBackground() {
   /** The timers that the press has started; `undefined` until it begins. */
   let ownTimers: Set<unknown> | undefined;
 
+  /** Called once, before the first timer or message that the press has not started. */
+  let onResume: (() => void) | undefined;
+
   const mustWait = () => isHeld || waiting.size > 0;
+
+  function resume() {
+    const call = onResume;
+    onResume = undefined;
+    call?.();
+  }
 
   /** Each call gets a task of its own, as it would have had. */
   function catchUp() {
@@ -22,6 +31,7 @@ export function makeBackground() {
 
     waiting.delete(first[0]);
     startTimer(catchUp);
+    resume();
     first[1]();
   }
 
@@ -33,7 +43,13 @@ export function makeBackground() {
 
   const holding = (start: Start) => (handler: (...values: unknown[]) => void, delay?: number, ...values: unknown[]) => {
     const call = () => handler(...values);
-    const id = start(() => (mustWait() && !ownTimers?.has(id) ? waiting.set(id, call) : call()), delay);
+    const fire = () => {
+      if (ownTimers?.has(id)) return call();
+      if (mustWait()) return void waiting.set(id, call);
+      resume();
+      call();
+    };
+    const id = start(fire, delay);
     ownTimers?.add(id);
     return id;
   };
@@ -47,7 +63,8 @@ export function makeBackground() {
     constructor(address: string | URL, options?: WorkerOptions) {
       super(address, options);
       this.addEventListener('message', (event) => {
-        if (!event.isTrusted || !mustWait()) return;
+        if (!event.isTrusted) return;
+        if (!mustWait()) return resume();
         event.stopImmediatePropagation();
         waiting.set(event, () => this.dispatchEvent(new MessageEvent('message', { data: event.data })));
       });
@@ -63,7 +80,11 @@ export function makeBackground() {
   addEventListener('pointerdown', () => (ownTimers = isHeld ? new Set() : undefined), true);
 
   return {
-    hold: () => (isHeld = true),
+    /** `beforeResuming` still sees the page as only the press has changed it. */
+    hold(beforeResuming: () => void) {
+      isHeld = true;
+      onResume = beforeResuming;
+    },
     release,
     nextFrame: () => new Promise<void>((done) => requestAnimationFrame(() => startTimer(done))),
   };

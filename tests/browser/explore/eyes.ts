@@ -281,9 +281,15 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
 
     /** Call it with the pointer on the control, because hovering is no answer. */
     async expectAnswer(mayBeIgnored: boolean) {
-      hold();
+      // The running cluster writes new words all the time, so only those count that are there before it goes on.
+      let hasCausedWords = () => false;
+      hold(() => {
+        const verdict = hasCausedWords();
+        hasCausedWords = () => verdict;
+      });
       await nextFrame();
       const [target, description, before, path] = [aimedAt, describe(aimedAt), facts(), location.pathname];
+      hasCausedWords = () => hasNewWords(target, before);
       const earlier = new Set(things());
       const families = new Set([...earlier].map(familyOf));
       const covers = [...layers.filter((layer) => !layer.matches(POPUPS)), ...all(EDITOR)];
@@ -326,7 +332,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
         // So can what the cluster does to other regions.
         const added = things().filter((thing) => !earlier.has(thing) && !isEmpty(boxOf(thing)));
         const opened = added.filter((thing) => !families.has(familyOf(thing)) && !thing.closest('[role=log], .key-row'));
-        const beginsInView = () => target.matches('a') || !target.checkVisibility() || added.some(isInView) || hasNewWords(target, before);
+        const beginsInView = () => target.matches('a') || !target.checkVisibility() || added.some(isInView) || hasCausedWords();
         const unseen = opened.find((thing) => !(layers.includes(thing) ? isInView(thing) : thing.closest(REGIONS) !== region || beginsInView()));
         return unseen ? [`out of view: ${describe(unseen)} after ${description}`] : [];
       };

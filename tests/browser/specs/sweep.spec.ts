@@ -38,7 +38,8 @@ const FAULTS: { name: string; path: string; flaw: RegExp; style?: string; lost?:
   { name: 'a button without a handler', path: 'etcd', flaw: /^no answer: .*Split the network/m, lost: ['click', '[data-break=split]'] },
   { name: 'a dead button in a panel of the front page', path: './', flaw: /^no answer: .*Look inside/m, lost: ['click', '.look-inside'] },
   { name: 'a panel that ignores Escape', path: 'etcd', flaw: /^ignores Escape: .*details/m, lost: ['keydown', 'body:has(.panel)'] },
-  { name: 'an answer below the visible area', path: 'etcd', flaw: /^(out of view: .*panel|no panel)/m, style: '.panel { position: fixed; top: 100vh }' },
+  { name: 'a panel below the visible area', path: 'etcd', flaw: /^(out of view: .*panel|no panel)/m, style: '.panel { position: fixed; top: 100vh }' },
+  { name: 'an answer below the edge of the running front page', path: './', flaw: /^out of view: .*rare-faults.* after .*More/m, style: '.rare-faults { position: fixed; top: 100vh }' },
   { name: 'a panel that takes room from the console', path: 'etcd', flaw: /^moved: .*console/m, style: 'body:has(.panel) .console { margin-left: 2rem }' },
 ];
 
