@@ -1,5 +1,6 @@
 //! The foundations: the DOM, addresses and the layout. Nothing here talks to a world.
 
+pub mod button;
 pub mod clipboard;
 pub mod dialog;
 pub mod dom;

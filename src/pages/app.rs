@@ -1,5 +1,6 @@
 //! The root of the page: it provides the contexts, and frames the workbench.
 
+use crate::base::button::{LatestRefusal, RefusalNote};
 use crate::base::shown::ShownLink;
 use crate::base::{
     dialog::Dialogs,
@@ -50,6 +51,7 @@ pub fn App() -> impl IntoView {
     provide_context(stage);
     provide_context(Downloads::default());
     provide_context(Dialogs::default());
+    provide_context(LatestRefusal::default());
 
     // The editor for labs has no world. The router loads a new page on the way there and back.
     let has_world = router.route.get_untracked() != Route::Write;
@@ -61,6 +63,7 @@ pub fn App() -> impl IntoView {
                     <Site />
                 </Show>
             </Piece>
+            <RefusalNote />
         </MarkedBody>
     }
 }

@@ -1,5 +1,6 @@
 //! The line on the picture that names a standing fault, and offers the repair and a new cluster.
 
+use crate::base::button::Button;
 use crate::base::layout::Layout;
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::link::reading::OpenSteps;
@@ -7,7 +8,7 @@ use crate::link::world_link::{DiagramFacet, Phase, ReadingFacet};
 use leptos::prelude::*;
 use page::fault_line::{Cure, Facts, FaultLine};
 use picture::raft::repair::retired;
-use protocol::{ClockControl, ToWorld};
+use protocol::ToWorld;
 
 #[wasm_split(views, fallible)]
 pub(crate) fn lazy_fault_line() -> LazyView {
@@ -29,7 +30,6 @@ fn StandingFault() -> impl IntoView {
     });
 
     let repair = move |_| {
-        world.clock(ClockControl::Play);
         for cure in line.get_untracked().into_iter().flat_map(|line| line.cures) {
             match cure {
                 Cure::Input(input) => world.send(&ToWorld::Input(input)),
@@ -54,11 +54,11 @@ fn StandingFault() -> impl IntoView {
                 >
                     <p>{move || line.get().map(|line| line.sentence)}</p>
                     <Show when=move || offer().is_some()>
-                        <button type="button" class="button small" on:click=repair>{offer}</button>
+                        <Button classes="button small" on_press=repair>{offer}</Button>
                     </Show>
                     // An exercise has its own way to start over.
                     <Show when=move || offer().is_some() && world.lab.read().is_none()>
-                        <button type="button" class="button small" on:click=start_again>"New cluster"</button>
+                        <Button classes="button small" on_press=start_again>"New cluster"</Button>
                     </Show>
                 </div>
             </Show>

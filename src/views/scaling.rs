@@ -63,8 +63,7 @@ impl Scaling {
     pub fn press(self, press: impl FnOnce(u32) + 'static) {
         self.waiting.write_value().push(Box::new(press));
         if self.is_past.get_untracked() {
-            self.world.look_at(None);
-            // The player also shows the past, without the timeline.
+            // The player also shows the past, of which `look_at` knows nothing.
             self.world.timeline(TimelineRequest::LookAt(None));
         }
         self.run_waiting();
@@ -87,7 +86,7 @@ impl Scaling {
         let command = scale(subject, replicas);
         self.asked.set(Some(replicas));
         self.unanswered.0.set(Some(command.clone()));
-        self.world.run_in_present(command.clone());
+        self.world.scale(subject.clone(), command.clone());
         command
     }
 }

@@ -1,5 +1,6 @@
-//! The switch on the visitors' own panel.
+//! The switch for the visitors of a Service.
 
+use crate::base::button::Button;
 use crate::link::world_link::DiagramFacet;
 use leptos::prelude::*;
 use protocol::objects::{TRAFFIC_RATE, traffic_minutes};
@@ -16,14 +17,13 @@ pub fn VisitorsButton(namespace: String, service: String) -> impl IntoView {
 
     let switch = move |_| {
         let (namespace, service) = target.get_value();
-        world.look_at(None);
         world.send(&ToWorld::Input(Input::Traffic { namespace, service, is_on: !has_visitors.get_untracked() }));
     };
     let about = format!("{TRAFFIC_RATE} requests a second, for up to {} minutes", traffic_minutes(TRAFFIC_RATE));
 
     view! {
-        <button type="button" class="button" title=about on:click=switch>
+        <Button title=about on_press=switch>
             {move || if has_visitors.get() { "Stop the visitors" } else { "Send visitors" }}
-        </button>
+        </Button>
     }
 }

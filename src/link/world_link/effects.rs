@@ -60,6 +60,7 @@ impl WorldLink {
         show(self.is_elsewhere, &state.is_elsewhere);
         show(self.restored, &state.restored);
         show(self.clears, &state.clears);
+        show(self.history.looked_at, &state.looked_at);
         show(self.fetching, &state.is_fetching);
         show(self.can_answer, &state.can_answer);
         show(self.terminals.open, &state.terminals.open);
@@ -81,7 +82,7 @@ impl WorldLink {
             Effect::Send(message) => self.post(&message),
             Effect::Subscribe => {
                 self.tell_visibility();
-                self.timeline(TimelineRequest::Watch);
+                self.post(&ToWorld::Timeline(TimelineRequest::Watch));
                 self.post(&ToWorld::Inspect(self.shown.part.get_untracked()));
                 self.post(&ToWorld::Subscribe(self.inside.subscription.get_untracked()));
                 if let Some(targets) = self.inside.targets.get_untracked() {
@@ -90,6 +91,7 @@ impl WorldLink {
             }
             Effect::ResetViews => self.reset_views(),
             Effect::ClosePanel => self.shown.send(ShownEvent::ClusterReplaced),
+            Effect::EndFollow => self.end_story(),
             Effect::StartSaving => self.start_saving(),
             Effect::WatchInterrupt(watch) => {
                 dom::after(InterruptWatch::TIMEOUT_MS, move || self.act(|core| core.interrupt_timed_out(watch)));
@@ -135,10 +137,6 @@ impl WorldLink {
 
     /// Sends a message to the worker, if there is one.
     pub(super) fn post(self, message: &ToWorld) {
-        if message.ends_look() {
-            show(self.history.looked_at, &None);
-        }
-
         self.use_worker(|worker| worker.send(message));
     }
 

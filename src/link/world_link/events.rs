@@ -7,7 +7,8 @@ use leptos::prelude::*;
 use page::cluster::{Deed, Need};
 use page::{incident::Resolution, reading, route::Route};
 use protocol::files::OwnFiles;
-use protocol::{EtcdRelease, Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
+use protocol::timeline::TimelineRequest;
+use protocol::{EtcdRelease, Fault, Input, LabSetup, Logged, Part, Session, Setup, Subject, TerminalId};
 
 impl ReadingFacet {
     /// Carries out an effect of a flow in [`page::reading`]. An order is returned instead.
@@ -86,6 +87,18 @@ impl WorldLink {
         self.act(|core| core.give_for_story(input));
     }
 
+    pub fn request_for_story(self, request: TimelineRequest) {
+        self.act(|core| core.request_for_story(request));
+    }
+
+    pub fn note_story_shown(self) {
+        self.act(Core::note_story_shown);
+    }
+
+    pub fn is_terminal_free_for_story(self) -> bool {
+        self.core().is_terminal_free_for_story()
+    }
+
     pub fn open_terminal_for_story(self) {
         self.act(Core::open_terminal_for_story);
     }
@@ -118,10 +131,8 @@ impl WorldLink {
         self.act(|core| core.run(script));
     }
 
-    /// The same for a button whose result you should see, although the picture may show an earlier moment.
-    pub fn run_in_present(self, script: String) {
-        self.look_at(None);
-        self.run(script);
+    pub fn scale(self, workload: Subject, command: String) {
+        self.act(|core| core.scale(workload, command));
     }
 
     /// Does what the button for a fault says, with a command if the fault alone would not.

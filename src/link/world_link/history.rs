@@ -4,8 +4,8 @@ use super::{Phase, WorldLink};
 use leptos::prelude::*;
 use protocol::objects::Packed;
 use protocol::sales::Sales;
-use protocol::timeline::{NAMESPACE, SERVICE, Timeline, TimelineRequest};
-use protocol::{Frame, Input, Setup, ToWorld, WireKind, WireMessage};
+use protocol::timeline::{Timeline, TimelineRequest};
+use protocol::{Frame, Setup, ToWorld, WireKind, WireMessage};
 
 /// The number of messages that are kept.
 const MESSAGES: usize = 40;
@@ -36,7 +36,6 @@ impl History {
     pub(super) fn forget(self) {
         self.report.set(Packed::default());
         self.sales.set(Packed::default());
-        self.looked_at.set(None);
         self.messages.update(Vec::clear);
         self.carried.update(Vec::clear);
         self.has_visitors.set(false);
@@ -77,17 +76,13 @@ impl WorldLink {
 
     /// Makes the views show an earlier time, or the present.
     pub fn look_at(self, at: Option<u64>) {
-        self.end_story();
-        if self.history.looked_at.get_untracked() != at {
-            self.history.looked_at.set(at);
-            self.timeline(TimelineRequest::LookAt(at));
-        }
+        self.act(|core| core.look_at(at));
     }
 
-    /// Starts or ends the front page's traffic.
+    /// Starts or ends the traffic that the front page and the stories have by themselves.
     pub fn send_visitors(self, is_on: bool) {
         self.history.has_visitors.set(is_on);
-        self.send(&ToWorld::Input(Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on }));
+        self.act(|core| core.set_visitors(is_on));
     }
 
     /// Sends traffic to an untouched cluster while `is_wanted`. It begins once the pods can answer, because the world

@@ -272,6 +272,12 @@ impl WorldLink {
         self.act(|core| core.check(script));
     }
 
+    /// The same for a story, which waits until there is a verdict.
+    pub fn check_for_story(self, script: String) {
+        self.last_verdict.set(None);
+        self.check(script);
+    }
+
     /// Whether the current world has Kubernetes.
     pub fn has_kubernetes(self) -> bool {
         self.nodes().is_some()
@@ -292,17 +298,12 @@ impl WorldLink {
         session::members_at_first(self.core().session())
     }
 
-    /// Sends a message. Does nothing while there is no worker.
+    /// Sends a message, through the core if it concerns the time that the page shows. Does nothing without a worker.
     pub fn send(self, message: &ToWorld) {
-        // Follow draws the past, which would hide what a fault or a repair does.
-        if matches!(message, ToWorld::Input(Input::Fault { .. } | Input::Link { .. })) {
-            self.end_story();
-        }
-
-        match message {
-            ToWorld::Input(input) => self.act(|core| core.input(input.clone())),
-            ToWorld::Clock(control) => self.act(|core| core.control_clock(*control)),
-            _ => self.post(message),
+        if message.ends_look() || matches!(message, ToWorld::Input(_) | ToWorld::Timeline(_)) {
+            self.act(|core| core.request(message.clone()));
+        } else {
+            self.post(message);
         }
     }
 

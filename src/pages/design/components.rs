@@ -1,6 +1,7 @@
 //! The site's own components, each in its states.
 
 use super::Specimen;
+use crate::base::button::{Button, refused_if};
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     layout::{Tab, TabList},
@@ -18,8 +19,8 @@ pub fn Components() -> impl IntoView {
     view! {
         <h2 class="index-title">"Controls"</h2>
         <div class="specimens">
-            <Specimen name="Buttons"><Buttons is_disabled=false /></Specimen>
-            <Specimen name="Disabled buttons"><Buttons is_disabled=true /></Specimen>
+            <Specimen name="Buttons"><Buttons is_refused=false /></Specimen>
+            <Specimen name="Refused buttons"><Buttons is_refused=true /></Specimen>
             <Specimen name="Fields"><Fields /></Specimen>
             <Specimen name="Tabs"><Tabs /></Specimen>
             <Specimen name="Dialogs"><DialogButtons /></Specimen>
@@ -40,17 +41,16 @@ pub fn Components() -> impl IntoView {
     }
 }
 
-/// A button is an element with classes, and has no component.
 #[component]
-fn Buttons(is_disabled: bool) -> impl IntoView {
-    let button =
-        |class: &'static str| view! { <button type="button" class=class disabled=is_disabled>{class}</button> };
+fn Buttons(is_refused: bool) -> impl IntoView {
+    let refused = refused_if(move || is_refused, "A refused button says why.");
+    let button = |classes: &'static str| view! { <Button classes refused on_press=|_| ()>{classes}</Button> };
     let classes = ["button primary", "button", "button danger", "button plain", "button small"];
 
     view! { <div class="actions">{classes.map(button)}</div> }
 }
 
-/// Fields are plain elements, too.
+/// A field is a plain element, and has no component.
 #[component]
 fn Fields() -> impl IntoView {
     view! {

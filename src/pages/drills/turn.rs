@@ -2,6 +2,7 @@
 
 use super::verdict::{Explanations, ModelLine};
 use super::{Setting, changes::Changes, link::RoundLink, log::Log, progress::Dots};
+use crate::base::button::Button;
 use crate::base::{dom, flow::FlowLink, layout::Layout, route::Route};
 use crate::link::store;
 use crate::pages::learning::NextUp;
@@ -88,7 +89,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
                             <button type="button" aria-label="Explain this line" on:click=move |_| on_press.run(Action::Explain)>
                                 "Explain"
                             </button>
-                            <button type="button" on:click=move |_| on_event.run(field.submit())>"Run"</button>
+                            <Button classes="" on_press=move |_| on_event.run(field.submit())>"Run"</Button>
                         </div>
                     </Prompt>
                     <p class="drill-candidates" translate="no">{choices}</p>

@@ -1,6 +1,7 @@
 //! A quiz: select an answer, check it, and read the explanation. It draws [`page::quiz::Quizzes`].
 
 use super::choices::{Choices, Reasons};
+use crate::base::button::{Button, refused_if};
 use crate::base::{
     dom,
     flow::FlowLink,
@@ -73,7 +74,7 @@ pub fn Quiz(
 
     let answer = NodeRef::<leptos::html::P>::new();
     let checked = RwSignal::new(None);
-    let is_disabled = move || (checked.get() == Some(chosen.get())).then_some("true");
+    let refused = refused_if(move || checked.get() == Some(chosen.get()), "You have already checked this answer.");
     let check = move |_| {
         checked.set(Some(chosen.get_untracked()));
         link.send(Event::Check { quiz: index, chosen: chosen.get_untracked() });
@@ -97,7 +98,7 @@ pub fn Quiz(
 
     view! {
         <Choices question chosen />
-        <button type="button" class="button" aria-disabled=is_disabled on:click=check>"Check the answer"</button>
+        <Button refused on_press=check>"Check the answer"</Button>
         <p class="verdict" class:right=is_right class:wrong=is_wrong role="status" node_ref=answer>{judgment}</p>
         {move || repetition.get().map(|when| view! { <p class="quiz-hint comes-back">{describe(when)}</p> })}
     }

@@ -1,6 +1,7 @@
 //! The buttons of a run block, and the hint below it if the open cluster does not suit it.
 
 use super::buttons::{CopyButton, ExplainButton, commands};
+use crate::base::button::Button;
 use crate::base::{
     dom,
     island::{Mount, Place},
@@ -78,7 +79,7 @@ pub fn RunButtons(
 
     view! {
         <Mount at=place>
-            <button type="button" class="run-button" node_ref=button on:click=press>{label}</button>
+            <Button classes="run-button" element=button on_press=press>{label}</Button>
             <CopyButton block=place />
             <ExplainButton block=place />
             <Show when=move || advice.with(Option::is_some)>
@@ -103,7 +104,7 @@ pub fn PlainRunButtons(block: Place) -> impl IntoView {
 
     view! {
         <Mount at=block>
-            <button type="button" class="run-button" on:click=run>"Run in console"</button>
+            <Button classes="run-button" on_press=run>"Run in console"</Button>
             <CopyButton block />
             <ExplainButton block />
         </Mount>
@@ -141,9 +142,7 @@ fn Hint(
         let Advice { lack, offer, .. } = advice.get();
         let (lack, label) = lack.zip(offer)?;
         Some(view! {
-            <button type="button" class="button small" node_ref=offer_button on:click=move |_| accept.run(lack)>
-                {label}
-            </button>
+            <Button classes="button small" element=offer_button on_press=move |_| accept.run(lack)>{label}</Button>
         })
     };
     let asks = move || refusals.get() > 0 && advice.read().lack.is_some();
@@ -167,7 +166,7 @@ fn CleanUpButton(block: Place, script: Signal<Option<String>>) -> impl IntoView 
         };
         view! {
             <Mount at>
-                <button type="button" class="button small clean-button" on:click=clean_up>"Clean up"</button>
+                <Button classes="button small clean-button" on_press=clean_up>"Clean up"</Button>
             </Mount>
         }
     })

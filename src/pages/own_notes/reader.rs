@@ -1,6 +1,7 @@
 //! One file of the notes, with what its buttons and names do.
 
 use super::{Notes, PageTitle, bar::ETCD_ALONE};
+use crate::base::button::is_second_click;
 use crate::base::{
     component::named,
     dom, fetch,
@@ -51,7 +52,7 @@ pub fn Reader(
 
     let press = move |event: &Event| {
         let index = closest(event, &format!("[{ACTION}]"))?.get_attribute(ACTION)?.parse::<usize>().ok()?;
-        let action = page.read_value().actions.get(index)?.clone();
+        let action = page.read_value().actions.get(index).filter(|_| !is_second_click(event))?.clone();
         let needs = page.read_value().needs.get(&index).cloned();
         match needs.zip(notes.get_value()) {
             None => carry_out(action, world, layout),

@@ -1,12 +1,13 @@
 //! What a lab and an incident do outside the task bar.
 
+use crate::base::button::{Button, refused_if};
 use crate::base::dom;
 use leptos::prelude::*;
 use page::exercise::Status;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
-/// The rare actions. None is ever disabled, because that would lose the focus. The flow ignores what it cannot do.
+/// The rare actions.
 #[component]
 pub fn Controls(
     #[prop(into)] status: Signal<Status>,
@@ -23,14 +24,13 @@ pub fn Controls(
 
     view! {
         <div class="actions lab-controls" hidden=move || status.get() == Status::Closed>
-            <button
-                type="button"
-                class="button plain"
-                aria-disabled=move || (status.get() == Status::Preparing).to_string()
-                on:click=move |_| on_start_over.run(())
+            <Button
+                classes="button plain"
+                refused=refused_if(move || status.get() == Status::Preparing, "The cluster is still being prepared.")
+                on_press=move |_| on_start_over.run(())
             >
                 {move || if is_confirming.get() { "Yes, give it up" } else { "Start over" }}
-            </button>
+            </Button>
             {leave_label.map(leave)}
             <p role="alert">{warning}</p>
         </div>

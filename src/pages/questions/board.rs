@@ -1,9 +1,12 @@
 //! The picture of a question: a button for each part and each place, with the arrows above them.
 
+use crate::base::button::{Button, refused_if};
 use crate::views::icon::program_icon;
 use leptos::{either::Either, prelude::*};
 use page::question::Event;
 use picture::question::{Area, Arrow, Board, Frame, Look, Tile, Tone, WIDTH};
+
+const CLOSED: &str = "The question takes no answer at the moment.";
 
 /// A length of the picture, as a share of its width.
 fn length(units: i32) -> String {
@@ -77,18 +80,21 @@ fn AreaView(area: Area, board: Memo<Board>, is_open: Signal<bool>, on_event: Cal
             <div class=class class:has-part=has_part aria-hidden="true" {..placed(frame)}>{text}</div>
         });
     };
-    let is_disabled = move || !(is_open.get() && board.read().has_selection);
+    let refused = Signal::derive(move || match is_open.get() {
+        true => (!board.read().has_selection).then_some("Choose a part first."),
+        false => Some(CLOSED),
+    });
     Either::Right(view! {
-        <button
-            type="button"
-            class=class
-            class:is-inviting=move || !is_disabled() && board.read().has_unplaced()
-            aria-disabled=move || is_disabled().to_string()
-            on:click=move |_| on_event.run(Event::Place(zone))
+        <Button
+            classes=class
+            refused
+            repeats=true
+            on_press=move |_| on_event.run(Event::Place(zone))
+            class:is-inviting=move || refused.get().is_none() && board.read().has_unplaced()
             {..placed(frame)}
         >
             {title}
-        </button>
+        </Button>
     })
 }
 
@@ -114,15 +120,15 @@ fn TileView(tile: Memo<Tile>, is_open: Signal<bool>, on_press: Callback<()>) -> 
     };
 
     view! {
-        <button
-            type="button"
-            class=format!("question-part {}", family.class())
+        <Button
+            classes=format!("question-part {}", family.class())
+            refused=refused_if(move || !is_open.get(), CLOSED)
+            repeats=true
+            on_press=move |_| on_press.run(())
             class:is-covered=move || tile.read().is_covered
-            data-look=look
-            aria-label=move || tile.read().label.clone()
-            aria-pressed=move || is_open.get().then(|| (tile.read().look == Look::Filled).to_string())
-            aria-disabled=move || (!is_open.get()).to_string()
-            on:click=move |_| on_press.run(())
+            attr:data-look=look
+            attr:aria-label=move || tile.read().label.clone()
+            attr:aria-pressed=move || is_open.get().then(|| (tile.read().look == Look::Filled).to_string())
             {..placed(Memo::new(move |_| tile.read().frame))}
         >
             {icon.map(program_icon)}
@@ -130,7 +136,7 @@ fn TileView(tile: Memo<Tile>, is_open: Signal<bool>, on_press: Callback<()>) -> 
             " "
             <small>{move || tile.read().remark}</small>
             <i aria-hidden="true">{badges}</i>
-        </button>
+        </Button>
     }
 }
 

@@ -4,6 +4,7 @@ use super::board::BoardView;
 use super::console::{Console, Hint};
 use super::link::{QuestionLink, Terms};
 use super::verdict::Explanation;
+use crate::base::button::Button;
 use crate::base::{dom, flow::FlowLink, layout::Pane, route::Route, router::Router};
 use crate::views::lending::{Borrower, Lent, ToPanes};
 use crate::views::task_bar::{Placement, Rank, TaskBar, TaskPlace};
@@ -144,13 +145,14 @@ fn QuestionBar(
     // A trial has a bar of its own.
     if link.terms.setting == Setting::Trial {
         let buttons = move || bar.get().help.into_iter().chain(bar.get().next);
+        let refusal = move |label: String| Signal::derive(move || bar.get().button(&label)?.refusal);
         return Either::Left(view! {
             <p class="question-title"><span>{kind}</span>" "<b>{move || bar.get().task}</b></p>
             {children()}
             <div class="question-reply">
                 <p role="status">{move || bar.get().reply}</p>
                 <For each=buttons key=|button| button.label.clone() let:button>
-                    <button type="button" class="button" on:click=move |_| on_press.run(button.action)>{button.label}</button>
+                    <Button refused=refusal(button.label.clone()) on_press=move |_| on_press.run(button.action)>{button.label}</Button>
                 </For>
             </div>
             {remarks()}

@@ -1,6 +1,7 @@
 //! The console of a question, and the hint about what to type.
 
 use super::link::QuestionLink;
+use crate::base::button::{Button, refused_if};
 use crate::base::flow::FlowLink;
 use crate::views::console::{INPUT_NAME, OUTPUT_NAME};
 use crate::views::small_console::{Log, ShellPrompt, Typing};
@@ -80,12 +81,8 @@ pub fn Hint(link: QuestionLink) -> impl IntoView {
     let is_busy = link.select(|asking| asking.terminal.is_busy());
     let command = move |command: String| {
         let label = command.clone();
-        let run = move |_| {
-            if !is_busy.get_untracked() {
-                link.send(Event::Type(command.clone()));
-            }
-        };
-        view! { <button type="button" aria-disabled=move || is_busy.get().to_string() on:click=run>{label}</button> }
+        let refused = refused_if(move || is_busy.get(), "Another command is still running.");
+        view! { <Button classes="" refused on_press=move |_| link.send(Event::Type(command.clone()))>{label}</Button> }
     };
 
     view! {

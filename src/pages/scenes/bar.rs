@@ -1,6 +1,7 @@
 //! The task bar of a scene, and the buttons of its clock.
 
 use super::{controls::Controls, link::SceneLink};
+use crate::base::button::{Button, refused_if};
 use crate::base::{flow::FlowLink, island::Moved, router::Router};
 use crate::link::world_link::NoteFacet;
 use crate::views::task_bar::{TaskBar, show_hint};
@@ -81,7 +82,9 @@ pub fn Clock(link: SceneLink, #[prop(optional)] children: Option<Children>) -> i
             </span>
             {children.map(|children| children())}
             <button type="button" on:click=move |_| link.send(Event::ToggleClock)>{toggle}</button>
-            <button type="button" disabled=move || !has_cluster.get() on:click=open>"Open in the console"</button>
+            <Button classes="" refused=refused_if(move || !has_cluster.get(), "The cluster is not running.") on_press=open>
+                "Open in the console"
+            </Button>
         </div>
     }
 }

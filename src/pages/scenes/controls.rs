@@ -1,6 +1,7 @@
 //! The buttons, switches and sliders of a scene. They have the markup of those in `lesson::scene::html`.
 
 use super::link::SceneLink;
+use crate::base::button::Button;
 use crate::base::flow::FlowLink;
 use leptos::{either::EitherOf4, prelude::*};
 use lesson::scene::{Choice, Control, ControlKind};
@@ -18,18 +19,17 @@ pub fn Controls(link: SceneLink) -> impl IntoView {
 
         match control.kind {
             ControlKind::Button => EitherOf4::A(view! {
-                <button type="button" class="button" on:click=move |_| choose.run(0)>{control.label}</button>
+                <Button on_press=move |_| choose.run(0)>{control.label}</Button>
             }),
             ControlKind::Switch => EitherOf4::B(view! {
-                <button
-                    type="button"
-                    class="button scene-switch"
-                    role="switch"
-                    aria-checked=move || (position.get() == 1).to_string()
-                    on:click=move |_| choose.run(1 - position.get_untracked())
+                <Button
+                    classes="button scene-switch"
+                    on_press=move |_| choose.run(1 - position.get_untracked())
+                    attr:role="switch"
+                    attr:aria-checked=move || (position.get() == 1).to_string()
                 >
                     {control.label}
-                </button>
+                </Button>
             }),
             ControlKind::Slider if control.has_names() => EitherOf4::C(view! { <Names control position choose /> }),
             ControlKind::Slider => EitherOf4::D(view! { <Slider control position choose /> }),

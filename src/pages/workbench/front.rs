@@ -1,6 +1,7 @@
 //! The front page and `/etcd`: text and four buttons around the cluster and the console. The build writes their HTML
 //! (`xtask/src/build/pages/front.rs`).
 
+use crate::base::button::is_second_click;
 use crate::base::shown::ShownEvent;
 use crate::base::{
     dom, fetch,
@@ -60,6 +61,9 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     let layout: Layout = expect_context();
     let world = WorkbenchFacet::from_context();
     let press = move |event: MouseEvent| {
+        if is_second_click(&event) {
+            return;
+        }
         if let Some(command) = closest(&event, "a.front-try").and_then(|link| dom::query(&link, "code")) {
             world.run(command.text_content().unwrap_or_default());
         }

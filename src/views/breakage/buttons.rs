@@ -6,7 +6,7 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::BreakageFacet;
-use crate::views::player::PresentButton;
+use crate::views::{player::PresentButton, visitors::VisitorsButton};
 use leptos::prelude::*;
 use page::breakage::{ETCD_STORIES, FRONT_STORIES};
 use protocol::timeline::{NAMESPACE, SERVICE};
@@ -45,22 +45,13 @@ fn StoryButtons() -> impl IntoView {
     let has_website = Memo::new(move |_| {
         world.kubernetes.read().services.iter().any(|service| is_website(&service.namespace, &service.name))
     });
-    let has_visitors = Memo::new(move |_| {
-        world.flows.read().iter().any(|flow| flow.has_load && is_website(&flow.namespace, &flow.service))
-    });
 
     view! {
         <div class="teach-buttons" role="group" aria-label="Stories" data-one-stop="">
             <For each=stories key=|(name, _)| *name children=story_button />
             <div class="teach-tools">
                 <Show when=move || has_website.get()>
-                    <button
-                        type="button"
-                        class="button small plain"
-                        on:click=move |_| world.send_visitors(!has_visitors.get_untracked())
-                    >
-                        {move || if has_visitors.get() { "Stop the visitors" } else { "Send visitors" }}
-                    </button>
+                    <VisitorsButton namespace=NAMESPACE.to_owned() service=SERVICE.to_owned() class:small=true class:plain=true />
                 </Show>
                 <PresentButton />
             </div>

@@ -178,7 +178,7 @@ fn Story() -> impl IntoView {
     }
 }
 
-/// Tells Share where the story has begun.
+/// Tells Share where the story has begun, and the cluster when you first see it.
 fn report_beginning(card: RwSignal<Card>) {
     let world = BreakageFacet::from_context();
     let playback = world.playback;
@@ -186,6 +186,13 @@ fn report_beginning(card: RwSignal<Card>) {
     let began = Memo::new(move |_| card.read().began_at);
     Effect::new(move || playback.told_since.set(began.get()));
     on_cleanup(move || playback.told_since.set(None));
+
+    let has_caption = Memo::new(move |_| !card.read().captions.is_empty());
+    Effect::new(move || {
+        if has_caption.get() {
+            untrack(|| world.note_story_shown());
+        }
+    });
 }
 
 /// Makes the views show the moment and the subject of the visible caption, until you do something else with them.
@@ -236,12 +243,8 @@ fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
     let last_command = Memo::new(move |_| playback.last_command());
     let make_way = move || {
         // A story only gives commands while the player waits for it.
-        if player.peek(Player::is_waiting) {
-            return;
-        }
-        world.shown.narrate(Narrator::Player, None);
-        if !world.clock.get_untracked().playing {
-            world.clock(ClockControl::Play);
+        if !player.peek(Player::is_waiting) {
+            world.shown.narrate(Narrator::Player, None);
         }
     };
     Effect::watch(move || last_command.get(), move |_, _, _| make_way(), false);

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use page::breakage::{Card, Effect, Status, Theater};
 use page::player::{Event, Player};
 use protocol::timeline::Timeline;
-use protocol::{ClockControl, EtcdRelease, Input, MemberView, PromptView};
+use protocol::{ClockControl, EtcdRelease, Input, MemberView, Verdict};
 use std::sync::Weak;
 
 /// How often a story checks what it waits for, in milliseconds.
@@ -49,8 +49,7 @@ impl Theater for PageTheater {
             is_present: world.history.looked_at.get_untracked().is_none(),
             is_playing: world.clock.get_untracked().playing,
             terminal: world.terminals.active.get_untracked(),
-            is_terminal_free: world.prompt.read_untracked().as_ref().is_some_and(PromptView::is_home)
-                && world.queued.get_untracked() == 0,
+            is_terminal_free: world.is_terminal_free_for_story(),
             open_terminals: world.terminals.open.with_untracked(Vec::len),
             wanted_caption: self.player.peek(Player::wanted),
         }
@@ -84,6 +83,10 @@ impl Theater for PageTheater {
         self.world.is_story_disturbed()
     }
 
+    fn verdict(&self) -> Option<Verdict> {
+        self.world.last_verdict.get_untracked()
+    }
+
     fn card(&self) -> Card {
         self.card.get_untracked()
     }
@@ -100,12 +103,13 @@ impl Theater for PageTheater {
                 world.clock(ClockControl::Speed(1_000));
                 world.clock(ClockControl::Play);
             }
-            Effect::Timeline(request) => world.timeline(request),
+            Effect::Timeline(request) => world.request_for_story(request),
             Effect::Fault(part, fault) => world.give_for_story(Input::Fault { component: part.to_string(), fault }),
             Effect::Catch => world.clock(ClockControl::Catch),
             Effect::CutLink(one, other) => world.give_for_story(Input::Link { one, other, is_cut: true }),
             Effect::SendVisitors => world.send_visitors(true),
             Effect::OpenTerminal => world.open_terminal_for_story(),
+            Effect::Check(script) => world.check_for_story(script),
             Effect::Submit(line) => world.submit_for_story(line),
         }
     }

@@ -1,6 +1,7 @@
 //! What the console shows while a command runs.
 
 use super::type_on;
+use crate::base::button::{Button, refused_if};
 use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::hooks::after;
 use leptos::prelude::*;
@@ -31,6 +32,7 @@ pub fn Status(running: Memo<bool>) -> impl IntoView {
         (true, 0) => "running".to_owned(),
         (true, waiting) => format!("running, {waiting} waiting"),
     };
+    let refused = refused_if(move || world.phase.get() != Phase::Ready, "The cluster is not running.");
     let interrupt = move |_| {
         world.interrupt();
         type_on();
@@ -39,15 +41,7 @@ pub fn Status(running: Memo<bool>) -> impl IntoView {
     view! {
         <div class="console-status" hidden=move || is_hidden.get()>
             <span class="running" class:on=move || is_busy.get()>{words}</span>
-            <button
-                type="button"
-                class="button small"
-                disabled=move || world.phase.get() != Phase::Ready
-                title="Ctrl-C"
-                on:click=interrupt
-            >
-                "Interrupt"
-            </button>
+            <Button classes="button small" title="Ctrl-C" refused on_press=interrupt>"Interrupt"</Button>
         </div>
     }
 }

@@ -3,6 +3,7 @@
 use super::{
     Surface, announce::Workloads, camera::PADDING, keys, layout::Point, scene::Stage, state::role_word, tools::Tools,
 };
+use crate::base::button::is_second_click;
 use crate::base::shown::ShownEvent;
 use crate::base::{
     dom,
@@ -118,6 +119,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let press = move |event: &Event| {
         let Some(control) = control_of(event) else { return };
         match control.press(&world.kubernetes.get_untracked()) {
+            press::Effect::Switch(..) if is_second_click(event) => {}
             press::Effect::Switch(node, fault) => world.fault(&node, fault),
             press::Effect::ToggleFold(fold) => unfolded.update(|all| match all.iter().position(|it| *it == fold) {
                 Some(at) => drop(all.remove(at)),

@@ -1,5 +1,6 @@
 //! An object in etcd as YAML, and the events of a running watch.
 
+use crate::base::button::is_second_click;
 use crate::base::layout::{Layout, Pane};
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::{takes_as_press, use_painter};
@@ -78,6 +79,7 @@ fn Watched(watched: Memo<Option<Box<Revisions>>>) -> impl IntoView {
     let press = move |event: &web_sys::Event| match painted.pressed(event) {
         Some(Action::Select(id)) => selection.set(Some(id)),
         Some(Action::Decode(version)) => world.shown.open(Closeup::Decoded(version)),
+        Some(Action::Run(_)) if is_second_click(event) => {}
         Some(Action::Run(command)) => {
             layout.reveal(Pane::Console);
             world.run(command);

@@ -3,6 +3,7 @@
 use super::decoded::lazy_watched;
 use super::fit::fit;
 use super::rows::{StoreRows, use_command};
+use crate::base::button::{Button, refused_if};
 use crate::base::lazy::Lazy;
 use crate::base::paint::use_painter;
 use crate::base::verbatim::verbatim;
@@ -197,10 +198,11 @@ fn Revisions(keys: Memo<KeysView>, query: RwSignal<KeysQuery>) -> impl IntoView 
                 show(Some(revision).filter(|revision| *revision < keys.read().revision));
             }
         };
+        let refused = refused_if(move || target().is_none(), "The store has no further revision in this direction.");
         view! {
-            <button type="button" aria-label=label title=label aria-disabled=move || target().is_none().to_string() on:click=go>
+            <Button classes="" title=label refused repeats=true on_press=go attr:aria-label=label>
                 <svg viewBox="0 0 20 20" aria-hidden="true"><path d=path /></svg>
-            </button>
+            </Button>
         }
     };
     let is_past = move || keys.read().earlier.is_some();
@@ -211,15 +213,15 @@ fn Revisions(keys: Memo<KeysView>, query: RwSignal<KeysQuery>) -> impl IntoView 
             {step(0, "Previous revision", "M12 5l-5 5 5 5")}
             <b>{move || keys.with(|keys| keys.earlier.unwrap_or(keys.revision))}</b>
             {step(1, "Next revision", "M8 5l5 5-5 5")}
-            <button
-                type="button"
-                aria-label="Latest revision"
+            <Button
+                classes=""
                 title="Latest revision"
-                aria-disabled=move || (!is_past()).to_string()
-                on:click=move |_| show(None)
+                refused=refused_if(move || !is_past(), "This is the latest revision.")
+                on_press=move |_| show(None)
+                attr:aria-label="Latest revision"
             >
                 <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M6 5l5 5-5 5M14 5v10" /></svg>
-            </button>
+            </Button>
         </div>
     }
 }

@@ -4,6 +4,7 @@ use super::edits::Edits;
 use super::excerpt::{FoldedFile, Ruler};
 use super::hub::Hub;
 use super::scripts::{self, Editor};
+use crate::base::button::{Button, refused_if};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
@@ -348,25 +349,23 @@ pub fn OpenDocument(documents: Documents) -> impl IntoView {
         <div class="document">
             <div class="files-bar">
                 <h3 class="document-name"><code>{path}</code>" "<span class="meaning">{state}</span></h3>
-                <button
-                    type="button"
-                    class="button small"
+                <Button
+                    classes="button small"
                     title="Ctrl-S"
-                    hidden=move || !is_text()
-                    aria-disabled=move || is_saved().to_string()
-                    on:click=move |_| documents.save(None)
+                    refused=refused_if(is_saved, "The file has no changes to save.")
+                    on_press=move |_| documents.save(None)
+                    attr:hidden=move || !is_text()
                 >
                     "Save"
-                </button>
-                <button
-                    type="button"
-                    class="button small primary"
+                </Button>
+                <Button
+                    classes="button small primary"
                     title="Saves the file and runs kubectl apply"
-                    hidden=move || !can_apply()
-                    on:click=move |_| documents.save(Some(layout))
+                    on_press=move |_| documents.save(Some(layout))
+                    attr:hidden=move || !can_apply()
                 >
                     "Apply"
-                </button>
+                </Button>
                 <button
                     type="button"
                     class="button small"
@@ -377,15 +376,14 @@ pub fn OpenDocument(documents: Documents) -> impl IntoView {
                 >
                     {move || if is_asking.get() { "Yes, discard" } else { "Discard" }}
                 </button>
-                <button
-                    type="button"
-                    class="button small"
+                <Button
+                    classes="button small"
                     title="Downloads the file as it is saved"
-                    disabled=is_new
-                    on:click=move |_| hub.download(path.get_untracked(), false)
+                    refused=refused_if(is_new, "Save the file first.")
+                    on_press=move |_| hub.download(path.get_untracked(), false)
                 >
                     "Download"
-                </button>
+                </Button>
                 <button type="button" class="icon-button" aria-label="Close the file" on:click=close>"✕"</button>
             </div>
             <p class="document-trouble" aria-live="polite">

@@ -2,6 +2,7 @@
 
 use super::hub::{Address, Hub, Report};
 use super::{scripts, transfers::CloseButton};
+use crate::base::button::Button;
 use leptos::{either::Either, prelude::*};
 use protocol::Input;
 use protocol::files::{Bytes, Wanted};
@@ -77,7 +78,7 @@ pub fn offer(hub: Hub, all: Vec<Wanted>) -> Option<impl IntoView> {
     Some(Either::Right(view! {
         <div class="transfer asks">
             <p>"Fetch from the Internet? Your browser then asks GitHub for " {sources}</p>
-            <button type="button" class="button small primary" title=title on:click=fetch>{words}</button>
+            <Button classes="button small primary" title on_press=fetch>{words}</Button>
             {close}
         </div>
     }))

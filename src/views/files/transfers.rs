@@ -2,6 +2,7 @@
 
 use super::hub::{Hub, Report};
 use super::{internet, scripts};
+use crate::base::button::Button;
 use crate::base::{
     layout::{Layout, Pane},
     lazy::{LazyView, wasm_split},
@@ -66,9 +67,9 @@ pub fn LatestTransfer(hub: Hub) -> impl IntoView {
         };
         let label = format!("Run {command}");
         view! {
-            <button type="button" class="button small suggested" aria-label=label on:click=run>
+            <Button classes="button small suggested" on_press=run attr:aria-label=label>
                 "Run " <code>{command}</code>
-            </button>
+            </Button>
         }
     };
 

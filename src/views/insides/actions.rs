@@ -1,6 +1,7 @@
 //! The buttons of an inside: commands that make its component act.
 
 use super::state::Inside;
+use crate::base::button::Button;
 use crate::link::{reading::SuggestedLine, world_link::InsidesFacet};
 use crate::views::rows::Rows;
 use leptos::prelude::*;
@@ -29,14 +30,13 @@ pub fn Suggestions(inside: Inside, situation: Memo<Situation>, children: Childre
                 <span>"Your turn:"</span>
             </Show>
             <Rows each=move || suggestions.get() key=|(label, _): &Suggestion| *label let:suggestion>
-                <button
-                    type="button"
-                    class="button small in-try"
-                    title=move || suggestion.get().1
-                    on:click=move |_| run(suggestion.get_untracked().1)
+                <Button
+                    classes="button small in-try"
+                    title=Signal::derive(move || suggestion.get().1)
+                    on_press=move |_| run(suggestion.get_untracked().1)
                 >
                     {suggestion.get_untracked().0}
-                </button>
+                </Button>
             </Rows>
             {children()}
         </div>

@@ -2,6 +2,7 @@
 
 use super::motion::{Pace, glide};
 use super::state::Inside;
+use crate::base::button::{Button, is_second_click, refused_if};
 use crate::base::shown::{Closeup, Selection, ShownEvent};
 use crate::base::{
     dom,
@@ -228,6 +229,7 @@ fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoV
             world.shown.send(ShownEvent::Selected(Selection::Controller(name.clone())));
             inside.choose_controller(name);
         }
+        Some(Action::Run(_)) if is_second_click(event) => {}
         Some(Action::Run(command)) => {
             layout.reveal(Pane::Console);
             world.run(command);
@@ -304,15 +306,15 @@ fn Pages(inside: Inside, pager: Signal<Pager>) -> impl IntoView {
             }
         };
         view! {
-            <button
-                type="button"
-                class="icon-button"
-                aria-label=move || format!("{label} {}", pager.read().noun)
-                aria-disabled=move || id(pager.get()).is_none().to_string()
-                on:click=select
+            <Button
+                classes="icon-button"
+                refused=refused_if(move || id(pager.get()).is_none(), "There are no more in this direction.")
+                repeats=true
+                on_press=select
+                attr:aria-label=move || format!("{label} {}", pager.read().noun)
             >
                 {sign}
-            </button>
+            </Button>
         }
     };
 

@@ -1,6 +1,7 @@
 //! A card, and the buttons that send traffic.
 
 use super::Controls;
+use crate::base::button::{Button, refused_if};
 use crate::link::world_link::ObjectsFacet;
 use crate::views::rows::Rows;
 use leptos::{either::Either, prelude::*};
@@ -248,19 +249,18 @@ fn Sender(card: Memo<Card>, controls: Controls) -> impl IntoView {
 
     view! {
         <div class="object-traffic" data-card=card.read_untracked().id>
-            <button
-                type="button"
-                class="object-stop object-sender"
+            <Button
+                classes="object-stop object-sender"
+                title=Signal::derive(move || about(rate.get().unwrap_or(TRAFFIC_RATE)))
+                refused=refused_if(move || controls.is_stale.get() && !is_on(), "Without etcd, the Service cannot be looked up.")
+                on_press=move |_| controls.switch_traffic(service(), !untrack(is_on))
                 class:is-on=is_on
-                aria-disabled=move || (controls.is_stale.get() && !is_on()).to_string()
-                tabindex="-1"
-                title=move || about(rate.get().unwrap_or(TRAFFIC_RATE))
-                aria-label=move || format!("{} to {}", verb(), service().name)
-                on:click=move |_| controls.switch_traffic(service(), !untrack(is_on))
+                attr:tabindex="-1"
+                attr:aria-label=move || format!("{} to {}", verb(), service().name)
             >
                 {move || icon(if is_on() { "M4 4h8v8H4z" } else { "M4.5 3v10L13 8z" })}
                 <span>{verb}</span>
-            </button>
+            </Button>
             <Show when=is_on>
                 <div class="object-rates" role="group" aria-label=format!("Requests a second to {}", service().name)>
                     {TRAFFIC_RATES.map(choice)}

@@ -23,7 +23,7 @@ use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use lines::Lines;
 use protocol::objects::{ObjectsView, Packed};
-use protocol::{ClockControl, Input, Part, Subject, ToWorld};
+use protocol::{Input, Part, Subject, ToWorld};
 use sheet::Sheet;
 use web_sys::KeyboardEvent;
 
@@ -153,20 +153,11 @@ impl Controls {
 
     /// Starts or stops the traffic to a Service.
     fn switch_traffic(self, Subject { namespace, name, .. }: Subject, is_on: bool) {
-        self.world.end_story();
-        self.send(Input::Traffic { namespace, service: name, is_on });
+        self.world.send(&ToWorld::Input(Input::Traffic { namespace, service: name, is_on }));
     }
 
     /// Sends so many requests a second to a Service.
     fn set_rate(self, Subject { namespace, name, .. }: Subject, rate: u64) {
-        self.send(Input::TrafficRate { namespace, service: name, rate });
-    }
-
-    /// Like a command, traffic would seem to hang while time stands still.
-    fn send(self, traffic: Input) {
-        if !self.world.clock.get_untracked().playing {
-            self.world.clock(ClockControl::Play);
-        }
-        self.world.send(&ToWorld::Input(traffic));
+        self.world.send(&ToWorld::Input(Input::TrafficRate { namespace, service: name, rate }));
     }
 }

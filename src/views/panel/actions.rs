@@ -1,5 +1,6 @@
 //! The buttons for the faults of a component.
 
+use crate::base::button::{Button, refused_if};
 use crate::base::component::target_of;
 use crate::base::shown::Closeup;
 use crate::link::{reading::LabNeedsButtons, world_link::PanelFacet};
@@ -111,24 +112,16 @@ fn FaultButton(faults: Faults, switch: Signal<Switch>) -> impl IntoView {
     let world = PanelFacet::from_context();
     let fault = move || switch.with(|switch| switch.repair.unwrap_or(switch.fault));
     let is_possible = move || switch.with(|switch| switch.is_possible || switch.repair.is_some());
-    let press = move |event: web_sys::MouseEvent| {
-        // The second half of a double click would repair what the first has broken.
-        if is_possible() && event.detail() < 2 {
-            impose(world, &faults.part.get_untracked(), fault());
-        }
-    };
 
     view! {
-        <button
-            type="button"
-            class="button"
+        <Button
+            title=Signal::derive(move || words(fault()).1.to_owned())
+            refused=refused_if(move || !is_possible(), "Another fault is in the way. Repair that first.")
+            on_press=move |_| impose(world, &faults.part.get_untracked(), fault())
             class:danger=move || switch.get().repair.is_none()
-            title=move || words(fault()).1
-            aria-disabled=move || (!is_possible()).to_string()
-            on:click=press
         >
             {move || label(fault(), &faults.part.read())}
-        </button>
+        </Button>
     }
 }
 

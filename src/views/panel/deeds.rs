@@ -1,5 +1,6 @@
 //! What you can do with an object. `picture::panel::actions` has the commands.
 
+use crate::base::button::{Button, refused_if};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
@@ -10,7 +11,6 @@ use leptos::prelude::*;
 use picture::panel::actions::{Action, Outcome, actions, replicas, scale};
 use protocol::Subject;
 use protocol::objects::Card;
-use web_sys::MouseEvent;
 
 /// Nothing in an exercise, which a button might solve.
 #[component]
@@ -46,7 +46,7 @@ pub fn Deeds(
             world.open_terminal();
             world.submit(command.clone());
         } else {
-            world.run_in_present(command.clone());
+            world.run(command.clone());
         }
 
         if result == Outcome::InPicture {
@@ -59,13 +59,7 @@ pub fn Deeds(
 
     let button = move |action: Action| {
         let (label, title) = (action.label, action.command.clone());
-        let press = move |event: MouseEvent| {
-            // The second half of a double click would run it again.
-            if event.detail() < 2 {
-                run(action.clone());
-            }
-        };
-        view! { <button type="button" class="button" title=title on:click=press>{label}</button> }
+        view! { <Button title on_press=move |_| run(action.clone())>{label}</Button> }
     };
     let step = move |change: i32, label: &'static str| {
         let wanted = move || scaling.replicas.get()?.checked_add_signed(change);
@@ -76,17 +70,9 @@ pub fn Deeds(
                 }
             });
         };
-        view! {
-            <button
-                type="button"
-                class="button"
-                title=move || wanted().map(|replicas| scale(&subject.read_value(), replicas))
-                aria-disabled=move || wanted().is_none().to_string()
-                on:click=press
-            >
-                {label}
-            </button>
-        }
+        let title = Signal::derive(move || wanted().map(|replicas| scale(&subject.read_value(), replicas)));
+        let refused = refused_if(move || wanted().is_none(), "It already wants no pods.");
+        view! { <Button title refused repeats=true on_press=press>{label}</Button> }
     };
 
     view! {

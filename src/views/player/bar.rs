@@ -1,6 +1,7 @@
 //! What you see of a player: its title, its progress, the caption and the buttons.
 
 use super::{PlayerLink, Players, buttons::Buttons, set_presented};
+use crate::base::button::{Button, refused_if};
 use crate::base::escape::close_on_escape_unless;
 use crate::base::{component::Family, flow::FlowLink, shown::Panel};
 use crate::link::world_link::PlayerFacet;
@@ -126,16 +127,17 @@ fn Progress(player: PlayerLink) -> impl IntoView {
 
         view! {
             <li class=color>
-                <button
-                    type="button"
+                <Button
+                    classes=""
+                    title=Signal::derive(words)
+                    refused=refused_if(move || step.read().is_none(), "This step is still to come.")
+                    repeats=true
+                    on_press=move |_| player.send(Event::Go(index))
                     class:is-reached=move || index <= player.at.get()
-                    aria-label=move || format!("Step {}: {}", index + 1, words().as_deref().unwrap_or("still to come"))
-                    title=words
-                    aria-current=move || (index == player.at.get()).then_some("step")
-                    tabindex=move || if index == player.at.get() { "0" } else { "-1" }
-                    disabled=move || step.read().is_none()
-                    on:click=move |_| player.send(Event::Go(index))
-                ></button>
+                    attr:aria-label=move || format!("Step {}: {}", index + 1, words().as_deref().unwrap_or("still to come"))
+                    attr:aria-current=move || (index == player.at.get() && step.read().is_some()).then_some("step")
+                    attr:tabindex=move || if index == player.at.get() { "0" } else { "-1" }
+                />
             </li>
         }
     };

@@ -1,10 +1,11 @@
 //! The row of a player's buttons. Its main one stays the same element to the end, so Enter plays a whole story.
 
 use super::PlayerLink;
+use crate::base::button::{Button, refused_if};
 use crate::base::flow::FlowLink;
 use leptos::prelude::*;
 use page::player::{Direction, Event, Player};
-use web_sys::{KeyboardEvent, MouseEvent};
+use web_sys::KeyboardEvent;
 
 #[component]
 pub fn Buttons(
@@ -19,7 +20,7 @@ pub fn Buttons(
     let on_exit = Callback::new(move |index: usize| on_exit.iter().for_each(|on_exit| on_exit.run(index)));
 
     let other_exit = move |(index, label): (usize, &'static str)| {
-        view! { <button type="button" class="button player-exit" on:click=move |_| on_exit.run(index)>{label}</button> }
+        view! { <Button classes="button player-exit" on_press=move |_| on_exit.run(index)>{label}</Button> }
     };
 
     view! {
@@ -42,21 +43,11 @@ pub fn Buttons(
     }
 }
 
-/// It keeps the focus at the first step, where a disabled button would lose it.
 #[component]
 fn Back(player: PlayerLink) -> impl IntoView {
     let can_move = player.select(|player| player.can_move(Direction::Back));
-    let go_back = move |_| {
-        if can_move.get_untracked() {
-            player.send(Event::Move(Direction::Back));
-        }
-    };
-
-    view! {
-        <button type="button" class="button" aria-disabled=move || (!can_move.get()).to_string() on:click=go_back>
-            "Back"
-        </button>
-    }
+    let refused = refused_if(move || !can_move.get(), "This is the first step.");
+    view! { <Button refused repeats=true on_press=move |_| player.send(Event::Move(Direction::Back))>"Back"</Button> }
 }
 
 /// Next, and at the last step the way out.
@@ -66,9 +57,8 @@ fn Main(player: PlayerLink, exit: Memo<Option<&'static str>>, on_exit: Callback<
     let is_waiting = player.select(Player::is_waiting);
 
     // A double click or a key that you hold hurries through the steps, but stops at the last one.
-    let press = move |event: MouseEvent| match exit.get_untracked() {
+    let press = move |_| match exit.get_untracked() {
         _ if has_next.get_untracked() => player.send(Event::Move(Direction::Next)),
-        _ if event.detail() > 1 => {}
         Some(_) => on_exit.run(0),
         None => player.send(Event::Go(0)),
     };
@@ -79,22 +69,22 @@ fn Main(player: PlayerLink, exit: Memo<Option<&'static str>>, on_exit: Callback<
     };
 
     view! {
-        <button
-            type="button"
-            class="button player-main"
+        <Button
+            classes="button player-main"
+            repeats=has_next
+            on_press=press
             class:primary=move || has_next.get() || exit.get().is_some()
-            id=player.id("main")
+            attr:id=player.id("main")
             // The first caption is there before its live region is, so only this gets it announced.
-            aria-describedby=player.id("caption")
-            data-exit=move || exit.get().is_some()
-            on:click=press
+            attr:aria-describedby=player.id("caption")
+            attr:data-exit=move || exit.get().is_some()
             on:keydown=stop_repeating
         >
             <Show when=move || is_waiting.get()>
                 <span class="spinner"></span>
             </Show>
             {move || if has_next.get() { "Next" } else { exit.get().unwrap_or("Replay") }}
-        </button>
+        </Button>
     }
 }
 

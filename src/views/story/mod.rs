@@ -1,5 +1,6 @@
 //! Follows a command step by step, on the diagram or among etcd's members.
 
+use crate::base::button::Button;
 use crate::base::shown::{Closeup, Panel, ShownEvent};
 use crate::base::{
     component::Family,
@@ -33,7 +34,6 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
     let layout: Layout = expect_context();
     mark_page("follows");
     layout.reveal(Pane::Cluster);
-    end_at_next_command(world);
 
     let mut now = world.kubernetes.get_untracked();
     now.take_objects(world.inside.objects.get_untracked());
@@ -80,6 +80,10 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
         world.end_story();
     };
     let trace = move |_| world.follow(command);
+    let cannot_look = Signal::derive(move || match *target.read() {
+        None => Some("This step has no inside."),
+        Some(_) => world.shown.inside.read().is_some().then_some("The inside is already open."),
+    });
     let look_inside = move |_| {
         if let Some(target) = target.get_untracked() {
             world.shown.open(Closeup::Inside(target));
@@ -96,14 +100,7 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
                 evidence=move || view! { <Evidence player story request /> }
             >
                 <Show when=move || has_insides>
-                    <button
-                        type="button"
-                        class="button small"
-                        disabled=move || target.read().is_none() || world.shown.inside.read().is_some()
-                        on:click=look_inside
-                    >
-                        "Look inside"
-                    </button>
+                    <Button classes="button small" refused=cannot_look on_press=look_inside>"Look inside"</Button>
                 </Show>
                 <button
                     type="button"
@@ -171,15 +168,6 @@ fn look_up_request(world: PlayerFacet, story: Arc<Story>) -> Memo<Option<ApiRequ
         let reports = world.inside.decisions.read().as_ref()?.open()?;
         follow::request_in(reports.into_iter().find(|report| report.target == *target)?, &story)
     })
-}
-
-fn end_at_next_command(world: PlayerFacet) {
-    let command = untrack(|| world.playback.last_command());
-    Effect::new(move || {
-        if world.playback.last_command() > command && command.is_some() {
-            world.end_story();
-        }
-    });
 }
 
 /// The inside of the visible step's component. Once you look inside, the next step opens its own.

@@ -10,6 +10,7 @@ pub use card::{BORROWERS, show_hint};
 pub use lead::TaskLead;
 pub use place::{Evidence, Rank, TaskPlace, TaskSlot};
 
+use crate::base::button::Button;
 use crate::base::{
     dom,
     layout::{Layout, Pane},
@@ -18,7 +19,7 @@ use crate::views::hooks::closest;
 use crate::views::prose::Prose;
 use card::Card;
 use leptos::prelude::*;
-use page::task_bar::{Bar, Button, TaskState};
+use page::task_bar::{self, Bar, TaskState};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 
@@ -62,7 +63,7 @@ where
     // With the actions taken out, all exercises share the code that draws.
     let shown = Memo::new(move |_| bar.get().map(|_| ()));
     let on_press = Callback::new(move |label: String| {
-        if let Some(button) = bar.get_untracked().button(&label) {
+        if let Some(button) = bar.get_untracked().button(&label).filter(|button| button.refusal.is_none()) {
             on_press.run(button.action.clone());
         }
     });
@@ -119,32 +120,21 @@ fn draw(
         Some(on_pick) => view! { <Prose text=task.get() on_pick /> }.into_any(),
         None => view! { <Prose text=task.get() /> }.into_any(),
     };
-    let is_disabled = move |label: String| move || bar.read().button(&label)?.is_disabled.then_some("true");
-    let help_button = move |Button { label, .. }: Button<()>| {
-        let pressed = label.clone();
-        let is_disabled = is_disabled(label.clone());
-        view! {
-            <button type="button" class="button" aria-disabled=is_disabled on:click=move |_| on_press.run(pressed.clone())>
-                {label}
-            </button>
-        }
+    let refusal = move |label: String| Signal::derive(move || bar.read().button(&label)?.refusal);
+    let help_button = move |task_bar::Button { label, .. }: task_bar::Button<()>| {
+        let (pressed, refused) = (label.clone(), refusal(label.clone()));
+        view! { <Button refused on_press=move |_| on_press.run(pressed.clone())>{label}</Button> }
     };
     let next_button = move |label: String| {
-        let pressed = label.clone();
-        let is_disabled = is_disabled(label.clone());
+        let (pressed, refused) = (label.clone(), refusal(label.clone()));
+        let press = move |_| {
+            card.rewind_words();
+            on_press.run(pressed.clone());
+        };
         view! {
-            <button
-                type="button"
-                class="button task-next"
-                class:primary=move || bar.read().is_next_due()
-                aria-disabled=is_disabled
-                on:click=move |_| {
-                    card.rewind_words();
-                    on_press.run(pressed.clone());
-                }
-            >
+            <Button classes="button task-next" refused on_press=press class:primary=move || bar.read().is_next_due()>
                 {label}
-            </button>
+            </Button>
         }
     };
 

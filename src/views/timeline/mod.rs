@@ -3,6 +3,7 @@
 mod drawer;
 mod track;
 
+use crate::base::button::{Button, refused_if};
 use crate::base::lazy::{Lazy, LazyView, wasm_split};
 use crate::base::{dom, escape::close_on_escape};
 use crate::link::world_link::{History, Phase, TimelineFacet};
@@ -17,6 +18,7 @@ use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};
 const CLOCK: &str = "timeline-clock";
 /// For how many milliseconds the timeline says what a step or a skip has found.
 const NOTE_MS: u64 = 4_000;
+const NOT_RUNNING: &str = "The cluster is not running.";
 
 /// The timeline's place. Its content loads once there is a world.
 #[component]
@@ -60,7 +62,7 @@ fn Bar() -> impl IntoView {
     let (report, looked_at, is_open) = (report(world.history), world.history.looked_at, RwSignal::new(false));
     let is_paused = Memo::new(move |_| !world.clock.get().playing);
     let runs = move || !is_paused.get() && looked_at.get().is_none();
-    let is_idle = move || world.phase.get() != Phase::Ready;
+    let refused = refused_if(move || world.phase.get() != Phase::Ready, NOT_RUNNING);
     let toggle = move || if runs() { "Pause time" } else { "Play" };
     let time = Memo::new(move |_| match (looked_at.get(), world.clock.get()) {
         (Some(at), _) => seconds_text(at),
@@ -79,32 +81,32 @@ fn Bar() -> impl IntoView {
     });
     view! {
         <div class="timeline-bar" role="group" aria-label="Clock of the cluster">
-            <button
-                type="button"
-                class="icon-button timeline-play"
-                aria-label=toggle
-                title=toggle
-                disabled=is_idle
-                on:click=move |_| world.clock(if untrack(runs) { ClockControl::Pause } else { ClockControl::Play })
+            <Button
+                classes="icon-button timeline-play"
+                title=Signal::derive(move || toggle().to_owned())
+                refused
+                repeats=true
+                on_press=move |_| world.clock(if untrack(runs) { ClockControl::Pause } else { ClockControl::Play })
+                attr:aria-label=toggle
             >
                 {icon(move || if runs() { "M5 3.5h3.5v13H5zM11.5 3.5H15v13h-3.5z" } else { "M5 3.5v13l11-6.5z" })}
-            </button>
+            </Button>
             <NextMessage is_paused />
             <track::Track report />
             <Skip report />
-            <button
-                type="button"
-                class="icon-button timeline-clock"
-                id=CLOCK
+            <Button
+                classes="icon-button timeline-clock"
                 title="Speed, events and messages"
-                aria-expanded=move || is_open.get().to_string()
-                disabled=is_idle
-                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
+                refused
+                repeats=true
+                on_press=move |_| is_open.update(|is_open| *is_open = !*is_open)
+                attr:id=CLOCK
+                attr:aria-expanded=move || is_open.get().to_string()
             >
                 <span class="visually-hidden">"Clock "</span>
                 <span class="clock">{move || time.get()}</span>
                 <span class="timeline-pace">{move || pace.get()}</span>
-            </button>
+            </Button>
             // The children of a button cannot have roles.
             <span class="visually-hidden" role="timer" aria-label="Time in the cluster">{move || time.get()}</span>
         </div>
@@ -182,29 +184,30 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
         is_told.set(true);
         after(NOTE_MS, move || is_told.set(false));
     });
-    let is_running = Memo::new(move |_| asked_at.get().is_some() && report.read().skip == Skipped::Running);
-    let skip = move |_| {
-        if is_running.get_untracked() {
-            return;
+    let refused = Signal::derive(move || match world.phase.get() {
+        Phase::Ready if asked_at.get().is_some() && report.read().skip == Skipped::Running => {
+            Some("The cluster is already skipping ahead.")
         }
+        Phase::Ready => None,
+        _ => Some(NOT_RUNNING),
+    });
+    let skip = move |_| {
         is_told.set(false);
         asked_at.set(Some(report.with_untracked(|report| report.now)));
-        world.end_story();
         world.timeline(TimelineRequest::Skip(SKIP_LIMIT));
     };
     view! {
-        <button
-            type="button"
-            class="button small timeline-skip"
-            aria-label="Skip ahead"
+        <Button
+            classes="button small timeline-skip"
             title="Skip ahead to the next event"
-            disabled=move || world.phase.get() != Phase::Ready
-            aria-disabled=move || is_running.get().to_string()
-            on:click=skip
+            refused
+            repeats=true
+            on_press=skip
+            attr:aria-label="Skip ahead"
         >
             <span>"Skip ahead"</span>
             {icon(|| "M2 4.5v11l8-5.5zM10 4.5v11l8-5.5z")}
-        </button>
+        </Button>
         <p class=move || if is_told.get() { "timeline-note" } else { "visually-hidden" } aria-live="polite">
             {move || found.get()}
         </p>

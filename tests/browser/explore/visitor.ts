@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import type { Page, Request, TestInfo } from '@playwright/test';
 import { saveSheets, type Shot } from '../support/contact-sheet';
-import { newMark, test as base } from '../support/site';
+import { DOUBLE_TAP, newMark, test as base } from '../support/site';
 import { storedText } from '../support/stored';
 import { type Control, installEyes, type Sight } from './eyes';
 
@@ -19,8 +19,6 @@ const LOADING_MAX = 120_000;
 /** How long a request counts as loading, in milliseconds. One of a worker that has ended may never report its end. */
 const REQUEST_MAX = 5_000;
 const SHOT_INTERVAL = 10;
-/** Two taps within this many milliseconds and pixels are a double tap, which some buttons ignore on purpose. */
-const DOUBLE_TAP = { time: 500, distance: 100 };
 
 export class Visitor {
   readonly actions: Action[] = [];

@@ -1,7 +1,7 @@
 // What a control does at an edge of the window, or at the end of its life (js/reveal.js, js/focus.js).
 import type { Locator } from '@playwright/test';
 import { player } from '../support/player';
-import { button, choose, clock, expect, hold, test } from '../support/site';
+import { button, choose, clock, expect, hold, tapSingly, test } from '../support/site';
 import { labIsReady, reply, taskButton } from '../support/task';
 
 test.use({ viewport: { width: 1366, height: 650 } });
@@ -407,15 +407,15 @@ test.describe(() => {
     await site.open('incidents#easy-1');
     await labIsReady(page);
     await page.getByRole('tab', { name: 'Cluster' }).tap();
-    await button(page, 'Switch controlplane off').tap();
+    await tapSingly(button(page, 'Switch controlplane off'));
     await expect(page.getByRole('group', { name: 'Fault' })).toBeVisible();
-    await taskButton(page, 'Check').tap();
+    await tapSingly(taskButton(page, 'Check'));
     await expect(reply(page)).toHaveText(/^Not yet/);
     await page.getByRole('tab', { name: 'Files' }).tap();
 
-    await taskButton(page, 'Hint').tap();
+    await tapSingly(taskButton(page, 'Hint'));
     await expect(page.locator('.latest-hint summary')).toBeInViewport({ ratio: 0.9 });
-    await taskButton(page, 'Check').tap();
+    await tapSingly(taskButton(page, 'Check'));
     await expect(reply(page)).toBeInViewport({ ratio: 0.9 });
   });
 

@@ -1,4 +1,4 @@
-import { expect, test, violations } from '../support/site';
+import { expect, tapSingly, test, violations } from '../support/site';
 import { expectTask, lead, readOn, taskBar, taskButton } from '../support/task';
 
 const ESSAY = 'notes/how-kubernetes-works';
@@ -24,14 +24,14 @@ test.describe('on a phone', () => {
     const container = page.locator('.diagram .container');
 
     for (const [id, state] of [['run-container', 'up'], ['visit', 'up'], ['crash', 'down']]) {
-      if (await taskButton(page, "I don't know").isVisible()) await taskButton(page, "I don't know").tap();
-      await taskButton(page, 'Do it for me').tap();
+      if (await taskButton(page, "I don't know").isVisible()) await tapSingly(taskButton(page, "I don't know"));
+      await tapSingly(taskButton(page, 'Do it for me'));
       await expect(page.locator(`#step-${id}`)).toHaveAttribute('data-state', 'done', { timeout: 90_000 });
       await expect(container).toContainText(`container, ${state}`);
       await expect(container).toBeInViewport();
       if (id === 'crash') break;
 
-      await taskButton(page, 'Next').tap();
+      await tapSingly(taskButton(page, 'Next'));
       await expectTask(page, 'open');
     }
 
@@ -40,7 +40,7 @@ test.describe('on a phone', () => {
     await expect(site.log.locator('.tip-card')).toBeHidden();
     await expect(site.log).not.toContainText('No Service, pod or node');
 
-    await taskButton(page, 'Next').tap();
+    await tapSingly(taskButton(page, 'Next'));
     await expect(site.log).toBeHidden();
     await taskButton(page, 'Go to the console').tap();
     await expect(site.input).toBeFocused();

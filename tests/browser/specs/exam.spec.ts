@@ -1,7 +1,7 @@
 // The mock exam: tasks against the clock, each in its own cluster, and a score from their final state.
 import { readOn, reply, taskButton } from '../support/task';
 import { putSetting } from '../support/lab-values';
-import { button, excess, expect, Site, test, violations } from '../support/site';
+import { button, excess, expect, Site, tapSingly, test, violations } from '../support/site';
 
 const outcome = (name: string | RegExp) => ({ level: 2, name });
 
@@ -121,8 +121,8 @@ test.describe('on a phone', () => {
     await site.outputOf(await putSetting(page, 'currency'));
     await expect.poll(stored, { timeout: 60_000 }).toContain('first-steps 1 2 3');
     await page.reload();
-    await button(page, 'End the exam').tap();
-    await button(page, 'Yes, end the exam').tap();
+    await tapSingly(button(page, 'End the exam'));
+    await tapSingly(button(page, 'Yes, end the exam'));
     await expect(page.getByRole('heading', outcome('Mock CKAD exam: 50 %'))).toBeVisible();
     await expect(page.getByRole('listitem').filter({ hasText: '1 of 2 goals' })).toBeVisible();
   });

@@ -1,6 +1,6 @@
 // Questions with the picture: each kind once, by keyboard and by touch. `crates/site/page` proves their answers.
 import type { Page } from '@playwright/test';
-import { button, excess, expect, test, violations } from '../support/site';
+import { button, excess, expect, tapSingly, test, violations } from '../support/site';
 
 const picture = (page: Page) => page.getByRole('group', { name: 'The picture', exact: true });
 const part = (page: Page, name: string) => picture(page).getByRole('button', { name: new RegExp(`^${name}`) });
@@ -109,7 +109,7 @@ test.describe('on a phone', () => {
     const command = await page.locator('.question-command').textContent();
     const asked = [':2379', ':22379', ':32379'].findIndex((port) => command?.includes(port));
     await part(page, `etcd-${(asked + 1) % 3}`).tap();
-    await button(page, 'Check my answer').tap();
+    await tapSingly(button(page, 'Check my answer'));
 
     await expect(page.getByRole('list', { name: 'Your mistakes' })).toContainText(`You left out etcd-${asked}.`, SLOW);
     await expect(part(page, `etcd-${asked}`)).toHaveAccessibleName(/number 1 in the real order/);
@@ -117,7 +117,7 @@ test.describe('on a phone', () => {
     expect(await excess(page)).toBe(0);
     expect(await violations(page, '.question')).toEqual([]);
 
-    await button(page, 'Try another').tap();
+    await tapSingly(button(page, 'Try another'));
     await expect(status(page)).toContainText('Choose the parts in the order', SLOW);
     await expect(page.locator('.question-command')).not.toHaveText(command ?? '');
   });

@@ -1,5 +1,5 @@
 // The trial of a track: tasks without help, and a result that says what you can do and what to repeat.
-import { button, excess, expect, hold, test, violations } from '../support/site';
+import { button, excess, expect, hold, tapSingly, test, violations } from '../support/site';
 
 test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
@@ -23,9 +23,9 @@ test('a trial survives a reload on a phone, and its result leads to the first no
   await page.reload();
   await expect(task).toContainText(key);
   await expect(page.getByRole('link', { name: 'worked on' })).toHaveText(['1']);
-  await button(page, 'Finish').tap();
+  await tapSingly(button(page, 'Finish'));
   await expect(page.getByText('You have left out tasks 2, 3, 4, 5 and 6.')).toBeVisible();
-  await button(page, 'Yes, finish the trial').tap();
+  await tapSingly(button(page, 'Yes, finish the trial'));
 
   await expect(page.getByText('You passed 1 of 6 tasks without help.')).toBeVisible({ timeout: 90_000 });
   await expect(page.getByText('You can get a value back from the history.')).toBeVisible();
@@ -52,14 +52,14 @@ test('a drawing survives Next task and a reload, and is judged when the trial en
   await expect(arrows).toHaveCount(1);
   await expect(button(page, 'Check my answer')).toBeHidden();
 
-  await button(page, 'Next task').tap();
+  await tapSingly(button(page, 'Next task'));
   await expect(arrows).toHaveCount(0);
   await page.reload();
-  await button(page, 'Previous').tap();
+  await tapSingly(button(page, 'Previous'));
   await expect(arrows).toHaveCount(1);
 
-  await button(page, 'Finish').tap();
-  await button(page, 'Yes, finish the trial').tap();
+  await tapSingly(button(page, 'Finish'));
+  await tapSingly(button(page, 'Yes, finish the trial'));
   await expect(page.getByRole('region', { name: 'Your tasks' })).toBeVisible({ timeout: 90_000 });
   await expect(page.locator('.trial-outcome')).toContainText(/etcd (never called|did not call)/);
   await page.locator('summary', { hasText: 'Draw the cluster' }).tap();

@@ -164,6 +164,15 @@ export function button(page: Page, name: string): Locator {
   return page.getByRole('button', { name, exact: true });
 }
 
+/** Two taps within this many milliseconds and pixels are a double tap, whose second half many buttons ignore. */
+export const DOUBLE_TAP = { time: 500, distance: 100 };
+
+/** Taps a button so long after any earlier tap that it counts by itself. */
+export async function tapSingly(target: Locator) {
+  await target.page().waitForTimeout(DOUBLE_TAP.time);
+  await target.tap();
+}
+
 /** Chooses an item of a menu in the header. */
 export async function choose(page: Page, menu: 'Clusters' | 'Layout', item: string) {
   await button(page, menu).click();

@@ -32,18 +32,18 @@ impl TaskState {
 pub struct Button<Action> {
     pub label: String,
     pub action: Action,
-    /// Whether a press would change nothing. The button keeps its place and the focus.
-    pub is_disabled: bool,
+    /// Why a press would change nothing, if it would. The button keeps its place and the focus.
+    pub refusal: Option<&'static str>,
 }
 
 impl<Action> Button<Action> {
     pub fn new(label: impl Into<String>, action: Action) -> Self {
-        Self { label: label.into(), action, is_disabled: false }
+        Self { label: label.into(), action, refusal: None }
     }
 
     #[must_use]
-    pub fn disabled_if(self, is_disabled: bool) -> Self {
-        Self { is_disabled, ..self }
+    pub fn refused_if(self, is_refused: bool, reason: &'static str) -> Self {
+        Self { refusal: is_refused.then_some(reason), ..self }
     }
 }
 
@@ -85,7 +85,7 @@ impl<Action> Bar<Action> {
     /// The same bar with other actions.
     pub fn map<Other>(self, mut convert: impl FnMut(Action) -> Other) -> Bar<Other> {
         let Self { state, task, position, reply, help, next, skips_wait, awaits_choice } = self;
-        let mut button = |Button { label, action, is_disabled }| Button { label, action: convert(action), is_disabled };
+        let mut button = |Button { label, action, refusal }| Button { label, action: convert(action), refusal };
 
         let help = help.into_iter().map(&mut button).collect();
         Bar { state, task, position, reply, help, next: next.map(button), skips_wait, awaits_choice }

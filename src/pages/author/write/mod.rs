@@ -86,7 +86,7 @@ fn Write() -> impl IntoView {
         <Banners draft on_replaced=move || on_jump.run(1) />
         <main class="write">
             <section class="write-text" aria-labelledby="write-title">
-                <Tools draft lab proofs on_jump on_share=move || is_sharing.set(true) />
+                <Tools draft lab proofs on_share=move || is_sharing.set(true) />
                 <Editor text=draft.text marked wanted_line on_edit=Callback::new(move |text| draft.edit(text)) />
                 <div class="write-report" tabindex="0" role="group" aria-label="Mistakes and proof">
                     <div id="mistakes" role="status">

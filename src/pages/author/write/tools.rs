@@ -1,6 +1,7 @@
 //! The buttons above the editor.
 
 use super::{Parsed, draft::Draft, proof::Proofs};
+use crate::base::button::{Button, refused_if};
 use crate::base::paint;
 use crate::link::opening::{ACCEPT, Chosen};
 use leptos::{prelude::*, task::spawn_local_scoped_with_cancellation};
@@ -11,26 +12,16 @@ const NOT_PROVABLE: &str = "To prove a lab in steps, download it and run “kuba
 
 /// Opens, downloads, shares and proves the lab.
 #[component]
-pub fn Tools(
-    draft: Draft,
-    lab: Parsed,
-    proofs: Proofs,
-    /// Takes the line of a mistake that keeps the lab from being shared or proved.
-    on_jump: Callback<u32>,
-    #[prop(into)] on_share: Callback<()>,
-) -> impl IntoView {
+pub fn Tools(draft: Draft, lab: Parsed, proofs: Proofs, #[prop(into)] on_share: Callback<()>) -> impl IntoView {
     let open = move |event: Event| spawn_local_scoped_with_cancellation(open_file(draft, Chosen::of(&event)));
-    let share = move |_| match lab.get_untracked() {
-        Ok(_) => on_share.run(()),
-        Err(mistake) => on_jump.run(mistake.line),
-    };
-    let prove = move |_| match lab.get_untracked().map(|lab| lab.task) {
+    let prove = move |_| match lab.get_untracked().ok().and_then(|lab| lab.task) {
         _ if untrack(|| proofs.is_running()) => proofs.cancel(),
-        Ok(Some(task)) => proofs.start(task),
-        Ok(None) => draft.imported.set(NOT_PROVABLE.to_owned()),
-        Err(mistake) => on_jump.run(mistake.line),
+        Some(task) => proofs.start(task),
+        None => draft.imported.set(NOT_PROVABLE.to_owned()),
     };
-    let is_broken = move || lab.read().is_err().to_string();
+    let reason = "Correct the mistake that is named below the editor first.";
+    let cannot_share = refused_if(move || lab.read().is_err(), reason);
+    let cannot_prove = refused_if(move || lab.read().is_err() && !proofs.is_running(), reason);
 
     view! {
         <div class="pane-bar">
@@ -39,10 +30,10 @@ pub fn Tools(
                 "Open" <input type="file" accept=ACCEPT class="visually-hidden" on:change=open />
             </label>
             <button type="button" class="button small" on:click=move |_| download(draft, lab)>"Download"</button>
-            <button type="button" class="button small" aria-disabled=is_broken on:click=share>"Share"</button>
-            <button type="button" class="button small primary" aria-disabled=is_broken on:click=prove>
+            <Button classes="button small" refused=cannot_share on_press=move |_| on_share.run(())>"Share"</Button>
+            <Button classes="button small primary" refused=cannot_prove on_press=prove>
                 {move || if proofs.is_running() { "Cancel the proof" } else { "Prove the lab" }}
-            </button>
+            </Button>
         </div>
     }
 }

@@ -2,6 +2,7 @@
 
 use super::predict::Predict;
 use super::status::{Sentence, StatusLine, mark_state};
+use crate::base::button::Button;
 use crate::base::{
     dom,
     island::Mount,
@@ -15,7 +16,7 @@ use crate::link::store::{
 };
 use crate::link::{note::Run, reading::FlowHandle};
 use leptos::{
-    html::{Button, Div},
+    html::{self, Div},
     prelude::*,
 };
 use page::reading::{Block, BlockState, Blocks, RepairBlock};
@@ -131,9 +132,9 @@ fn RepairButton(
     offer: Memo<Option<&'static str>>,
     on_repair: Callback<()>,
     /// Gets the focus when this button disappears with it.
-    run_button: NodeRef<Button>,
+    run_button: NodeRef<html::Button>,
 ) -> impl IntoView {
-    let button = NodeRef::<Button>::new();
+    let button = NodeRef::<html::Button>::new();
     on_cleanup(move || {
         let has_focus = button.get_untracked().is_some_and(|button| button.matches(":focus") == Ok(true));
         if let Some(run_button) = run_button.try_get_untracked().flatten().filter(|_| has_focus) {
@@ -141,5 +142,5 @@ fn RepairButton(
         }
     });
 
-    view! { <button type="button" class="button" node_ref=button on:click=move |_| on_repair.run(())>{offer}</button> }
+    view! { <Button element=button on_press=move |_| on_repair.run(())>{offer}</Button> }
 }

@@ -6,6 +6,7 @@ use super::predict::report_first_verdict;
 use super::status::mark_state;
 use super::step_bar::{Parts, StepBar};
 use super::subject::StepSubject;
+use crate::base::button::Button;
 use crate::base::island::{self, Mount, Place};
 use crate::base::{dom, layout::Layout};
 use crate::link::progress::tell_finished;
@@ -160,7 +161,7 @@ fn Step(
         <Mount at=controls>
             <p class="step-status">{move || situation.read().remark()}</p>
             <For each=move || jumps.get() key=|offer| *offer let:offer>
-                <button type="button" class=class_of(offer) on:click=move |_| press(offer)>{offer.label()}</button>
+                <Button classes=class_of(offer) on_press=move |_| press(offer)>{offer.label()}</Button>
             </For>
         </Mount>
     })

@@ -1,6 +1,7 @@
 //! The bar above every page while the cluster of a task is open. During the exam, it replaces the site's header.
 
 use super::link::DeskLink;
+use crate::base::button::{Button, refused_if};
 use crate::base::shown::ShownEvent;
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
@@ -194,9 +195,9 @@ fn Actions() -> impl IntoView {
         <div class="actions">
             <a class="button small" href=move || link.router.href(&notes.get())>"Notes"</a>
             <button type="button" class="button small" on:click=search>"Search"</button>
-            <button type="button" class="button small" aria-disabled=move || is_asking().to_string() on:click=end>
+            <Button classes="button small" refused=refused_if(is_asking, "Your task already asks whether to end the exam.") on_press=end>
                 "End the exam"
-            </button>
+            </Button>
         </div>
     }
 }

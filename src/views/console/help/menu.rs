@@ -1,6 +1,7 @@
 //! The one menu with the console's tools.
 
 use super::{is_exam_running, popover, tips::Tips};
+use crate::base::button::{Button, refused_if};
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     dom,
@@ -15,6 +16,7 @@ use protocol::TERMINALS_MAX;
 use web_sys::Element;
 
 const ID: &str = "console-menu";
+const HAS_SCREEN: &str = "A full-screen program has the console. Leave it first.";
 
 #[component]
 pub fn ToolMenu(tips: Tips, #[prop(into)] on_explain: Callback<()>) -> impl IntoView {
@@ -41,8 +43,15 @@ pub fn ToolMenu(tips: Tips, #[prop(into)] on_explain: Callback<()>) -> impl Into
         type_on();
     };
 
-    let can_open_terminal =
-        move || world.phase.get() == Phase::Ready && world.terminals.open.with(Vec::len) < TERMINALS_MAX as usize;
+    let cannot_clear = Signal::derive(move || match output.has_screen() {
+        true => Some(HAS_SCREEN),
+        false => is_empty.get().then_some("The console is already empty."),
+    });
+    let cannot_open_terminal = Signal::derive(move || match world.phase.get() {
+        Phase::Ready if world.terminals.open.with(Vec::len) < TERMINALS_MAX as usize => None,
+        Phase::Ready => Some("There is no room for another terminal. Close one first."),
+        _ => Some("The cluster is not running."),
+    });
     let open_terminal = move |_| {
         world.open_terminal();
         dom::focus(PROMPT);
@@ -75,25 +84,19 @@ pub fn ToolMenu(tips: Tips, #[prop(into)] on_explain: Callback<()>) -> impl Into
         </button>
         <div class="console-popover console-menu" id=ID popover="auto" node_ref=menu on:click=close>
             <p class="cluster-name">"Cluster: " {move || world.name.get()}</p>
-            <button
-                type="button"
-                class="explain-line"
+            <Button
+                classes="explain-line"
                 title="Explains the line at the prompt, or your last command, word by word"
-                aria-keyshortcuts="F1"
-                disabled=move || world.takes_keys()
-                on:click=move |_| on_explain.run(())
+                refused=refused_if(move || world.takes_keys(), HAS_SCREEN)
+                on_press=move |_| on_explain.run(())
+                attr:aria-keyshortcuts="F1"
             >
                 "Explain the command" <span aria-hidden="true">"F1"</span>
-            </button>
-            <button
-                type="button"
-                aria-keyshortcuts="Control+L"
-                disabled=move || is_empty.get() || output.has_screen()
-                on:click=move |_| output.clear()
-            >
+            </Button>
+            <Button classes="" refused=cannot_clear on_press=move |_| output.clear() attr:aria-keyshortcuts="Control+L">
                 "Clear" <span aria-hidden="true">"Ctrl-L"</span>
-            </button>
-            <button type="button" disabled=move || !can_open_terminal() on:click=open_terminal>"New terminal"</button>
+            </Button>
+            <Button classes="" refused=cannot_open_terminal on_press=open_terminal>"New terminal"</Button>
             <SplitButton />
             <button type="button" hidden=move || !offers_all_tools() on:click=move |_| layout.shows_all_tools.set(true)>
                 "All tools"

@@ -12,7 +12,6 @@ mod fit;
 mod flags;
 mod kubectl;
 mod losses;
-mod obstacles;
 mod outages;
 mod outcome;
 mod parts;
@@ -27,7 +26,6 @@ mod work;
 
 pub(crate) use effects::check_of;
 pub use losses::{Culprit, Loss, Origin};
-pub use obstacles::is_in_the_way;
 pub(crate) use outcome::gives_away;
 pub use ruling::{AnswerKind, Ruling};
 pub(crate) use ruling::{KnownMistake, Rehearsed, state_after, verdicts};

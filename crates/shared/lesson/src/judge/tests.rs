@@ -2,7 +2,7 @@
 
 mod losses;
 
-use super::{Entry, Judgment, Reply, call, is_in_the_way, is_wanted_source};
+use super::{Entry, Judgment, Reply, call, is_wanted_source};
 use crate::Move;
 use crate::spotlight::script;
 use crate::step::Task;
@@ -179,25 +179,6 @@ fn any_program_that_changes_the_file_of_the_task_is_a_try() {
     let edit = Effect::File { path: "/root/a.yaml".into(), program: "yq".into() };
     assert_eq!(reply(vec![edit]).text(), "It is not 2.");
     assert_eq!(reply(Vec::new()).text(), "");
-}
-
-#[test]
-fn only_a_name_or_a_port_is_in_the_way_of_a_solution() {
-    let pod = |name: &str| Effect::Object { key: format!("/registry/pods/default/{name}"), verb: WriteVerb::Create };
-    let container = |name: &str, port| Effect::NewContainer { name: name.into(), ports: vec![port] };
-    let docker = "docker run -d --name hello -p 8080:80 nginx";
-
-    for (solution, effect, expected) in [
-        ("kubectl run web --image=nginx", pod("web"), true),
-        ("kubectl run web --image=nginx", pod("mine"), false),
-        ("kubectl label pod web a=b", pod("web"), false),
-        (docker, container("hello", 81), true),
-        (docker, container("mine", 8080), true),
-        (docker, container("mine", 80), false),
-    ] {
-        let line = record("./script", 0, vec![effect]);
-        assert_eq!(is_in_the_way(&line, &task("", solution, "")), expected, "{solution}: {:?}", line.effects);
-    }
 }
 
 #[test]

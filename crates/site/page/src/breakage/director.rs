@@ -3,6 +3,7 @@
 
 use super::plan::{self, Obstacle, Plan, Repair};
 use super::{Breakage, Caption, Conclusion, Effect, Ending, Theater};
+use crate::files::HOME;
 use calendar::micros::SECOND;
 use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, Survey, Timeline, TimelineRequest};
 use protocol::{CommandState, Fault, Part, Power, TERMINALS_MAX};
@@ -97,6 +98,11 @@ impl<T: Theater> Director<T> {
         self.repair().await?;
         let Some(breakage) = breakage else { return Ok(Ending::Closed) };
         let plan = self.plan(breakage).await?;
+        if plan.uses_kubectl() {
+            // The shell of a check has another kubeconfig than yours.
+            let look = format!("kubectl get pods -n {NAMESPACE} --kubeconfig {HOME}/.kube/config");
+            self.try_first(&look, "The story needs kubectl, which fails with your kubeconfig").await?;
+        }
         self.enter_copy().await?;
 
         // Traffic ends by itself after a while. The timeline gets a little of it from before the fault.
@@ -104,6 +110,21 @@ impl<T: Theater> Director<T> {
         self.skip(SECOND).await?;
         self.note_beginning();
         self.tell(plan).await.map(Ending::Told)
+    }
+
+    /// Tries a command like the story's in a fork, and refuses the story with its error. `complaint` introduces that.
+    pub(super) async fn try_first(&self, command: &str, complaint: &str) -> Result<(), Halt> {
+        if !self.theater.has_typed() {
+            return Ok(());
+        }
+
+        let script = format!("output=$({command} 2>&1) || {{ echo \"$output\" | tail -n 1; exit 1; }}");
+        self.theater.carry_out(Effect::Check(script));
+        let verdict = self.until(&|_| self.theater.verdict()).await?;
+        if verdict.reached {
+            return Ok(());
+        }
+        Err(Halt::Refused(Obstacle::lasting(format!("{complaint}: “{}”.", verdict.says.trim_end_matches('.')))))
     }
 
     /// From here on, nothing that the story does is stored, unless you join in.
@@ -327,13 +348,15 @@ impl<T: Theater> Director<T> {
     /// Runs a line in a free terminal, and returns the time at which it has started.
     pub(super) async fn enter(&self, line: String) -> Result<u64, Halt> {
         let is_free = || self.theater.status().is_terminal_free;
-        // The story's previous command is about to end; a program of yours keeps its terminal.
+        // The story's previous command is about to end; a program or a shell of yours keeps its terminal.
         if !is_free() && !self.theater.has_typed() {
             self.hurry((SETTLING, STRIDE), &|_| is_free()).await?;
         }
         if !is_free() {
             if self.theater.status().open_terminals == TERMINALS_MAX as usize {
-                return Err(Halt::Refused(Obstacle::lasting("The terminal is busy, and no other can be opened.")));
+                return Err(Halt::Refused(Obstacle::lasting(
+                    "The story needs a new terminal, and all are in use. Close one.",
+                )));
             }
             self.theater.carry_out(Effect::OpenTerminal);
         }

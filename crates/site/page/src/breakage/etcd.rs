@@ -155,6 +155,9 @@ impl<T: Theater> Director<T> {
             return Err(Halt::Refused(obstacle.with(Repair::Revive(all, Fault::Reconnect))));
         }
 
+        let write = self.command(&format!("put {STORY_KEY} blue"), 0);
+        self.try_first(&write, "The story has to write a key, and this cluster refuses that").await?;
+
         self.enter_copy().await?;
         self.note_beginning();
         let told = match story {

@@ -3,7 +3,9 @@
 use super::{Card, Effect, Status, Theater};
 use crate::cluster::{Known, Scene};
 use protocol::timeline::{NAMESPACE, SERVICE, Timeline};
-use protocol::{ClockControl, EtcdRelease, Flow, FromWorld, Input, MemberView, PromptState, TerminalId, ToWorld};
+use protocol::{
+    ClockControl, EtcdRelease, Flow, FromWorld, Input, MemberView, PromptState, TerminalId, ToWorld, Verdict,
+};
 use std::cell::RefCell;
 
 /// The wall time of a tick, and after which a story is canceled, in milliseconds.
@@ -128,6 +130,10 @@ impl<C: Connection> Theater for &Headless<C> {
         false
     }
 
+    fn verdict(&self) -> Option<Verdict> {
+        None
+    }
+
     fn card(&self) -> Card {
         self.card.borrow().clone()
     }
@@ -147,6 +153,7 @@ impl<C: Connection> Theater for &Headless<C> {
                 ToWorld::Input(Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on: true })
             }
             Effect::Submit(text) => ToWorld::Input(Input::Submit { terminal: TERMINAL, text }),
+            Effect::Check(_) => panic!("a story only doubts a cluster in which you have typed"),
             Effect::OpenTerminal => panic!("a story has left its terminal busy"),
         };
 

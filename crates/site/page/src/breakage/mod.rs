@@ -20,7 +20,7 @@ pub use proxies::command_for;
 use crate::cluster::Known;
 use protocol::decisions::{COMPONENTS, Component};
 use protocol::timeline::{Timeline, TimelineRequest};
-use protocol::{EtcdRelease, Fault, MemberView, Part, Program, TerminalId};
+use protocol::{EtcdRelease, Fault, MemberView, Part, Program, TerminalId, Verdict};
 
 /// The seed of the cluster that the front page starts for a new visitor, in which the build records the stories.
 pub const FIRST_SEED: u64 = 1;
@@ -106,7 +106,7 @@ pub struct Status {
     /// Whether the views show the present.
     pub is_present: bool,
     pub is_playing: bool,
-    /// The visible terminal, and whether it waits for a command.
+    /// The visible terminal, and whether it waits for a command in a shell that you have not changed.
     pub terminal: TerminalId,
     pub is_terminal_free: bool,
     pub open_terminals: usize,
@@ -125,8 +125,11 @@ pub enum Effect {
     /// Cuts the network between two members.
     CutLink(String, String),
     SendVisitors,
+    /// Turns to a free terminal, or opens one.
     OpenTerminal,
     Submit(String),
+    /// Runs a script in a fork of the world, for [`Theater::verdict`].
+    Check(String),
 }
 
 /// The page on which a story is told.
@@ -145,6 +148,8 @@ pub trait Theater {
     fn has_typed(&self) -> bool;
     /// Whether you have changed the cluster since the story began.
     fn is_disturbed(&self) -> bool;
+    /// That of the latest [`Effect::Check`], once it has arrived.
+    fn verdict(&self) -> Option<Verdict>;
     fn card(&self) -> Card;
     fn update_card(&self, change: impl FnOnce(&mut Card));
     fn carry_out(&self, effect: Effect);

@@ -25,6 +25,13 @@ pub enum Plan {
     RemoveDns,
 }
 
+impl Plan {
+    /// Whether its story runs `kubectl`. The others only press buttons.
+    pub(super) fn uses_kubectl(&self) -> bool {
+        !matches!(self, Self::Unplug { .. } | Self::StopKubelet { .. })
+    }
+}
+
 /// A way back.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Repair {

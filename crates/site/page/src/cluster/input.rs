@@ -3,6 +3,7 @@
 use super::Cluster;
 use super::handover::{Held, is_automatic};
 use crate::store::Browser;
+use protocol::timeline::{NAMESPACE, SERVICE};
 use protocol::{ClockControl, Input, TerminalId, ToWorld};
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -10,6 +11,8 @@ pub enum ClockMode {
     #[default]
     Playing,
     Paused,
+    /// Paused by a story, which gives its own commands meanwhile.
+    Held,
     /// Paused by someone who goes from message to message, and would miss those of a command.
     Stepping,
 }
@@ -17,26 +20,25 @@ pub enum ClockMode {
 impl<B: Browser> Cluster<'_, B> {
     /// Enters one or several lines at the visible terminal.
     pub fn submit(&mut self, text: String) {
-        if self.has_prompt() {
-            self.resume_clock();
-            self.give(Input::Submit { terminal: self.state.terminals.active, text });
-        }
+        self.input(Input::Submit { terminal: self.state.terminals.active, text });
     }
 
     /// Gives any input. Text and files only reach the cluster that the page is about.
     pub fn input(&mut self, input: Input) {
-        match input {
-            Input::Submit { .. } | Input::Keys { .. } | Input::Files(_) if !self.has_prompt() => return,
-            Input::Drop { .. } | Input::Delay { .. } if self.run.clock == ClockMode::Paused => {
-                self.run.clock = ClockMode::Stepping;
-            }
-            _ => {}
+        if self.has_prompt() || !matches!(input, Input::Submit { .. } | Input::Keys { .. } | Input::Files(_)) {
+            self.give(input);
         }
-        self.give(input);
+    }
+
+    /// Starts or ends the visitors that a page has by itself. Nobody has pressed anything, so Follow and the clock stay
+    /// as they are.
+    pub fn set_visitors(&mut self, is_on: bool) {
+        self.pass_on(Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on });
     }
 
     /// Sends an input as soon as this tab is the writer of the session.
     pub(super) fn give(&mut self, input: Input) {
+        self.make_room_for(&input);
         self.join_story(&input);
         self.pass_on(input);
     }
@@ -73,13 +75,6 @@ impl<B: Browser> Cluster<'_, B> {
             (ClockControl::Pause | ClockControl::Speed(_), unchanged) => unchanged,
         };
         self.send(ToWorld::Clock(control));
-    }
-
-    /// A command would seem to hang while time stands still.
-    pub(super) fn resume_clock(&mut self) {
-        if self.run.clock == ClockMode::Paused {
-            self.control_clock(ClockControl::Play);
-        }
     }
 
     /// Runs the check of a goal in a copy of the world. Verdicts of earlier checks no longer count.

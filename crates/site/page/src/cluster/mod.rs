@@ -7,6 +7,7 @@
 mod attempt;
 mod branch;
 mod chapter;
+mod consequences;
 mod disks;
 mod handover;
 mod input;
@@ -23,6 +24,7 @@ mod queue;
 mod recovery;
 mod rehearsal;
 pub mod saving;
+mod shells;
 mod state;
 mod story;
 mod terminals;
@@ -64,6 +66,8 @@ pub enum Effect {
     /// Another world begins, so what the views have of the old one is outdated.
     ResetViews,
     ClosePanel,
+    /// Stop following a command, if the page does.
+    EndFollow,
     /// Start the task that is described in [`saving`].
     StartSaving,
     /// Call [`Cluster::interrupt_timed_out`] after [`InterruptWatch::TIMEOUT_MS`].

@@ -5,7 +5,7 @@
 use super::{Cluster, wording};
 use crate::store::Browser;
 use calendar::micros::SECOND;
-use protocol::{Input, PromptState, PromptView};
+use protocol::{Input, PromptState, PromptView, Subject};
 
 /// The most scripts in the queue; more can only be a mistake.
 const LIMIT: usize = 200;
@@ -23,10 +23,12 @@ pub(super) struct Queued {
     source: Source,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(super) enum Source {
     Prompt,
     Button,
+    /// The − or the + of this workload.
+    Scaler(Subject),
     /// A block of a note, which builds on the one before it, and says that it waits.
     Block,
 }
@@ -36,9 +38,14 @@ impl Queued {
         self.source == Source::Prompt
     }
 
+    /// Whether it takes another terminal rather than wait for a long command.
+    fn is_pressed(&self) -> bool {
+        matches!(self.source, Source::Button | Source::Scaler(_))
+    }
+
     /// Ctrl-C discards what waits for the running command.
     pub fn outlasts_interrupt(&self) -> bool {
-        self.source == Source::Button
+        self.is_pressed()
     }
 }
 
@@ -48,19 +55,29 @@ impl<B: Browser> Cluster<'_, B> {
         self.add_to_queue(script, Source::Button);
     }
 
-    /// Takes a line from the prompt. It waits for your earlier lines and for the command of a story, unless it
-    /// `is_answer` to a question of the running program.
+    /// Runs the command with which − or + scales a workload. It replaces that of the press before, if that still waits.
+    pub fn scale(&mut self, workload: Subject, command: String) {
+        let source = Source::Scaler(workload);
+        if self.queue.back().is_some_and(|latest| latest.source == source) {
+            self.queue.pop_back();
+        }
+        self.add_to_queue(command, source);
+    }
+
+    /// Takes a line from the prompt. It waits for your earlier lines and presses, and for the command of a story, unless
+    /// it `is_answer` to a question of the running program.
     pub fn enter(&mut self, line: String, is_answer: bool) {
         self.state.notice.take_if(|notice| notice.is_news() && !line.is_empty());
 
-        let has_earlier_lines = self.queue.iter().any(|queued| queued.is_typed());
+        let is_behind_others = self.queue.iter().any(|queued| queued.is_typed() || queued.is_pressed());
         // All other worlds are prepared before they have a prompt.
         let is_starting = matches!(self.session().setup, protocol::Setup::Kubernetes(_)) && self.lacks().is_some();
-        let has_to_wait = self.is_preparing_chapter() || is_starting || has_earlier_lines || self.runs_story_command();
+        let is_behind_story = self.is_story_unseen() || self.runs_story_command();
+        let has_to_wait = self.is_preparing_chapter() || is_starting || is_behind_others || is_behind_story;
 
         if (has_to_wait || self.holds_lines) && !is_answer && !line.is_empty() {
             self.type_ahead(line);
-        } else {
+        } else if !self.is_story_unseen() {
             self.submit(line);
         }
     }
@@ -80,11 +97,16 @@ impl<B: Browser> Cluster<'_, B> {
             return;
         }
 
+        // You mean the cluster that you see.
+        if self.is_story_unseen() {
+            self.leave_story();
+        }
         self.keep_copy();
+
+        self.make_room_for(&Input::Submit { terminal: self.state.terminals.active, text: text.clone() });
         if self.queue.len() < LIMIT {
             self.queue.push_back(Queued { text, source });
         }
-        self.resume_clock();
         self.run_queued();
     }
 
@@ -130,7 +152,7 @@ impl<B: Browser> Cluster<'_, B> {
 
         let terminal = self.state.terminals.active;
         let Some(prompt) = self.state.terminals.prompt.as_ref().map(|prompt| prompt.state) else { return };
-        let Some(source) = self.queue.front().map(|next| next.source) else { return };
+        let Some(source) = self.queue.front().map(|next| next.source.clone()) else { return };
         let is_typed = source == Source::Prompt;
         if is_typed && self.holds_lines {
             return;

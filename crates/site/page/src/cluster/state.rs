@@ -19,6 +19,8 @@ pub struct State {
     /// Grows whenever the console has to hide its output so far.
     pub clears: u32,
     pub terminals: Terminals,
+    /// The world time that the views show instead of the present.
+    pub looked_at: Option<u64>,
     /// Whether the world waits for the code of a program to load.
     pub is_fetching: bool,
     /// Whether the worker has the code for the first commands.

@@ -2,17 +2,21 @@
 //!
 //! The running world becomes the copy, so a story begins at once. Leaving it opens your session again.
 
+use super::input::ClockMode;
 use super::{Cluster, is_automatic};
 use crate::session::Record;
 use crate::store::{Browser, Remark};
 use protocol::record::Author;
-use protocol::{Input, PromptState, TerminalId};
+use protocol::timeline::TimelineRequest;
+use protocol::{Input, PromptState, PromptView, TerminalId, ToWorld};
 
 /// The story that is told in a world.
 #[derive(Default)]
 pub(super) struct Story {
     /// The length of the log when it began; `None` while no story is told.
     first_input: Option<usize>,
+    /// Whether its first caption is on the screen.
+    is_shown: bool,
     /// The terminal whose latest line is the story's.
     terminal: Option<TerminalId>,
     /// Whether the world before this one was a copy.
@@ -30,6 +34,16 @@ impl<B: Browser> Cluster<'_, B> {
         self.keeper.before_story.get_or_insert_with(|| Record::continuing(self.keeper.record.course()));
         self.run.story = Story { first_input: Some(self.session().log.len()), ..Story::default() };
         true
+    }
+
+    /// The story has a caption on the screen, so your lines are meant for its copy from now on.
+    pub fn note_story_shown(&mut self) {
+        self.run.story.is_shown = true;
+    }
+
+    /// Whether the open world is the copy of a story that you have not seen yet.
+    pub(super) fn is_story_unseen(&self) -> bool {
+        self.is_watching() && !self.run.story.is_shown
     }
 
     /// Ends the story. If you have only watched it, your cluster opens again as it was before.
@@ -76,23 +90,46 @@ impl<B: Browser> Cluster<'_, B> {
         })
     }
 
-    /// Whether your cluster has any line, which may have changed the shell that a story uses.
+    /// Whether your cluster has any line, which may have changed the kubeconfig or the permissions that a story uses.
     pub fn has_typed(&self) -> bool {
         self.keeper.own_record().session().log.iter().any(|logged| matches!(logged.input, Input::Submit { .. }))
+    }
+
+    /// Whether a story can enter its next line at the visible terminal: it is idle, and you have not changed its shell.
+    pub fn is_terminal_free_for_story(&self) -> bool {
+        let terminals = &self.state.terminals;
+        let is_idle = terminals.prompt.as_ref().is_some_and(PromptView::is_home) && self.queue.is_empty();
+        is_idle && self.shell_changes(terminals.active).is_empty()
+    }
+
+    /// Turns to another such terminal, or opens one.
+    pub fn open_terminal_for_story(&mut self) {
+        match self.idle_terminal(|terminal| self.shell_changes(terminal).is_empty()) {
+            Some(free) => self.turn_to_terminal(free),
+            None => self.open_terminal_with(Self::give_for_story),
+        }
     }
 
     /// Enters a line for a story at the visible terminal.
     pub fn submit_for_story(&mut self, text: String) {
         let terminal = self.state.terminals.active;
         self.run.story.terminal = Some(terminal);
-        self.resume_clock();
         self.give_for_story(Input::Submit { terminal, text });
     }
 
     /// Gives an input that is not yours, and so leaves the copy unstored.
     pub fn give_for_story(&mut self, input: Input) {
+        // A story that holds the clock lets its input take effect in small steps.
+        if self.run.clock != ClockMode::Held {
+            self.make_room_for(&input);
+        }
         self.run.moves.push(input.clone());
         self.pass_on(input);
+    }
+
+    /// Makes a request of a story, which goes on behind a command that you follow.
+    pub fn request_for_story(&mut self, request: TimelineRequest) {
+        self.send(ToWorld::Timeline(request));
     }
 
     /// You are about to give an input.

@@ -116,7 +116,7 @@ impl<B: Browser> Cluster<'_, B> {
             return;
         }
 
-        match self.idle_terminal() {
+        match self.idle_terminal(|_| true) {
             Some(idle) => self.turn_to_terminal(idle),
             None if terminals.open.len() < TERMINALS_MAX as usize => self.open_terminal(),
             None => {
@@ -136,19 +136,19 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Turns to another terminal that is idle on the console's own machine, or opens one.
     pub fn show_another_prompt(&mut self) {
-        match self.idle_terminal() {
+        match self.idle_terminal(|_| true) {
             Some(idle) => self.turn_to_terminal(idle),
             None => self.open_terminal(),
         }
     }
 
-    /// Another terminal that waits for a command on the console's own machine.
-    fn idle_terminal(&self) -> Option<TerminalId> {
+    /// Another terminal that waits for a command on the console's own machine, and passes a test.
+    pub(crate) fn idle_terminal(&self, is_fit: impl Fn(TerminalId) -> bool) -> Option<TerminalId> {
         let terminals = &self.state.terminals;
         let is_idle = |terminal: &TerminalId| {
             *terminal != terminals.active && terminals.prompts.iter().any(|it| it.terminal == *terminal && it.is_home())
         };
-        terminals.open.iter().copied().find(is_idle)
+        terminals.open.iter().copied().filter(is_idle).find(|terminal| is_fit(*terminal))
     }
 
     pub(super) fn follow_screens(&mut self, frame: &Frame) {
@@ -183,12 +183,7 @@ impl<B: Browser> Cluster<'_, B> {
         self.open_terminal_with(Self::give);
     }
 
-    /// The same for a story.
-    pub fn open_terminal_for_story(&mut self) {
-        self.open_terminal_with(Self::give_for_story);
-    }
-
-    fn open_terminal_with(&mut self, give: fn(&mut Self, Input)) {
+    pub(super) fn open_terminal_with(&mut self, give: fn(&mut Self, Input)) {
         let open = &self.state.terminals.open;
         if let Some(terminal) = (0..TERMINALS_MAX).map(TerminalId).find(|terminal| !open.contains(terminal)) {
             give(self, Input::OpenTerminal { terminal });

@@ -2,10 +2,9 @@
 
 use super::handover::Held;
 use super::{Cluster, wording};
+use crate::beginning::{Beginning, brings_earlier_files};
 use crate::console::continued::Continued;
 use crate::store::{Browser, Remark};
-use lesson::judge::is_in_the_way;
-use lesson::step::Task;
 use protocol::record::{Author, LineRecord};
 use protocol::sales::Sales;
 use protocol::{Frame, Input, Logged};
@@ -30,6 +29,9 @@ impl Deed {
         let (label, line) = match &logged.input {
             Input::Submit { text, .. } => (text.trim().lines().next()?.to_owned(), Some(text.clone())),
             Input::Fault { component, fault } => (lesson::Move::press_words(component, *fault), None),
+            Input::Link { one, other, is_cut } => {
+                (format!("{} the link between {one} and {other}", if *is_cut { "Cut" } else { "Repair" }), None)
+            }
             Input::Files(parcel) => match &parcel.files[..] {
                 [] => return None,
                 [file] => (format!("Save {}", file.path), None),
@@ -87,9 +89,20 @@ impl<B: Browser> Cluster<'_, B> {
         self.run.changes.iter().filter(move |change| change.input == input).map(|change| &change.line)
     }
 
-    /// Your first command in the current step after which its solution cannot work.
-    pub(crate) fn obstacle_to(&self, task: &Task) -> Option<Deed> {
-        self.latest_deeds().filter(|deed| self.changes_of(deed.input).any(|line| is_in_the_way(line, task))).last()
+    /// The first command or button from a world time on, whether you or the page have given it.
+    pub(crate) fn first_deed_since(&self, time: u64) -> Option<Deed> {
+        let session = self.session();
+        let own = session.log.iter().enumerate().skip(Beginning::of(session).inputs);
+        own.filter(|(_, logged)| logged.at >= time && !brings_earlier_files(session, logged))
+            .find_map(|(input, logged)| Deed::of(input, logged))
+    }
+
+    /// Whether the log has all inputs from a world time on. A start from disks has none of the earlier ones, and a full
+    /// log lacks the latest.
+    pub(crate) fn has_log_since(&self, time: u64) -> bool {
+        let session = self.session();
+        let is_before_boot = session.first_disks().is_some() && time <= session.log[0].at;
+        !is_before_boot && !self.record().is_full()
     }
 
     /// Goes back to just before a deed, names it, and keeps a copy. Unlike [`Self::rewind`], it lets the clock run on.
@@ -116,6 +129,7 @@ impl<B: Browser> Cluster<'_, B> {
             if !line.effects.is_empty()
                 && let Some(input) = self.input_of(&line)
             {
+                self.note_shell_change(input, &line);
                 self.keep_overwritten(input, &line);
                 self.run.changes.push(Change { input, line });
             }

@@ -79,6 +79,7 @@ impl<B: Browser> Cluster<'_, B> {
         self.queue.clear();
 
         self.state.terminals = Terminals::default();
+        self.state.looked_at = None;
         self.state.is_fetching = false;
         self.emit(Effect::ResetViews);
     }
@@ -141,6 +142,7 @@ impl<B: Browser> Cluster<'_, B> {
     pub(super) fn send(&mut self, message: ToWorld) -> bool {
         let is_started = matches!(self.worker, Worker::Started(_));
         if is_started {
+            self.note_sent(&message);
             self.emit(Effect::Send(Box::new(message)));
         }
         is_started

@@ -53,7 +53,8 @@ impl Asking {
                 bar.help = self.help(setting);
                 // A trial judges all answers at its end.
                 if setting != Setting::Trial {
-                    bar.next = Some(Button::new("Check my answer", Action::Check).disabled_if(self.is_check_early));
+                    let check = Button::new("Check my answer", Action::Check);
+                    bar.next = Some(check.refused_if(self.is_check_early, "Complete your answer first."));
                 }
             }
         }
@@ -70,7 +71,7 @@ impl Asking {
     fn help(&self, setting: Setting) -> Vec<Button<Action>> {
         if self.draw.kind != Kind::Find {
             let is_empty = self.answer == Answer::empty(&self.draw, self.seed);
-            return vec![Button::new("Clear", Action::Clear).disabled_if(is_empty)];
+            return vec![Button::new("Clear", Action::Clear).refused_if(is_empty, "There is nothing to clear.")];
         }
 
         let mut help = Vec::new();

@@ -4,7 +4,7 @@ use super::steps::{Finished, Learned, Tries};
 use super::trouble::Outage;
 use crate::cluster::{Cluster, Deed, NoteCluster};
 use crate::store::Browser;
-use protocol::{ClockControl, Fault, Frame, Input, LabSetup, Setup, Verdict, help::Tip};
+use protocol::{ClockControl, Fault, Frame, Input, LabSetup, Setup, TerminalId, Verdict, help::Tip};
 
 /// Follows a reader through one text. It only looks at the cluster, and changes it through its effects.
 pub trait Flow {
@@ -79,6 +79,9 @@ pub enum Effect {
     /// Press Ctrl-C.
     Interrupt,
     ShowIdleTerminal,
+    /// Turn to this terminal.
+    ShowTerminal(TerminalId),
+    OpenTerminal,
     /// Hide the output so far.
     ClearConsole,
     Clock(ClockControl),
@@ -121,6 +124,8 @@ impl Effect {
             Self::RunBlock { script, clean_up } => cluster.run_block(script, clean_up),
             Self::Press { component, fault } => cluster.make_move(Input::Fault { component, fault }),
             Self::ShowIdleTerminal => cluster.show_idle_terminal(),
+            Self::ShowTerminal(terminal) => cluster.turn_to_terminal(terminal),
+            Self::OpenTerminal => cluster.open_terminal(),
             Self::HoldLines(holds_lines) => cluster.hold_lines(holds_lines),
             Self::Interrupt => cluster.interrupt(),
             Self::ClearConsole => cluster.clear_console(),

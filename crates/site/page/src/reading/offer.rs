@@ -95,7 +95,8 @@ impl Offer {
     /// What it asks for at the step with this index; `None` if it leaves the cluster alone.
     pub fn request(self, index: usize) -> Option<Request> {
         match self {
-            Self::Solve | Self::FastForward => Some(Request::Solve),
+            Self::Solve => Some(Request::Solve),
+            Self::FastForward => Some(Request::FastForward),
             Self::Restart => Some(Request::Repair),
             Self::Next | Self::Begin => Some(Request::Next),
             Self::OpenCluster => Some(Request::OpenCluster),
@@ -124,11 +125,14 @@ impl Situation {
         self.level.is_some() && matches!(self.obstacle, Some((TaskState::Waiting, _)))
     }
 
-    /// Whether the reader can enter a command for the step.
+    /// Whether the reader can get help with the step. That includes a wait, because a wrong answer can wait in vain.
     pub fn is_readers_turn(&self) -> bool {
-        let is_open = matches!(self.state, StepState::Current(Progress::Open(_) | Progress::Wrong(_)));
-        let has_failed = self.may_be_stuck && matches!(self.state, StepState::Current(Progress::Waiting(_)));
-        (is_open || has_failed || self.is_troubled()) && !self.is_predicting() && self.obstacle.is_none()
+        let is_unfinished = match self.state {
+            StepState::Current(Progress::Running) => self.may_be_stuck,
+            StepState::Current(_) | StepState::Troubled(_) => true,
+            _ => false,
+        };
+        is_unfinished && !self.is_predicting() && self.obstacle.is_none()
     }
 
     /// The task bar for this step. `can_undo` says whether there is a try to take back.
@@ -190,16 +194,12 @@ impl Situation {
         }
     }
 
-    fn is_troubled(&self) -> bool {
-        matches!(self.state, StepState::Troubled(_))
-    }
-
     /// The button of the bar with which the page takes over.
     fn way_out(&self) -> Option<Offer> {
         match &self.state {
             _ if self.is_predicting() => Some(Offer::PassPrediction),
             StepState::Done if self.has_values => Some(Offer::Again),
-            StepState::Current(Progress::Open(_) | Progress::Wrong(_)) => Some(Offer::Solve),
+            _ if self.is_readers_turn() => Some(Offer::Solve),
             StepState::OtherCluster => Some(Offer::OpenCluster),
             StepState::Approaching(_) => Some(Offer::Cancel),
             _ => None,
@@ -286,7 +286,7 @@ mod tests {
     }
 
     fn drawn(situation: &Situation) -> (TaskState, Vec<String>) {
-        let can_undo = matches!(situation.state, StepState::Current(Progress::Wrong(_)));
+        let can_undo = matches!(situation.state, StepState::Current(Progress::Wrong(_) | Progress::Waiting(_)));
         let Bar { state, help, next, .. } = situation.bar("Store a key".to_owned(), can_undo);
         (state, help.into_iter().chain(next).map(|button| button.label).collect())
     }
@@ -297,7 +297,11 @@ mod tests {
         let cases: [(StepState, TaskState, &[&str]); 4] = [
             (current(Progress::Open(String::new())), TaskState::Open, &["Hint", "Do it for me"]),
             (current(Progress::Wrong("Another key.".into())), TaskState::Wrong, &["Undo", "Hint", "Do it for me"]),
-            (current(Progress::Waiting("0 of 3.".into())), TaskState::Waiting, &["Fast-forward"]),
+            (
+                current(Progress::Waiting("0 of 3.".into())),
+                TaskState::Waiting,
+                &["Undo", "Hint", "Do it for me", "Fast-forward"],
+            ),
             (StepState::Done, TaskState::Done, &["Next"]),
         ];
         for (state, look, labels) in cases {
@@ -312,7 +316,9 @@ mod tests {
         let mut situation = second_of_three(StepState::Current(Progress::Waiting(String::new())));
         situation.may_be_stuck = true;
         situation.can_restart = true;
-        assert_eq!(drawn(&situation), (TaskState::Open, vec!["Hint".into(), "Restart this step".into()]));
+        let (look, labels) = drawn(&situation);
+        assert_eq!(look, TaskState::Open);
+        assert_eq!(labels, ["Undo", "Hint", "Do it for me", "Restart this step"]);
     }
 
     #[test]
@@ -339,7 +345,7 @@ mod tests {
         assert!(!situation.bar(String::new(), false).needs_console());
 
         situation.state = StepState::Current(Progress::Waiting("The pod is still there.".into()));
-        assert_eq!(drawn(&situation).1, ["Fast-forward"]);
+        assert_eq!(drawn(&situation).1.last().unwrap(), "Fast-forward");
         situation.only_waits = true;
         assert_eq!(drawn(&situation).1, ["I don't know"]);
     }

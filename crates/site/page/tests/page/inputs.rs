@@ -3,7 +3,10 @@
 use crate::tab::{Browser, Core};
 use page::route::Route;
 use page::session::EMPTY;
-use protocol::{ClockControl, Fault, Frame, FromWorld, Input, Nodes, Setup, TERMINALS_MAX, TerminalId};
+use protocol::timeline::TimelineRequest;
+use protocol::{
+    ClockControl, Fault, Frame, FromWorld, Input, Nodes, Setup, Subject, TERMINALS_MAX, TerminalId, ToWorld,
+};
 
 #[test]
 fn scripts_run_one_after_another_even_if_they_come_before_the_worker() {
@@ -234,6 +237,7 @@ fn your_line_waits_for_the_command_of_a_story_and_for_your_earlier_lines() {
     let tab = Browser::start().ready_tab();
     assert!(tab.act(Core::begin_story));
     tab.act(|core| core.submit_for_story("sleep 3".into()));
+    tab.act(Core::note_story_shown);
     tab.until(|core| !core.session().log.is_empty());
     tab.step_worker();
     assert!(!tab.core().has_typed());
@@ -260,4 +264,81 @@ fn the_answer_to_a_program_does_not_wait() {
     tab.act(|core| core.enter("Ada".into(), true));
     tab.settle();
     assert!(tab.output().contains("Hello, Ada"), "{}", tab.output());
+}
+
+#[test]
+fn each_input_does_the_same_to_follow_the_clock_and_a_look_at_the_past() {
+    let terminal = TerminalId(0);
+    let line = |text: &str| Input::Submit { terminal, text: text.into() };
+    let fault = |fault| Input::Fault { component: "etcd-1".into(), fault };
+    let link = |is_cut| Input::Link { one: "etcd-0".into(), other: "etcd-1".into(), is_cut };
+    let (namespace, service) = ("default".to_owned(), "web".to_owned());
+
+    for (input, ends_follow, resumes_clock) in [
+        (line("ls"), true, true),
+        (line(""), false, true),
+        (Input::Traffic { namespace: namespace.clone(), service: service.clone(), is_on: true }, true, true),
+        (Input::TrafficRate { namespace, service, rate: 20 }, true, true),
+        (fault(Fault::Kill), true, false),
+        (fault(Fault::Restart), true, true),
+        (link(true), true, false),
+        (link(false), true, true),
+        (Input::Drop { message: 1 }, false, false),
+        (Input::Interrupt { terminal }, false, false),
+        (Input::Resize { terminal, rows: 10, columns: 40 }, false, false),
+    ] {
+        for pause in [ToWorld::Clock(ClockControl::Pause), ToWorld::Timeline(TimelineRequest::Hold)] {
+            let tab = Browser::start().ready_tab();
+            tab.idle();
+            tab.act(|core| core.request(pause));
+            tab.act(|core| core.look_at(Some(0)));
+            assert_eq!(tab.core().state().looked_at, Some(0));
+            tab.seen.borrow_mut().has_ended_follow = false;
+
+            tab.act(|core| core.input(input.clone()));
+            assert_eq!(tab.seen.borrow().has_ended_follow, ends_follow, "{input:?}");
+            assert_eq!(tab.core().state().looked_at, None, "{input:?}");
+            assert_eq!(tab.is_playing(), resumes_clock, "{input:?}");
+        }
+    }
+}
+
+#[test]
+fn a_command_that_has_to_wait_returns_to_the_present_at_once() {
+    let tab = Browser::start().ready_tab();
+    tab.act(|core| core.submit("sleep 1".into()));
+    tab.act(|core| core.look_at(Some(0)));
+
+    tab.act(|core| core.run("echo pressed".into()));
+    assert_eq!((tab.core().queued(), tab.core().state().looked_at), (1, None));
+    tab.settle();
+}
+
+#[test]
+fn what_the_page_does_by_itself_leaves_follow_and_the_clock_alone() {
+    let tab = Browser::start().ready_tab();
+    tab.act(|core| core.control_clock(ClockControl::Pause));
+    tab.act(|core| core.set_visitors(true));
+    assert!(!tab.is_playing());
+
+    tab.act(|core| core.request_for_story(TimelineRequest::Hold));
+    tab.act(|core| core.submit_for_story("ls".into()));
+    assert!(!tab.is_playing() && !tab.seen.borrow().has_ended_follow);
+}
+
+#[test]
+fn presses_of_plus_merge_while_they_wait_and_a_later_line_comes_last() {
+    let tab = Browser::start().ready_tab();
+    let press = |name: &str, replicas: u32| {
+        let workload = Subject { kind: "Deployment".into(), namespace: "default".into(), name: name.into() };
+        tab.act(|core| core.scale(workload, format!("echo {name}={replicas}")));
+    };
+
+    (4..=23).for_each(|replicas| press("web", replicas));
+    press("db", 2);
+    tab.act(|core| core.enter("echo typed".into(), false));
+    press("db", 3);
+
+    tab.settle();
+    assert_eq!(tab.lines(), ["echo web=4", "echo web=23", "echo db=2", "echo typed", "echo db=3"]);
 }

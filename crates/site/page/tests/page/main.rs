@@ -24,6 +24,7 @@ mod sharing;
 mod shown;
 mod stored;
 mod stories;
+mod story_shells;
 mod tab;
 mod today;
 mod track;

@@ -326,7 +326,7 @@ fn a_button_that_would_change_nothing_is_disabled() {
     let mut disabled_after = |event| {
         asking.handle(event);
         let bar = asking.bar("", "", String::new(), Setting::Note);
-        ["Clear", "Check my answer"].map(|label| bar.button(label).unwrap().is_disabled)
+        ["Clear", "Check my answer"].map(|label| bar.button(label).unwrap().refusal.is_some())
     };
 
     assert_eq!(disabled_after(Event::At(true)), [true, false]);

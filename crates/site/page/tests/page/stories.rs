@@ -1,6 +1,7 @@
 //! A story plays in a copy, which only your own input makes your cluster.
 
 use crate::tab::{Browser, Core, Tab};
+use protocol::timeline::TimelineRequest;
 use protocol::{Fault, Input, TerminalId};
 
 const STORY: &str = "etcdctl put story a";
@@ -12,6 +13,7 @@ fn watch(tab: &Tab) {
     tab.act(|core| core.input(Input::Resize { terminal: TerminalId(0), rows: 10, columns: 40 }));
     tab.settle();
     assert!(tab.output().contains("OK"));
+    tab.act(Core::note_story_shown);
 }
 
 #[test]
@@ -127,4 +129,22 @@ fn your_cluster_from_before_a_story_stays_stored_when_the_story_takes_its_place(
     let copy = stored.iter().find(|draft| draft.entry.name.ends_with("(before the story)")).expect("there is a copy");
     assert_eq!(crate::tab::lines(copy.session().unwrap()), ["etcdctl put story mine"]);
     assert_eq!(stored.len(), 2);
+}
+
+#[test]
+fn a_line_before_the_first_caption_runs_in_your_own_cluster() {
+    let browser = Browser::start();
+    let tab = browser.ready_tab();
+    tab.enter("etcdctl put mine a");
+
+    assert!(tab.act(Core::begin_story));
+    tab.act(|core| core.give_for_story(Input::Fault { component: "etcd-0".into(), fault: Fault::Kill }));
+    tab.act(|core| core.request_for_story(TimelineRequest::Hold));
+    tab.idle();
+    tab.act(|core| core.enter("etcdctl get mine".into(), false));
+
+    tab.settle();
+    assert!(tab.output().ends_with("mine\na\n"), "{}", tab.output());
+    assert!(!tab.core().is_story_kept() && tab.is_playing());
+    assert_eq!(tab.core().session().log.len(), 2);
 }

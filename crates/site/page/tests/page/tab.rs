@@ -97,6 +97,7 @@ pub struct Seen {
     pub workers: Vec<Module>,
     pub watches: Vec<InterruptWatch>,
     pub fragment: String,
+    pub has_ended_follow: bool,
     /// The messages of the current world that were meant for the views.
     pub messages: Vec<FromWorld>,
     /// Each line that a world has confirmed to the page, with the seed that this world was started with.
@@ -167,6 +168,7 @@ impl Tab {
                 let task = save(self.this.upgrade().expect("the tab is open"));
                 assert!(self.task.replace(Some(Box::pin(task))).is_none(), "only one task saves");
             }
+            Effect::EndFollow => seen.has_ended_follow = true,
             Effect::Subscribe | Effect::ClosePanel => {}
         }
     }

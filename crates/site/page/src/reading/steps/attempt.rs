@@ -2,6 +2,7 @@
 
 use super::copying::{Sequel, sequel};
 use super::harm;
+use super::shell;
 use super::text::Text;
 use super::typed::{has_typed, is_line_of, is_part_of, stages};
 use crate::cluster::Cluster;
@@ -462,8 +463,13 @@ impl Attempt {
                 self.solution = Solution::Ordered(index);
             }
             Some(Move::Commands(script)) if is_prompt_free(cluster) => {
-                effects.push(Effect::Submit(script.clone()));
-                self.solution = Solution::Running { next: index + 1, since: now };
+                if let Some(preparation) = shell::preparation(step.earlier, cluster) {
+                    effects.push(preparation);
+                    self.solution = Solution::Due { index, at: now };
+                } else {
+                    effects.push(Effect::Submit(script.clone()));
+                    self.solution = Solution::Running { next: index + 1, since: now };
+                }
             }
             Some(Move::Commands(_)) => effects.push(Effect::ShowIdleTerminal),
             Some(Move::Press { component, fault }) => {

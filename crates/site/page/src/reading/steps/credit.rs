@@ -111,6 +111,7 @@ impl Steps {
     pub(super) fn add_help(&mut self, index: usize, help: Help) {
         if let Some(task) = self.tasks.get(index) {
             self.tries.add_help(task, help);
+            self.had_advice |= help == Help::Advice && index == self.current;
         }
     }
 
@@ -150,6 +151,10 @@ impl Steps {
         let is_suggested = |script: &str| self.turn.suggestions.iter().any(|tip| is_same_command(tip, script));
         if self.transcript.entries.last().is_some_and(|entry| is_suggested(&entry.script)) {
             self.add_help(index, Help::Advice);
+        }
+
+        if self.has_help_worked_late(session) {
+            self.add_help(index, Help::Delegated);
         }
 
         // A goal that is reached when its step begins is the reader's earlier work.

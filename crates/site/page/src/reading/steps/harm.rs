@@ -50,10 +50,11 @@ impl Steps {
         }
     }
 
-    /// That command, or else the latest change in a step of a note that has not worked out.
+    /// That command, or else the latest change in a step of a note that has not worked out so far.
     pub(super) fn deed_to_undo(&self, cluster: &Cluster<impl Browser>) -> Option<Deed> {
         let session = cluster.session();
-        let has_missed = self.turn.attempt.has_missed() || self.turn.trouble.is_some();
+        let is_waiting = matches!(self.turn.attempt.progress(), super::Progress::Waiting(_));
+        let has_missed = self.turn.attempt.has_missed() || self.turn.trouble.is_some() || is_waiting;
         if !has_missed || !self.text.is_proved() || self.awaits_next(session) {
             return None;
         }

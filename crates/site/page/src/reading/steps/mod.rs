@@ -6,9 +6,11 @@
 mod attempt;
 mod copying;
 mod credit;
+mod delegation;
 mod harm;
 mod onward;
 mod repair;
+mod shell;
 mod status;
 mod text;
 mod tries;
@@ -31,6 +33,7 @@ use crate::cluster::Cluster;
 use crate::store::Browser;
 use attempt::{Attempt, Step};
 use credit::Standing;
+use delegation::Delegation;
 use lesson::chapter::Chapter;
 use lesson::step::Task;
 use protocol::{ClockControl, Frame, Session};
@@ -41,8 +44,10 @@ use typed::{has_pressed, obeys};
 /// What the reader can ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Request {
-    /// Do the current step, or fast-forward if it only waits.
+    /// Do the current step. In a note, begin where the step began, unless time alone finishes it.
     Solve,
+    /// Let time pass quickly, if the current step of a note only waits.
+    FastForward,
     /// Go on from the current step of a note, if that is done.
     Next,
     /// Bring the cluster to the beginning of the step with this index. Going back takes a new cluster.
@@ -81,11 +86,17 @@ struct Plan {
     may_restart: bool,
     /// Whether it also fast-forwards through the target.
     is_hurried: bool,
+    /// `None` unless the reader has left the target in a note to the page.
+    delegation: Option<Delegation>,
 }
 
 impl Plan {
     fn going_to(target: usize) -> Self {
-        Self { target, solves_target: false, may_restart: false, is_hurried: false }
+        Self { target, solves_target: false, may_restart: false, is_hurried: false, delegation: None }
+    }
+
+    fn solving(target: usize) -> Self {
+        Self { solves_target: true, ..Self::going_to(target) }
     }
 }
 
@@ -107,6 +118,8 @@ pub struct Steps {
     shows_earlier_try: bool,
     standing: Standing,
     plan: Option<Plan>,
+    /// Whether the step that was last left to the page has had any other help.
+    had_advice: bool,
     /// Whether the cluster is about to be replaced. The plan is meant for the next one.
     is_being_replaced: bool,
     transcript: Transcript,
@@ -135,6 +148,8 @@ struct Turn {
     stray_outages: Vec<Outage>,
     /// Whether there was a repair in place.
     was_repaired: bool,
+    /// Whether the page has tried the solution from the beginning of the step, and has failed.
+    has_help_failed: bool,
     /// Whether the reader may have worked on the step before the session was replayed.
     has_earlier_work: bool,
     /// Whether anything has been entered or pressed for the step.
@@ -207,6 +222,7 @@ impl Steps {
             scope: 0..tasks.len(),
             tasks,
             plan: None,
+            had_advice: false,
             is_being_replaced: false,
             transcript: Transcript::default(),
             fast_forward: FastForward::default(),
@@ -334,31 +350,16 @@ impl Steps {
             effects.push(Effect::OpenNote(note.clone()));
         }
 
-        // A Ctrl-C on the way to a right answer is no trouble.
-        if request == Request::Solve && self.turn.attempt.adopt_answer(self.transcript.now) {
-            for entry in &mut self.transcript.entries {
-                entry.is_interrupted = false;
-            }
-        }
-
-        let solving = Plan { solves_target: true, ..Plan::going_to(self.current) };
-        let only_waits = self.turn.attempt.has_ended() && self.turn.trouble.is_none();
+        let solving = Plan::solving(self.current);
         match request {
             Request::OpenCluster | Request::Help(_) | Request::LookedUp(_) | Request::Predicted { .. } => {}
             Request::Next if self.awaits_next(session) => self.move_on(effects),
             Request::Next => {}
-            Request::Solve if self.awaits_next(session) => {}
             Request::Again => self.is_again_pending = true,
-            Request::Solve if only_waits && !self.text.has_pages() => {
-                if !self.is_catching_up() {
-                    self.plan = Some(Plan { is_hurried: true, ..solving });
-                }
-            }
-            Request::Solve => {
-                self.add_help(self.current, Help::Delegated);
-                self.plan = self.plan.or(Some(solving));
-                self.make_way(cluster, effects);
-            }
+            Request::Solve if self.text.has_pages() => self.plan = self.plan.or(Some(solving)),
+            Request::Solve | Request::FastForward if self.awaits_next(session) || self.is_catching_up() => {}
+            Request::Solve => self.solve(session, effects),
+            Request::FastForward => _ = self.skip_wait(),
             Request::GoTo(target) if target <= self.current => self.go_back(session, target, effects),
             Request::GoTo(target) if target == self.current + 1 && self.awaits_next(session) => self.move_on(effects),
             Request::GoTo(target) => self.plan = Some(Plan { may_restart: true, ..Plan::going_to(target) }),
@@ -491,8 +492,13 @@ impl Steps {
     ) {
         let session = cluster.session();
         if self.turn.attempt.is_untried() {
-            if self.plan.is_some() {
-                self.add_help(self.current, if self.is_catching_up() { Help::Passed } else { Help::Advice });
+            if self.rewind(cluster, effects) {
+                return;
+            } else if self.plan.is_some() {
+                self.tries.add_help(
+                    &self.tasks[self.current],
+                    if self.is_catching_up() { Help::Passed } else { Help::Advice },
+                );
                 self.play_from(frame.now);
             } else if self.is_done(session, self.current) {
                 return;
@@ -541,7 +547,13 @@ impl Steps {
             // A step of a lab that fails holds nothing up, because the reader can skip it too.
             Some(_) if !self.text.is_proved() => self.follow_plan(effects),
             Some(plan) if plan.may_restart => self.restart(session, plan, effects),
-            Some(_) => self.plan = None,
+            Some(Plan { delegation: Some(Delegation::Waiting), .. }) => self.delegate(session, effects),
+            Some(plan) => {
+                self.plan = None;
+                if plan.delegation.is_some() {
+                    self.withdraw_help(plan.target);
+                }
+            }
             None => {}
         }
     }

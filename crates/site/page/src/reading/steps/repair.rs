@@ -48,20 +48,6 @@ impl Steps {
         self.play_from(self.changed_at);
     }
 
-    /// Takes back a try of the reader after which the solution of the current step cannot work, or that has done harm.
-    pub(super) fn make_way(&mut self, cluster: &Cluster<impl Browser>, effects: &mut Vec<Effect>) {
-        if !self.text.is_proved() || !self.is_in_own_world(cluster.session()) {
-            return;
-        }
-
-        let obstacle = self.tasks.get(self.current).and_then(|task| cluster.obstacle_to(task));
-        if let Some(deed) = obstacle.into_iter().chain(self.harmful_deed(cluster)).min_by_key(|deed| deed.input) {
-            effects.push(Effect::TakeBack(deed));
-            // The plan is meant for the next world, so this must not look like a rewind by the reader.
-            self.transcript.world = None;
-        }
-    }
-
     pub(super) fn restart(&mut self, session: &Session, plan: Plan, effects: &mut Vec<Effect>) {
         if let Some(setup) = self.text.setup(session) {
             self.plan = Some(Plan { may_restart: false, ..plan });

@@ -87,7 +87,7 @@ impl Reader {
             && !core.is_submitting(terminals.active)
     }
 
-    fn try_out(&mut self, line: &str) {
+    pub(super) fn try_out(&mut self, line: &str) {
         self.enter(line);
         for _ in 0..PATIENCE {
             if self.is_at_prompt() {

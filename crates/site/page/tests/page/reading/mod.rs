@@ -4,6 +4,7 @@ mod blocks;
 mod chapters;
 mod console;
 mod curious;
+mod delegation;
 mod faults;
 mod harm;
 mod lab_steps;

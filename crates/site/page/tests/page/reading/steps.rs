@@ -157,14 +157,16 @@ fn the_button_of_a_step_begins_the_wait_for_its_effect() {
 
 #[test]
 fn a_step_names_a_stopped_member() {
-    let mut reader = reader();
-    reader.press("etcd-0", Fault::Kill);
+    let mut reader = Reader { goes_on: false, ..reader() };
     reader.request(Request::Solve);
-    assert!(matches!(&reader.states()[0], Troubled(trouble) if trouble.explanation() == "etcd-0 is stopped."));
+    reader.press("etcd-0", Fault::Kill);
+    reader.click(Request::Next);
+    reader.request(Request::Solve);
+    assert!(matches!(&reader.states()[1], Troubled(trouble) if trouble.explanation() == "etcd-0 is stopped."));
 
     reader.request(Request::Repair);
-    reader.enter("etcdctl put color blue");
-    assert_eq!(reader.status().levels[0], Some(Level::Helped));
+    reader.enter("etcdctl get color");
+    assert_eq!(reader.status().levels[1], Some(Level::Helped));
 }
 
 #[test]
@@ -213,22 +215,24 @@ fn a_solution_that_waits_for_the_prompt_is_judged_once_it_has_run() {
 
 #[test]
 fn commands_that_hang_can_be_redone_with_and_without_an_interrupt() {
-    let note = parse("```step wait\nWait\n--- do\nwhile test -e stuck; do sleep 1; done\n```");
+    let begin = "```step begin\nBegin\n--- do\ntouch begun\n--- check\ntest -e begun\n```\n";
+    let note = parse(&format!("{begin}```step wait\nWait\n--- do\nwhile test -e stuck; do sleep 1; done\n```"));
     for is_interrupted in [false, true] {
         let mut reader = Reader::arrive(Browser::start(), &note);
-        reader.enter("cd /tmp; touch stuck");
+        reader.enter("touch begun stuck");
+        reader.until(|reader| reader.status().current == 1);
         reader.click(Request::Solve);
         reader.until(|reader| reader.status().may_be_stuck);
 
         if is_interrupted {
             reader.tab.act(Core::interrupt);
             reader.wait_for_steps();
-            assert!(matches!(&reader.states()[0], Troubled(_)));
+            assert!(matches!(&reader.states()[1], Troubled(_)));
         }
         assert!(reader.status().can_restart);
         reader.request(Request::Repair);
         reader.request(Request::Solve);
-        assert_eq!(reader.states(), [Done]);
+        assert_eq!(reader.states(), [Done, Done]);
     }
 }
 

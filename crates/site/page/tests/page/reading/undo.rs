@@ -141,7 +141,7 @@ fn reader_in_kubernetes() -> Reader {
 }
 
 #[test]
-fn the_page_only_takes_back_what_is_in_the_way_of_the_solution() {
+fn the_page_takes_back_all_tries_of_the_step_and_keeps_your_files() {
     let mut reader = reader_in_kubernetes();
     for line in ["kubectl run mine --image=nginx", "kubectl run shop --image=ngnix", "touch notes"] {
         reader.enter(line);
@@ -149,8 +149,10 @@ fn the_page_only_takes_back_what_is_in_the_way_of_the_solution() {
 
     reader.click(Request::Solve);
     reader.until(|reader| reader.status().current == 1);
-    assert_eq!(reader.tab.lines(), ["kubectl run mine --image=nginx", "kubectl run shop --image=nginx"]);
-    assert!(reader.tab.notice().contains("ngnix"));
+    assert_eq!(reader.tab.lines(), ["kubectl run shop --image=nginx"]);
+    assert!(
+        reader.tab.notice().contains("before “kubectl run mine") && reader.tab.notice().contains("~/earlier: notes")
+    );
     assert!(reader.tab.core().aside().is_some(), "a copy has the file");
 }
 
@@ -246,11 +248,13 @@ fn your_version_of_a_file_survives_any_solution() {
         ("/tmp/lunch.yaml", "tmp/lunch.yaml", "echo soup | tee /tmp/lunch.yaml"),
     ] {
         let step = format!("```step write\nWrite\n--- do\n{solution}\n--- check\ngrep -q soup {path}\n```");
-        let mut reader = Reader::arrive(Browser::start(), &parse(&step));
+        let earlier = "```step first\nBegin\n--- do\ntouch other\n--- check\ntest -e other\n```\n";
+        let mut reader = Reader::arrive(Browser::start(), &parse(&(earlier.to_owned() + &step)));
         reader.enter(&format!("echo mine | tee other {path}"));
+        reader.until(|reader| reader.status().current == 1);
 
         reader.click(Request::Solve);
-        reader.until(|reader| reader.status().done == [true]);
+        reader.until(|reader| reader.status().done == [true; 2]);
         reader.pause(1);
         assert_eq!(reader.tab.notice(), format!("Your files are in ~/earlier: {copy}."), "{solution}");
 
