@@ -103,7 +103,7 @@ impl Explanation {
 #[derive(Clone, Copy, Default)]
 pub struct LatestRefusal(RwSignal<Option<Explanation>>);
 
-/// Shows that reason at its button, until you do anything else. A `title` alone reaches neither a finger nor a keyboard.
+/// Shows that reason at its button, until you do anything else. A `title` only appears under a mouse pointer.
 #[component]
 pub fn RefusalNote() -> impl IntoView {
     let LatestRefusal(latest) = expect_context();
@@ -112,7 +112,8 @@ pub fn RefusalNote() -> impl IntoView {
     dom::listen(document(), ev::wheel, move |_| latest.set(None));
 
     let note = |Explanation { reason, x, y, is_above }| {
-        view! { <p class="refusal" class:is-above=is_above style:--x=format!("{x}px") style:--y=format!("{y}px")>{reason}</p> }
+        let (x, y) = (format!("{x}px"), format!("{y}px"));
+        view! { <p class="refusal" class:is-above=is_above style:--x=x style:--y=y>{reason}</p> }
     };
     view! { <div aria-live="polite">{move || latest.get().map(note)}</div> }
 }

@@ -120,7 +120,6 @@ facets! {
         clock: Signal<Clock>,
         members: Signal<Vec<MemberView>>,
         kubernetes: Signal<Known>,
-        flows: Signal<Vec<Flow>>,
         playback: Playback,
         terminals: Terminals,
         last_verdict: Signal<Option<Verdict>>,
@@ -206,7 +205,6 @@ facets! {
     /// The tab Objects and its figures.
     ObjectsFacet {
         playback: Playback,
-        clock: Signal<Clock>,
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
         inside: InsideSignals,
