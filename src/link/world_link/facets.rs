@@ -120,11 +120,9 @@ facets! {
         clock: Signal<Clock>,
         members: Signal<Vec<MemberView>>,
         kubernetes: Signal<Known>,
-        flows: Signal<Vec<Flow>>,
         playback: Playback,
-        prompt: Signal<Option<PromptView>>,
         terminals: Terminals,
-        queued: Signal<usize>,
+        last_verdict: Signal<Option<Verdict>>,
         inside: InsideSignals,
         history: History,
         can_answer: Signal<bool>,
@@ -207,7 +205,6 @@ facets! {
     /// The tab Objects and its figures.
     ObjectsFacet {
         playback: Playback,
-        clock: Signal<Clock>,
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
         inside: InsideSignals,
