@@ -12,7 +12,7 @@ mod picture;
 mod text;
 mod vi;
 
-pub use nano::Nano;
+pub use nano::{Manner, Nano};
 pub use pager::Pager;
 pub use picture::{Look, Painter, Picture, Row};
 pub use text::{Place, Text};

@@ -1,5 +1,9 @@
 //! `nano`, with its help lines. Keys and texts are those of GNU nano 7.
 
+mod typing;
+
+pub use typing::Manner;
+
 use crate::pattern::Pattern;
 use crate::picture::{Look, Picture, Row, width};
 use crate::{Files, Place, Step, Text, key};
@@ -46,6 +50,7 @@ pub struct Nano {
     begun: Place,
     pasting: bool,
     help: bool,
+    manner: Manner,
 }
 
 const KEYS: [(&str, &str); 12] = [
@@ -78,12 +83,12 @@ const HELP: &str = "\
 
 impl Nano {
     /// Opens a file. An empty name creates a text without a file.
-    pub fn open(name: &str, line: usize, files: &dyn Files) -> Self {
+    pub fn open(name: &str, line: usize, manner: Manner, files: &dyn Files) -> Self {
         let (text, message) = match files.read(name) {
             _ if name.is_empty() => (Text::default(), String::new()),
             Ok(Some(content)) => {
-                let text = Text::of(&String::from_utf8_lossy(&content));
-                let count = if content.is_empty() { 0 } else { text.len() };
+                let text = manner.text_of(&String::from_utf8_lossy(&content));
+                let count = String::from_utf8_lossy(&content).lines().count();
                 (text, format!("Read {count} line{}", if count == 1 { "" } else { "s" }))
             }
             Ok(None) => (Text::default(), "New File".to_owned()),
@@ -110,6 +115,7 @@ impl Nano {
             begun: Place::default(),
             pasting: false,
             help: false,
+            manner,
         }
     }
 
@@ -143,6 +149,7 @@ impl Nano {
                 return step;
             }
         }
+        self.keep_last_line_empty();
         self.text.settle(before);
         Step::More
     }
@@ -246,15 +253,6 @@ impl Nano {
         self.cursor = Place::new(line, self.column.min(self.text.width(line)));
     }
 
-    fn delete(&mut self) {
-        let at = self.cursor;
-        if at.col < self.text.width(at.line) {
-            self.text.remove(at, Place::new(at.line, at.col + 1));
-        } else if at.line < self.text.last() {
-            self.text.remove(at, Place::new(at.line + 1, 0));
-        }
-    }
-
     /// Cuts the marked text, or the whole line. Consecutive cuts are joined.
     fn cut(&mut self, goes_on: bool) {
         if let Some((from, to)) = self.marked() {
@@ -277,26 +275,6 @@ impl Nano {
         if line == self.text.len() {
             self.text.splice(line, 0, [String::new()]);
         }
-    }
-
-    fn is_yaml(&self) -> bool {
-        self.name.ends_with(".yaml") || self.name.ends_with(".yml")
-    }
-
-    fn type_key(&mut self, key: char) {
-        let at = self.cursor;
-        let text = match key {
-            key::ENTER | '\n' if self.pasting => "\n".to_owned(),
-            key::ENTER | '\n' => {
-                let indent = self.text.line(at.line).chars().take(at.col).take_while(|c| matches!(c, ' ' | '\t'));
-                std::iter::once('\n').chain(indent).collect()
-            }
-            // YAML does not allow tabs.
-            '\t' if self.is_yaml() && !self.pasting => " ".repeat(2 - at.col % 2),
-            key => key.to_string(),
-        };
-        self.cursor = self.text.insert(at, &text);
-        self.column = self.cursor.col;
     }
 
     fn ask(&mut self, ask: Ask, answer: &str) {
@@ -364,6 +342,7 @@ impl Nano {
             Ask::Insert => match files.read(&answer) {
                 Ok(Some(content)) => {
                     self.cursor = self.text.insert(self.cursor, &String::from_utf8_lossy(&content));
+                    self.keep_last_line_empty();
                     self.text.settle(self.cursor);
                 }
                 Ok(None) => self.message = format!("File \"{answer}\" not found"),
@@ -379,12 +358,12 @@ impl Nano {
     }
 
     fn write(&mut self, name: &str, files: &dyn Files) -> bool {
-        let content = if self.text.is_blank() { String::new() } else { self.text.content() };
+        let content = self.manner.content_of(&self.text);
         match files.write(name, content.as_bytes()) {
             Ok(()) => {
                 name.clone_into(&mut self.name);
                 self.text.saved();
-                let count = if content.is_empty() { 0 } else { self.text.len() };
+                let count = content.lines().count();
                 self.message = format!("Wrote {count} line{}", if count == 1 { "" } else { "s" });
                 true
             }

@@ -122,7 +122,7 @@ fn a_macro_that_calls_itself_comes_to_an_end() {
 #[test]
 fn nano_saves_searches_cuts_and_asks_before_it_ends() {
     let disk = Disk::with("f", "one\ntwo\nthree\n");
-    let mut nano = Nano::open("f", 1, &disk);
+    let mut nano = Nano::open("f", 1, editor::Manner::Gnu, &disk);
     let mut press = |named: &str| {
         let mut last = Step::More;
         key::decode(&keys(named)).into_iter().for_each(|key| last = nano.key(key, &disk));
@@ -134,6 +134,36 @@ fn nano_saves_searches_cuts_and_asks_before_it_ends() {
     assert!(press("<C-x>").1.contains("Save modified buffer?"));
     assert_eq!(press("y<CR>").0, Step::Quit(0));
     assert_eq!(disk.text("f"), "three four\none\ntwo\n\n");
+}
+
+/// The expected files are those of GNU nano 7.2, apart from the paste.
+#[test]
+fn nano_does_not_indent_and_ends_with_an_empty_line() {
+    let saved = |manner, before: &str, typed: &str| {
+        let disk = Disk::with("f.yaml", before);
+        let mut nano = Nano::open("f.yaml", 1, manner, &disk);
+        let typed = keys(&format!("{typed}<C-s>"));
+        key::decode(&typed).into_iter().for_each(|key| _ = nano.key(key, &disk));
+        disk.text("f.yaml")
+    };
+
+    for (before, typed, after) in [
+        ("  a\n", "<C-e><CR>b", "  a\nb\n"),
+        ("a: {}\n", "\x1b/x", "a: {}\nx\n"),
+        ("a", "\x1b/x<CR>y", "a\nx\ny\n"),
+        ("a\n", "<C-n><C-n>x<CR>", "a\nx\n\n"),
+        ("a\n", "\x1b/<C-h>x", "ax\n"),
+        ("a\n", "<C-e><C-d>x", "ax\n"),
+        ("a\n\n", "\x1b/<C-h>x", "a\nx\n"),
+        ("", "x", "x\n"),
+        ("a\nb\n", "<C-k>\x1b/<C-u>x", "b\na\nx\n"),
+        ("a\n", "\x1b/x\x1buy", "a\ny\n"),
+        ("a\n", " \t", "   a\n"),
+        ("a\n", "\x1b/\x1b[200~b\rc\r\x1b[201~", "a\nb\nc\n"),
+    ] {
+        assert_eq!(saved(editor::Manner::Gnu, before, typed), after, "{typed:?}");
+    }
+    assert_eq!(saved(editor::Manner::Indenting, "  a\n", "\x1b/<CR>b"), "  a\n  b\n");
 }
 
 #[test]
@@ -185,7 +215,7 @@ fn whatever_is_pressed_there_is_a_screen_with_a_cursor_on_it() {
     for _ in 0..150 {
         let named: String = (0..40).map(|_| pieces[next(pieces.len())].replace('~', " ")).collect();
         let disk = Disk::with("f.yaml", "one two\n\n  three: (four) \"five\"\n\tseven: 日本語\n- a: b\n");
-        let (mut vi, mut nano) = (vi(&["f.yaml"], &disk), Nano::open("f.yaml", 1, &disk));
+        let (mut vi, mut nano) = (vi(&["f.yaml"], &disk), Nano::open("f.yaml", 1, editor::Manner::Gnu, &disk));
         let mut pager = Pager::new("f", "", false);
         pager.add(&"a long line of text\n".repeat(50));
         for key in key::decode(&keys(&named)) {

@@ -33,6 +33,7 @@ impl ConsoleTerminal {
 
     pub fn set_up(mut self, aliases: shell::Aliases, revision: Revision) -> Self {
         self.terminal.set_passes_keys(!revision.keeps(Quirk::KeysEndExec));
+        self.terminal.set_indenting_nano(revision.keeps(Quirk::IndentingNano));
         self.terminal.set_aliases(aliases);
         self
     }

@@ -42,6 +42,8 @@ pub enum Quirk {
     /// `etcdctl snapshot save` pads its file with zeros, so overwriting them with zeros damages nothing. With other bytes,
     /// no replay that saves a snapshot would match its stored disks.
     ZerosInSnapshots,
+    /// `nano` indents each new line, and has no empty line at the end of its text. The keys in a log rely on both.
+    IndentingNano,
 }
 
 impl Quirk {
@@ -58,7 +60,7 @@ impl Quirk {
             | Self::JoinHashOfContent
             | Self::DataOutsideVolumes => 1,
             Self::ForcedUpgrades | Self::FewerFolders | Self::KeysEndExec => 2,
-            Self::ZerosInSnapshots => 3,
+            Self::ZerosInSnapshots | Self::IndentingNano => 3,
         }
     }
 }

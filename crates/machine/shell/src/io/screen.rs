@@ -31,6 +31,11 @@ impl Screen {
         Some(Self(tty.clone()))
     }
 
+    /// See [`Terminal::set_indenting_nano`](crate::Terminal::set_indenting_nano).
+    pub(crate) fn has_indenting_nano(&self) -> bool {
+        self.0.console().is_some_and(|console| console.has_indenting_nano().get())
+    }
+
     /// Rows and columns.
     pub fn size(&self) -> (usize, usize) {
         let (rows, columns) = self.0.size();

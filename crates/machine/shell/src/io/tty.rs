@@ -65,6 +65,7 @@ struct Shared {
     inbound: RefCell<Weak<Link>>,
     outbound: RefCell<Weak<Link>>,
     passes_keys: Cell<bool>,
+    has_indenting_nano: Cell<bool>,
 }
 
 #[derive(Default)]
@@ -145,6 +146,11 @@ impl Tty {
     /// See [`Terminal::set_passes_keys`](crate::Terminal::set_passes_keys).
     pub fn passes_keys(&self) -> &Cell<bool> {
         &self.0.passes_keys
+    }
+
+    /// See [`Terminal::set_indenting_nano`](crate::Terminal::set_indenting_nano).
+    pub fn has_indenting_nano(&self) -> &Cell<bool> {
+        &self.0.has_indenting_nano
     }
 
     pub fn set_outbound(&self, link: &Rc<Link>) {

@@ -113,6 +113,11 @@ impl Terminal {
         self.tty.passes_keys().set(passes_keys);
     }
 
+    /// Sets whether `nano` has the [manner](editor::Manner::Indenting) of earlier releases.
+    pub fn set_indenting_nano(&mut self, indents: bool) {
+        self.tty.has_indenting_nano().set(indents);
+    }
+
     /// Starts another shell after the last one has ended, with its history. Background jobs of the last shell continue
     /// and still print here.
     pub fn start_again(&mut self, mut session: Session) {

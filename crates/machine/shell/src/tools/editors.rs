@@ -7,7 +7,7 @@ use crate::options::{self, Spec};
 use crate::os::future::{Either, race};
 use crate::os::process::{Process, Signal};
 use crate::vfs::FsError;
-use editor::{Nano, Pager, Painter, Picture, Start, Step, Vi, key};
+use editor::{Manner, Nano, Pager, Painter, Picture, Start, Step, Vi, key};
 
 /// The maximum output of a command that an editor runs.
 const OUTPUT: usize = 16 << 20;
@@ -185,7 +185,8 @@ pub(super) async fn nano(process: Process) -> i32 {
         return 1;
     };
     let disk = Disk(&process);
-    let mut nano = Nano::open(name, line.unwrap_or(1), &disk);
+    let manner = if canvas.screen.has_indenting_nano() { Manner::Indenting } else { Manner::Gnu };
+    let mut nano = Nano::open(name, line.unwrap_or(1), manner, &disk);
     loop {
         canvas.report_document("nano", nano.is_modified());
         canvas.show(|rows, columns| nano.draw(rows, columns));
