@@ -3,12 +3,15 @@
 
 #![forbid(unsafe_code)]
 
+mod edit;
 mod encoding;
 mod lenient;
+mod outline;
 mod read;
 mod scalar;
 mod write;
 
+pub use edit::{Edit, EditError};
 pub use encoding::text;
 pub use read::{documents, stream};
 pub use write::write;

@@ -9,7 +9,7 @@ use super::lenient::repaired;
 use super::scalar::resolve;
 
 /// The maximum nesting depth of collections, and the most values that aliases can stand for.
-const MAX_DEPTH: usize = 200;
+pub(crate) const MAX_DEPTH: usize = 200;
 const MAX_VALUES: usize = 200_000;
 
 /// Parses the documents of a stream and skips empty ones. JSON objects can follow each other without a separator.

@@ -15,8 +15,8 @@ use program::{Services, Tool};
 
 use service::{component, crictl, ctr, dmesg, executor, journalctl, systemctl};
 use system::{
-    accounts, apparmor, conntrack, df, envsubst, git, hosts, ip, kernel, lookup, lsof, nsenter, packages, ping,
-    processes, resources, sockets, ssh_copy_id, swap, trust, users, wget, yq,
+    accounts, apparmor, conntrack, df, edit_yaml, envsubst, git, hosts, ip, kernel, lookup, lsof, nsenter, packages,
+    ping, processes, resources, sockets, ssh_copy_id, swap, trust, users, wget, yq,
 };
 
 pub use busybox::OLD_NSLOOKUP;
@@ -81,6 +81,7 @@ pub static TOOLS: &[Tool] = &[
     Tool::new(&["kube-scheduler"], |process, env| Box::pin(component::run(process, env, Program::Scheduler)))
         .not_installed(),
     Tool::new(&["kubelet"], |process, env| Box::pin(component::run(process, env, Program::Kubelet))),
+    Tool::new(&["kubarium-edit"], |process, _| Box::pin(async move { edit_yaml::run(&process).await })),
     Tool::instant(&["lsb_release"], hosts::lsb_release),
     Tool::instant(&["lsblk", "lscpu"], resources::disks),
     Tool::instant(&["lsmod"], kernel::modules),

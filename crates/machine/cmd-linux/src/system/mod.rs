@@ -7,6 +7,7 @@ pub(crate) mod archive;
 mod catalog;
 pub(crate) mod conntrack;
 pub(crate) mod df;
+pub(crate) mod edit_yaml;
 pub(crate) mod envsubst;
 pub(crate) mod git;
 pub(crate) mod hosts;
