@@ -8,6 +8,7 @@ use crate::base::button::{Button, refused_if};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
+    shown::{Narrator, ShownEvent},
 };
 use js_sys::{Array, Uint8Array};
 use leptos::{html, prelude::*};
@@ -260,6 +261,10 @@ impl Documents {
             let saved = self.write(document).await;
             if let (Ok(()), Some(layout)) = (&saved, applies) {
                 layout.reveal(if untrack(|| layout.is_playground()) { Pane::Cluster } else { Pane::Console });
+                // The picture of a step shows what the file brings about, and a chart only records while it is shown.
+                if layout.shown.narrator.get_untracked() == Some(Narrator::Step) {
+                    layout.shown.send(ShownEvent::Resumed);
+                }
                 self.hub.world.run(command);
                 self.editor.with_value(|editor| editor.iter().for_each(Editor::expire));
             }

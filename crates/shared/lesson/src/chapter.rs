@@ -57,6 +57,20 @@ pub(crate) fn divide(front: &Front, blocks: &[Block]) -> Result<Vec<Chapter>, Pa
     Ok(chapters)
 }
 
+/// The file that the header key `carry` names.
+pub(crate) fn carried_file(front: &Front) -> Result<Option<String>, ParseError> {
+    let Some(name) = front.get("carry") else { return Ok(None) };
+    let is_plain = name.starts_with(|c: char| c.is_ascii_alphanumeric())
+        && name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c));
+
+    if !is_plain || front.get("layout") != Some("chapters") {
+        let what =
+            "`carry` needs `layout: chapters`, and the name of a file in the home directory, such as `shop.yaml`";
+        return Err(ParseError::new(front.line("carry"), what));
+    }
+    Ok(Some(name.to_owned()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

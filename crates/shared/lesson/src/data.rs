@@ -34,6 +34,8 @@ pub struct PageData {
     pub setup: Option<LabSetup>,
     /// See [`crate::Note::etcd_release`].
     pub etcd_release: Option<EtcdRelease>,
+    /// See [`crate::Note::carried_file`].
+    pub carried_file: Option<String>,
     pub lab: Option<LabData>,
     /// In reading order.
     pub islands: Vec<Island>,

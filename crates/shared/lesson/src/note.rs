@@ -12,7 +12,7 @@ use crate::spotlight::{self, Framing, Spotlight, focus, framing};
 use crate::step::{self, Step};
 use crate::{MAX_FILE_BYTES, Tools, front, markdown};
 
-const KEYS: [&str; 8] = ["title", "summary", "order", "section", "focus", "layout", "since", "tools"];
+const KEYS: [&str; 9] = ["carry", "title", "summary", "order", "section", "focus", "layout", "since", "tools"];
 
 /// One page of the course, parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,6 +52,8 @@ pub struct Note {
     pub sections: Vec<Section>,
     /// Only a note with `layout: chapters` has any.
     pub chapters: Vec<Chapter>,
+    /// The file in the home directory that goes on with the reader from one chapter to the next.
+    pub carried_file: Option<String>,
 }
 
 /// An id that links from outside may still use.
@@ -76,6 +78,7 @@ impl Note {
             tools: self.tools,
             setup: self.setup.clone(),
             etcd_release: self.etcd_release,
+            carried_file: self.carried_file.clone(),
             ..PageData::default()
         }
     }
@@ -188,6 +191,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         setup,
         etcd_release,
         chapters: chapter::divide(&front, &body.blocks)?,
+        carried_file: chapter::carried_file(&front)?,
         body: body.blocks,
         references: body.references,
         warnings: body.warnings,

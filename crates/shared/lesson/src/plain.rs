@@ -57,6 +57,7 @@ pub(crate) fn parse_any_note(path: &str, text: &str) -> Result<Note, ParseError>
         former_slugs: Vec::new(),
         sections: Vec::new(),
         chapters: Vec::new(),
+        carried_file: None,
     })
 }
 

@@ -1,8 +1,11 @@
 //! A step of a note: one thing to do, and how the cluster or the output shows that it is done.
 
+mod edit;
 mod gaps;
 pub(crate) mod html;
 pub(crate) mod parse;
+
+pub use edit::{EDIT_PROGRAM, Edit};
 
 use calendar::micros::SECOND;
 use protocol::{Fault, MemberView, Power, Role};
@@ -38,6 +41,8 @@ pub struct Step {
     pub spotlight: Spotlight,
     /// The same for each of its [draws](Task::draws) after the first.
     pub later_spotlights: Vec<Spotlight>,
+    /// The moves of its solution that the reader sees as lines of YAML.
+    pub edits: Vec<Edit>,
     pub task: Task,
 }
 

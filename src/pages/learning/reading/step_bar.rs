@@ -7,6 +7,7 @@ use crate::base::layout::{Arrangement, Layout, Pane};
 use crate::link::{reading::FlowHandle, world_link::NoteFacet};
 use crate::views::hooks::{Overridable, closest};
 use crate::views::lending::Lender;
+use crate::views::prose::Prose;
 use crate::views::task_bar::{TaskBar, TaskPlace, show_hint};
 use leptos::prelude::*;
 use page::reading::{HelpStage, Offer, Steps, choice_letter, choice_position};
@@ -111,6 +112,10 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
         }
     };
 
+    let file_remark = Memo::new(move |_| {
+        reading.status().with(|status| status.file_remark.clone().filter(|_| status.first == step.index))
+    });
+
     let is_open = move |stage| !is_done.get() && step.open_stages().contains(&stage);
     let shows_commands = move || !situation.read().is_asked || is_done.get() || is_open(HelpStage::Answer);
     let remarks = move || {
@@ -139,6 +144,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
                 on:click=insert
             >
                 <Show when=move || !is_done.get()><Moved part=parts.text /></Show>
+                {move || file_remark.get().map(|text| view! { <p class="step-aside"><Prose text /></p> })}
                 <div aria-live=move || if is_done.get() { "off" } else { "polite" }>
                     <Show when=shows_commands><Moved part=parts.commands /></Show>
                 </div>

@@ -39,7 +39,8 @@ pub fn NoteSteps(text: island::Text, note: NoteCluster, steps: Vec<(Place, StepD
     let tasks: Vec<Task> = steps.iter().map(|(_, step)| step.task.clone()).collect();
     let found = text.islands(|island| if let Island::Chapter(chapter) = island { chapter.open() } else { None });
     let (sections, chapters) = found.into_iter().unzip();
-    let book = Book { note: note.clone(), chapters, tasks: tasks.clone() };
+    let book =
+        Book { note: note.clone(), chapters, tasks: tasks.clone(), carried_file: text.data().carried_file.clone() };
 
     let reading = use_steps(Text::Note(note), tasks, book.chapters.clone(), None);
     let status = reading.status();

@@ -38,6 +38,11 @@ pub(super) fn with_gaps(script: &str) -> String {
     [start, &last_word[..last_word.len() - name.len()], &gap_for(name)].concat()
 }
 
+/// A line of YAML with its key, and a gap for its value.
+pub(super) fn without_value(line: &str) -> String {
+    line.split_once(": ").map_or_else(|| line.to_owned(), |(key, value)| format!("{key}: {}", gap_for(value)))
+}
+
 fn line_with_gaps(line: &str, place: &mut Place) -> String {
     let indent = &line[..line.len() - line.trim_start().len()];
     let mut shown = Vec::new();

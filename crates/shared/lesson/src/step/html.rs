@@ -1,6 +1,7 @@
 //! Renders a step so that it can be read without scripts. The site adds its buttons and its state.
 
-use super::{Step, gaps::with_gaps};
+use super::Step;
+use super::gaps::{with_gaps, without_value};
 use crate::block::{Choice, Quiz};
 use crate::data::{Island, StepData};
 use crate::html::{Context, blocks, commands, escape, inlines, question_data};
@@ -20,11 +21,18 @@ pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
     );
 
     let hint = folded("step-hint", "Hint", &part("step-advice", &blocks(context, &step.hint)));
-    let solution: String = step.task.solution.iter().map(instruction).collect();
+    let edit_of = |script: &str| step.edits.iter().find(|edit| edit.script() == script);
+    let shown = |action: &Move| match action {
+        Move::Commands(script) => edit_of(script).map_or_else(|| instruction(action), |edit| edit.html(str::to_owned)),
+        Move::Press { .. } => instruction(action),
+    };
+    let solution: String = step.task.solution.iter().map(shown).collect();
     let solution = part("step-commands", &solution);
     let question: String = step.prediction.iter().map(|quiz| question(context, quiz)).collect();
     if step.task.is_asked {
-        let gaps: String = step.task.scripts().map(|script| commands(&with_gaps(script))).collect();
+        let gapped =
+            |script| edit_of(script).map_or_else(|| commands(&with_gaps(script)), |edit| edit.html(without_value));
+        let gaps: String = step.task.scripts().map(gapped).collect();
         let gaps = folded("step-gaps", "Show the command with gaps", &part("step-advice", &gaps));
         let answer = folded("step-solution", "Show the answer", &solution);
         out.extend([question, hint, gaps, answer]);

@@ -3,7 +3,7 @@
 use calendar::micros::SECOND;
 use protocol::LabSetup;
 
-use super::{OtherCase, Step, Task};
+use super::{Edit, OtherCase, Step, Task};
 use crate::block::{Block, Quiz};
 use crate::error::ParseError;
 use crate::exam::Values;
@@ -73,6 +73,7 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
         framing: Framing::default(),
         spotlight: Spotlight::default(),
         later_spotlights: Vec::new(),
+        edits: Vec::new(),
         task: Task { id: id.to_owned(), ..Task::default() },
     };
 
@@ -84,6 +85,11 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
             timeout = Some(u64::from(seconds) * SECOND);
         } else if section.name == EFFECTS && derived_check.is_none() {
             derived_check = Some(section);
+        } else if let Some(words) = section.name.strip_prefix("edit ") {
+            let edit =
+                Edit::parse(words, section.text.trim_end()).map_err(|what| ParseError::new(section.line, what))?;
+            step.task.solution.push(Move::Commands(edit.script()));
+            step.edits.push(edit);
         } else if let Some(words) = section.one_line("focus ")? {
             step.focus = front::list(words);
         } else if let Some(declared) = section.one_line("values ")? {
@@ -230,7 +236,7 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
             step.task.other_outputs.push(pieces.map(str::to_owned).collect());
         }
         name => {
-            let names = "do, solution, press, check, output, other output, no outage, wrong, also right, predict, \
+            let names = "do, solution, edit, press, check, output, other output, no outage, wrong, also right, predict, \
                          again, hint, result, values, focus, view or within";
             return Err(error(format!("a step has no section `{name}`; use {names}")));
         }

@@ -1,6 +1,7 @@
 //! Gives each chapter of a note its own cluster. A spare worker rehearses the next one, and takes the place of the
 //! page's worker when you get there.
 
+use super::fitting::{Fitting, Next};
 use super::keeper::{Keeper, Standing};
 use super::rehearsal::{Progress, Rehearsal};
 use super::worker::Worker;
@@ -21,6 +22,8 @@ pub struct Book {
     pub chapters: Vec<Chapter>,
     /// Those of all its steps.
     pub tasks: Vec<Task>,
+    /// See [`lesson::Note::carried_file`].
+    pub carried_file: Option<String>,
 }
 
 /// What the page has to do with the spare worker.
@@ -55,7 +58,12 @@ impl Book {
         self.chapters.iter().rposition(|chapter| chapter.steps.start <= step)
     }
 
-    fn first_session(&self, chapter: Option<usize>) -> Session {
+    /// The ID in the store of the current attempt at a chapter.
+    pub(super) fn stored_id(&self, chapter: usize) -> String {
+        beginning::attempt_id(&self.note.setup, &self.first_session(Some(chapter)))
+    }
+
+    pub(super) fn first_session(&self, chapter: Option<usize>) -> Session {
         let beginning = match chapter.map(|index| &self.chapters[index]) {
             Some(chapter) => Beginning::unprepared(&chapter.id, chapter.steps.start),
             None => Beginning::unprepared(ONE_PAGE, 0),
@@ -167,23 +175,46 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     /// Sends the messages of the open chapter's rehearsal, and opens its session once it is finished.
-    pub(super) fn follow_rehearsal(&mut self, rehearsal: Rehearsal, messages: Vec<ToWorld>) {
+    pub(super) fn follow_rehearsal(&mut self, mut rehearsal: Rehearsal, messages: Vec<ToWorld>) {
         for message in messages {
             self.emit(Effect::Send(Box::new(message)));
         }
 
-        match &rehearsal.progress {
-            Progress::Failed(reason) => self.fail(reason),
-            Progress::Finished => {
-                self.keeper.replace(rehearsal.session().clone());
-                self.keeper.record.write_section(&Provenance::current(self.store.browser().build()));
-                self.start_session();
-            }
-            Progress::Starting | Progress::Skipping | Progress::Checking => {
+        let next = match (&rehearsal.progress, &mut self.run.fitting) {
+            (Progress::Starting | Progress::Skipping | Progress::Checking | Progress::Asking, _) => {
                 self.state.phase = Phase::Replaying(rehearsal.percent());
                 self.run.rehearsal = Some(rehearsal);
+                return;
+            }
+            (_, Some(fitting)) => fitting.go_on(&mut rehearsal),
+            (Progress::Failed(reason), None) => return self.fail(reason),
+            (Progress::Finished | Progress::Answered(_), None) => self.start_fitting(&mut rehearsal),
+        };
+
+        match next {
+            Next::Send(messages) => self.follow_rehearsal(rehearsal, messages),
+            Next::Open { session, is_reached } => {
+                self.keeper.replace(*session);
+                self.keeper.record.write_section(&Provenance::current(self.store.browser().build()));
+                if !is_reached {
+                    self.worker = Worker::Idle(self.module());
+                }
+                self.start_session();
             }
         }
+    }
+
+    /// Goes on with a rehearsal that has reached the open chapter, if its note carries a file.
+    fn start_fitting(&mut self, rehearsal: &mut Rehearsal) -> Next {
+        let Some(((book, chapter), name)) = self.chapter().zip(self.carried_file()) else {
+            return Next::Open { session: Box::new(rehearsal.beginning()), is_reached: true };
+        };
+
+        let tasks = book.tasks[book.chapters[chapter].steps.clone()].iter().map(|task| task.drawn(0)).collect();
+        let offer = self.run.offer.get_or_insert_default().clone();
+        let (fitting, messages) = Fitting::start(&name, offer, tasks, rehearsal);
+        self.run.fitting = Some(fitting);
+        Next::Send(messages)
     }
 
     /// Has the spare worker rehearse the chapter after the open one, or ends it if there is none.

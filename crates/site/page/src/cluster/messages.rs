@@ -60,6 +60,8 @@ impl<B: Browser> Cluster<'_, B> {
         self.show_caveat();
         self.prepare_next_chapter();
         self.offer_files();
+        self.keep_unused_file();
+        self.follow_carried_file();
         self.release_held();
     }
 
@@ -116,6 +118,7 @@ impl<B: Browser> Cluster<'_, B> {
         self.follow_screens(frame);
         self.confirm_recovery();
         if frame.commands.iter().any(|command| matches!(command.state, CommandState::Ended { .. })) {
+            self.follow_carried_file();
             self.store_soon();
         }
 

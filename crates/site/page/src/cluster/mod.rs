@@ -6,9 +6,11 @@
 
 mod attempt;
 mod branch;
+mod carried;
 mod chapter;
 mod consequences;
 mod disks;
+mod fitting;
 mod handover;
 mod input;
 mod keeper;
@@ -135,6 +137,9 @@ struct Run {
     captures: disks::Captures,
     /// The way to the beginning of its chapter, until it is there.
     rehearsal: Option<rehearsal::Rehearsal>,
+    fitting: Option<fitting::Fitting>,
+    /// What the earlier chapters have of the carried file; `None` unless the store has been asked.
+    offer: Option<carried::Offer>,
     story: story::Story,
     /// The latest lines that have effects.
     changes: Vec<undo::Change>,

@@ -7,6 +7,7 @@ use super::{Cluster, wording};
 use crate::files::{HOME, absolute};
 use crate::store::Browser;
 use lesson::spotlight::is_within;
+use lesson::step::EDIT_PROGRAM;
 use protocol::files::{FileAnswer, FileQuery, OwnFiles};
 use protocol::objects::Packed;
 use protocol::record::{Author, Effect, LineRecord};
@@ -53,7 +54,9 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Has the world pack the guarded files that the page's latest command has changed.
     pub(super) fn keep_overwritten(&mut self, input: usize, line: &LineRecord) {
-        if !self.is_pages(input) {
+        // An edit by path keeps your version, and shows what it has changed.
+        let is_edit = |effect: &Effect| matches!(effect, Effect::File { program, .. } if program == EDIT_PROGRAM);
+        if !self.is_pages(input) || line.effects.iter().any(is_edit) {
             return;
         }
 

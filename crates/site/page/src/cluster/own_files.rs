@@ -3,7 +3,7 @@
 //! The old world hands them over just before it ends. The new one packs those that it lacks, and gets them as an input.
 
 use super::worker::Worker;
-use super::{Cluster, Phase, overwritten, wording};
+use super::{Cluster, Phase, carried, overwritten, wording};
 use crate::beginning::Beginning;
 use crate::files::HOME;
 use crate::session::encode;
@@ -41,7 +41,9 @@ impl<B: Browser> Cluster<'_, B> {
             return self.store_transfer();
         }
 
-        let (submissions, paths) = self.your_writes(first);
+        let (submissions, mut paths) = self.your_writes(first);
+        // It is yours even if the page has made its latest change.
+        paths.extend(self.carried_file().filter(|_| first == 0 && self.is_touched()));
         if self.state.phase == Phase::Ready && !(submissions.is_empty() && paths.is_empty()) {
             self.ask_about_files(&FileQuery::Own { submissions, paths });
             self.transfer = Some(Transfer { from, to, files: None });
@@ -75,6 +77,12 @@ impl<B: Browser> Cluster<'_, B> {
         self.transfer.as_ref().is_some_and(|transfer| transfer.files.is_none())
     }
 
+    /// Whether a file is on its way to `~/earlier` in the open cluster.
+    pub(super) fn is_transferring(&self, path: &str) -> bool {
+        let transfer = self.transfer.as_ref().filter(|transfer| transfer.to == self.entry().id);
+        transfer.and_then(|transfer| transfer.files.as_ref()).is_some_and(|own| own.files.iter().any(|file| file.path == path))
+    }
+
     /// Shows the files to a world that has become ready, if they are for it.
     pub(super) fn offer_files(&mut self) {
         if self.transfer.is_none() {
@@ -95,7 +103,14 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Takes the answer of the old world or of the new one.
     pub(super) fn receive_files(&mut self, news: &Packed<FileNews>) {
-        let Some(FileNews::Answer { id, answer }) = news.open() else { return };
+        let (id, answer) = match news.open() {
+            Some(FileNews::Answer { id, answer }) => (id, answer),
+            Some(FileNews::Stored { .. }) => return self.follow_carried_file(),
+            Some(FileNews::Wanted(_)) | None => return,
+        };
+        if id == carried::QUERY_ID {
+            return self.receive_carried_file(&answer);
+        }
         if id == overwritten::QUERY_ID && self.state.phase == Phase::Ready {
             return self.receive_guarded(answer);
         }

@@ -9,7 +9,7 @@ use calendar::micros::SECOND;
 use lesson::Move;
 use lesson::step::{Task, press_targets};
 use protocol::timeline::TimelineRequest;
-use protocol::{ClockControl, Frame, FromWorld, Input, MemberView, Session, TerminalId, ToWorld};
+use protocol::{ClockControl, Frame, FromWorld, Input, MemberView, Session, TerminalId, ToWorld, Verdict};
 
 const TERMINAL: TerminalId = TerminalId(0);
 /// The longest skip between two looks at the world. One ends early, a second after anything has happened.
@@ -25,7 +25,10 @@ pub(super) enum Progress {
     Starting,
     Skipping,
     Checking,
-    /// The world stands at the beginning of the chapter.
+    /// See [`Rehearsal::ask`].
+    Asking,
+    Answered(Verdict),
+    /// It has done all its tasks.
     Finished,
     /// With the reason, as the end of a sentence.
     Failed(String),
@@ -68,6 +71,32 @@ impl Rehearsal {
         self.record.session()
     }
 
+    /// The session in which the chapter begins at this moment.
+    pub fn beginning(&self) -> Session {
+        let session = self.session();
+        let beginning = Beginning { inputs: session.log.len(), at: session.now, ..Beginning::of(session) };
+
+        let mut record = Record::of(session.clone());
+        record.write_section(&beginning);
+        for task in self.tasks.iter().take(beginning.steps) {
+            record.finish_step(&task.id);
+        }
+        record.session().clone()
+    }
+
+    /// Runs a script in a fork, after the last task. Returns the messages for the worker.
+    pub fn ask(&mut self, script: String) -> Vec<ToWorld> {
+        self.progress = Progress::Asking;
+        vec![ToWorld::Check { id: 0, script }]
+    }
+
+    /// Goes on with more tasks, after the last one. Returns the messages for the worker.
+    pub fn continue_with(&mut self, tasks: Vec<Task>) -> Vec<ToWorld> {
+        self.tasks.extend(tasks);
+        self.next_move = 0;
+        self.go_on()
+    }
+
     pub fn percent(&self) -> u64 {
         (100 * self.step / (self.tasks.len() + 1)) as u64
     }
@@ -88,7 +117,7 @@ impl Rehearsal {
             (FromWorld::Ready, Progress::Starting) => return self.skip_after(Vec::new()),
             (FromWorld::SessionRefused { reason }, _) => self.progress = Progress::Failed(reason.clone()),
             // Until the world is ready, the worker may still report on its previous one.
-            (_, Progress::Starting | Progress::Finished | Progress::Failed(_)) => {}
+            (_, Progress::Starting | Progress::Answered(_) | Progress::Finished | Progress::Failed(_)) => {}
 
             (FromWorld::Logged(logged), _) => {
                 self.record.attribute_to_page(logged);
@@ -101,6 +130,9 @@ impl Rehearsal {
                     self.skips = timeline.skips;
                     return self.go_on();
                 }
+            }
+            (FromWorld::Verdict { verdict, .. }, Progress::Asking) => {
+                self.progress = Progress::Answered(verdict.clone())
             }
             (FromWorld::Verdict { verdict, .. }, Progress::Checking) if verdict.reached => return self.next_step(),
             (FromWorld::Verdict { .. }, Progress::Checking) => {
@@ -187,15 +219,8 @@ impl Rehearsal {
     }
 
     fn rest(&mut self) -> Vec<ToWorld> {
-        let session = self.session();
-        if session.now < self.moved_at + REST {
+        if self.session().now < self.moved_at + REST {
             return self.skip_after(Vec::new());
-        }
-
-        let beginning = Beginning { inputs: session.log.len(), at: session.now, ..Beginning::of(session) };
-        self.record.write_section(&beginning);
-        for task in &self.tasks {
-            self.record.finish_step(&task.id);
         }
         self.progress = Progress::Finished;
         Vec::new()

@@ -6,6 +6,7 @@
 //! 3. [`Cluster::end_round`] takes the result, and says whether another round follows.
 
 use super::attempt::Absorbed;
+use super::carried::{Heir, Offer};
 use super::keeper::{Keeper, Role, Standing};
 use super::worker::Worker;
 use super::{Claim, Cluster, Effect, Phase, wording};
@@ -36,6 +37,9 @@ pub struct Round {
     switches: u64,
     is_writer: bool,
     stored: Result<Option<Draft>, String>,
+    /// The chapter that waits for the carried file, if one does, and what the earlier chapters have.
+    heir: Option<Heir>,
+    offer: Offer,
 }
 
 /// What the task does after a round.
@@ -108,6 +112,9 @@ pub async fn exchange<'store, B: Browser + 'store>(tab: &impl Tab<'store, B>, ro
     if is_new && let Some((book, chapter)) = tab.with(|cluster| cluster.chapter()) {
         round.stored = book.inherit(chapter, store).await.map_err(String::from);
     }
+    if let Some(heir) = &round.heir {
+        round.offer = heir.read_offer(store).await;
+    }
 }
 
 impl<B: Browser> Cluster<'_, B> {
@@ -173,7 +180,8 @@ impl<B: Browser> Cluster<'_, B> {
 
         let id = self.entry().id.clone();
         let claim = self.claim();
-        let has_work = claim.is_some() || self.saving.locked.is_some() || self.store.has_pending();
+        let heir = self.heir();
+        let has_work = claim.is_some() || heir.is_some() || self.saving.locked.is_some() || self.store.has_pending();
         Round {
             needs_database: has_work && !self.page.is_embedded,
             stored: Ok(self.store.posted(&id)),
@@ -181,6 +189,8 @@ impl<B: Browser> Cluster<'_, B> {
             claim,
             switches: self.saving.switches,
             is_writer: true,
+            offer: heir.as_ref().map(|heir| heir.posted_offer(self.store)).unwrap_or_default(),
+            heir,
         }
     }
 
@@ -192,9 +202,13 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    pub fn end_round(&mut self, round: Round) -> Next {
+    pub fn end_round(&mut self, mut round: Round) -> Next {
+        let (heir, offer) = (round.heir.take(), std::mem::take(&mut round.offer));
         if round.claim.is_some() && round.claim == self.claim() && round.switches == self.saving.switches {
             self.take_stored(round);
+        }
+        if let Some(heir) = heir {
+            self.take_offer(&heir, offer);
         }
 
         self.saving.rounds += 1;

@@ -117,6 +117,10 @@ impl<B: Browser> Cluster<'_, B> {
             self.worker = Worker::Idle(self.module());
             return;
         }
+        if self.heir().is_some() {
+            self.worker = Worker::Idle(self.module());
+            return self.store_soon();
+        }
         if self.needs_rehearsal() {
             return self.rehearse();
         }

@@ -61,6 +61,8 @@ pub struct StepsStatus {
     pub new_tries: usize,
     /// The latest time that the reader has obeyed a step in this cluster.
     pub cue: Option<Cue>,
+    /// What the first step of the chapter says about the carried file, with code between backticks.
+    pub file_remark: Option<String>,
 }
 
 /// A moment at which a step needs the picture, because its result is about to appear there.
@@ -134,6 +136,7 @@ impl Steps {
             draw: self.tries.draw(),
             new_tries: self.new_tries,
             cue: self.cue,
+            file_remark: cluster.remark_on_file(),
         }
     }
 

@@ -29,7 +29,12 @@ fn reader() -> Reader {
 
 fn book_of(text: &Note) -> Arc<Book> {
     let tasks = text.steps().iter().map(|step| step.task.clone()).collect();
-    Arc::new(Book { note: own_cluster(text).unwrap(), chapters: text.chapters.clone(), tasks })
+    Arc::new(Book {
+        note: own_cluster(text).unwrap(),
+        chapters: text.chapters.clone(),
+        tasks,
+        carried_file: text.carried_file.clone(),
+    })
 }
 
 impl Reader {

@@ -1,6 +1,7 @@
 //! A reader with a note open, against a real world. It connects the flows as `src/link/reading.rs` does.
 
 mod blocks;
+mod carried;
 mod chapters;
 mod console;
 mod curious;
