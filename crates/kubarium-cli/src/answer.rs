@@ -34,7 +34,8 @@ pub fn run(words: &[String]) -> Result<ExitCode, String> {
     }
     report += &match &answered.refusal {
         Some(reason) => format!("refused: {reason}\n"),
-        None => "accepted\n".to_owned(),
+        None if answered.remark.is_empty() => "accepted\n".to_owned(),
+        None => format!("remark: {}\naccepted\n", answered.remark),
     };
 
     output::print(&report)?;

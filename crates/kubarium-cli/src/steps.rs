@@ -10,7 +10,7 @@ use crate::parallel;
 use calendar::micros::SECOND;
 use lesson::Note;
 use lesson::proof::{Action, Answered, Prover, Report, SEEDS};
-use lesson::step::{Step, press_targets};
+use lesson::step::{Step, Task, press_targets};
 use world::Bench;
 
 /// The seed of each reader's cluster, and how long they read before each step.
@@ -93,11 +93,16 @@ pub fn answer(note: &Note, index: usize, commands: &str) -> Result<Answered, Str
 
     let task = steps[index].task.drawn(0);
     let commands = task.values(0).map_or_else(|| commands.to_owned(), |values| values.fill(commands));
-    finish(prover.answer_step(&task, &commands)).map_err(|problem| place(steps[index], &problem))
+    finish(prover.answer_step(&task, &tasks_before(note, index), &commands))
+        .map_err(|problem| place(steps[index], &problem))
+}
+
+fn tasks_before(note: &Note, index: usize) -> Vec<Task> {
+    note.steps()[..index].iter().map(|step| step.task.clone()).collect()
 }
 
 /// The cluster of a note before its first step.
-fn open(note: &Note) -> Result<Bench, String> {
+pub(crate) fn open(note: &Note) -> Result<Bench, String> {
     let setup = note.setup.clone().ok_or("1: the note has no steps")?;
     let mut bench = bench();
     let opened = act(&mut bench, Action::Open { seed: SEEDS[0], setup });
@@ -110,7 +115,7 @@ fn place(step: &Step, problem: &str) -> String {
 }
 
 /// Like [`act`], where a button can also be that of the leader, of a follower, or of all members.
-fn act_on_targets(bench: &mut Bench, action: Action) -> Report {
+pub(crate) fn act_on_targets(bench: &mut Bench, action: Action) -> Report {
     let (Action::Press { component, fault }, Some(world)) = (&action, bench.world()) else { return act(bench, action) };
 
     let mut outcome = None;

@@ -80,6 +80,8 @@ impl WorldLink {
                 self.help_listeners.call(&answer);
                 self.help.update(|all| all.push(answer));
             }
+            // The core has taken it.
+            FromWorld::Compared { .. } => {}
             // Drills have worlds of their own.
             FromWorld::Trial(_) | FromWorld::Proof(_) => {}
             FromWorld::Debrief(debrief) => self.inside.debrief.set(Some(debrief)),

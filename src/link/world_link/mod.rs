@@ -272,6 +272,15 @@ impl WorldLink {
         self.act(|core| core.check(script));
     }
 
+    /// The same, after a look for what you have removed, which [`Self::lab_loss`] then has.
+    pub fn check_lab(self, script: String, model: lesson::judge::Model) {
+        self.act(|core| core.check_lab(script, model));
+    }
+
+    pub fn lab_loss(self) -> Option<page::cluster::LabLoss> {
+        self.inspect(Core::lab_loss)
+    }
+
     /// Whether the current world has Kubernetes.
     pub fn has_kubernetes(self) -> bool {
         self.nodes().is_some()

@@ -1,22 +1,25 @@
 //! Carries out the actions of a proof. The program and the site's worker both use it, so they get the same verdicts.
 
+use crate::comparison::{Beginning, Comparison};
 use crate::records::SentRecords;
 use crate::{Kubernetes, Trials, World, WorldSetup, check::Check, preparation::Preparation};
 use calendar::micros::SECOND;
 use machine_api::Maker;
+use protocol::comparison::Request;
+use protocol::objects::Packed;
 use protocol::proof::{Action, Failure, Report};
 use protocol::trial::Outcome;
 use protocol::{Input, LabSetup, PromptState, TerminalId};
 
 /// The time limit for a block of commands.
-const TYPE_LIMIT: u64 = 300 * SECOND;
+pub(crate) const TYPE_LIMIT: u64 = 300 * SECOND;
 /// How often to look whether the prompt is back.
-const STRIDE: u64 = SECOND / 10;
+pub(crate) const STRIDE: u64 = SECOND / 10;
 /// The pause of a person between two buttons.
-const PRESS_PAUSE: u64 = SECOND;
+pub(crate) const PRESS_PAUSE: u64 = SECOND;
 /// The most bytes of a block's output, which is what a terminal keeps.
 const OUTPUT_MAX: usize = 1 << 20;
-const TERMINAL: TerminalId = TerminalId(0);
+pub(crate) const TERMINAL: TerminalId = TerminalId(0);
 
 /// The world of a proof, and the action that is running in it.
 pub struct Bench {
@@ -26,6 +29,7 @@ pub struct Bench {
     /// The seed and the setup of the world, as long as it has only been forked. Opening it again then costs nothing.
     fresh: Option<(u64, LabSetup)>,
     trials: Trials,
+    beginning: Option<Beginning>,
     sent_records: SentRecords,
     running: Option<Running>,
 }
@@ -40,6 +44,7 @@ enum Running {
     },
     Check(Box<Check>),
     Trial,
+    Compare(Comparison),
     Refused(String),
 }
 
@@ -47,7 +52,7 @@ impl Bench {
     /// A bench without a world.
     pub fn new(machines: Maker, kubernetes: Option<Kubernetes>) -> Self {
         let (trials, sent_records) = Default::default();
-        Self { machines, kubernetes, world: None, fresh: None, trials, sent_records, running: None }
+        Self { machines, kubernetes, world: None, fresh: None, trials, beginning: None, sent_records, running: None }
     }
 
     /// The world that was opened last, for tests that look into it.
@@ -63,6 +68,9 @@ impl Bench {
 
     /// Whether an action has work left that does not wait for code to load.
     pub(crate) fn is_busy(&self) -> bool {
+        if let Some(Running::Compare(comparison)) = &self.running {
+            return !comparison.is_fetching(self.beginning.as_ref());
+        }
         matches!(self.running, Some(Running::Open(_) | Running::Until(_) | Running::Type { .. }))
             && self.world.as_ref().is_some_and(|world| world.machine().is_here() && !world.is_fetching())
     }
@@ -80,7 +88,7 @@ impl Bench {
         Ok(match (action, &mut self.world) {
             (Action::Open { .. }, Some(world)) if self.fresh.is_some() => Running::Until(world.now()),
             (Action::Open { seed, setup }, world) => {
-                (*world, self.trials, self.sent_records) = Default::default();
+                (*world, self.trials, self.beginning, self.sent_records) = Default::default();
                 let preparation = setup.check().and_then(|()| Preparation::of(&setup, self.kubernetes));
                 let preparation = preparation.map_err(|why| format!("The cluster cannot start: {why}."))?;
                 *world = Some(World::new(seed, &WorldSetup::of_lab(&setup), &self.machines));
@@ -104,6 +112,11 @@ impl Bench {
                 self.trials.start(world, trial);
                 Running::Trial
             }
+            (Action::Compare(Request::Begin), Some(world)) => {
+                self.beginning = Some(Beginning::of(world));
+                Running::Until(world.now())
+            }
+            (Action::Compare(request), Some(world)) => Running::Compare(Comparison::start(world, request)),
         })
     }
 
@@ -131,6 +144,10 @@ impl Bench {
             }
             Running::Check(check) => Ok(Outcome { verdicts: vec![check.advance()?], ..Outcome::default() }),
             Running::Trial => Ok(self.trials.advance()?),
+            Running::Compare(comparison) => {
+                let response = comparison.advance(self.beginning.as_mut(), in_time)?;
+                Ok(Outcome { compared: Packed::of(&response), ..Outcome::default() })
+            }
         };
         self.running = None;
         Some(report)
@@ -147,7 +164,13 @@ fn failure_of(preparation: &Preparation, setup: &LabSetup) -> Option<Failure> {
     Some(Failure { reason, output: preparation.failure()?.to_owned() })
 }
 
-fn until_prompt(world: &mut World, next: &mut u64, limit: u64, in_time: &mut dyn FnMut() -> bool) -> Option<Report> {
+/// Lets time pass until the prompt is back; `None` if `in_time` interrupts that. `next` is the time of the next look.
+pub(crate) fn until_prompt(
+    world: &mut World,
+    next: &mut u64,
+    limit: u64,
+    in_time: &mut dyn FnMut() -> bool,
+) -> Option<Report> {
     let problem = loop {
         world.advance(*next, in_time).then_some(())?;
         match world.prompts().first().map(protocol::PromptView::outermost_state) {

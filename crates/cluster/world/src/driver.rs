@@ -2,7 +2,9 @@
 //! and reports what changed. The events in the world never depend on how it is pumped.
 
 mod capture;
+mod comparison;
 mod completion;
+mod frames;
 mod help;
 mod mechanisms;
 mod proof;
@@ -31,8 +33,8 @@ use machine_api::Maker;
 use protocol::objects::Packed;
 use protocol::timeline::Skipped;
 use protocol::{
-    ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView, PromptState,
-    PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, ToWorld, Verdict,
+    ClockControl, CommandView, Details, FromWorld, Input, Inside, Logged, MemberView, PromptState, PromptView,
+    REPLAY_REPORT_INTERVAL, Session, Setup, ToWorld, Verdict,
 };
 use sim::Drift;
 use std::collections::VecDeque;
@@ -43,8 +45,6 @@ const SPEED_MAX: u32 = 1_000_000;
 /// The most world time that the simulation may lag behind, in microseconds of wall time. A world that is too heavy for
 /// the requested speed runs as fast as it can instead of falling further behind.
 const PENDING_MAX_WALL: u64 = 250_000;
-/// The most messages in a frame.
-const WIRE_MAX: usize = 256;
 /// The most output in a frame, in bytes. The rest is sent with the following frames.
 pub const CONSOLE_MAX: usize = 64 * 1024;
 /// The shortest interval between two frames of a busy world, in microseconds of wall time. Drawing a frame is more
@@ -87,6 +87,7 @@ pub struct Driver {
     pending_completion: Option<PendingCompletion>,
     queries: Queries,
     trials: Trials,
+    comparisons: comparison::Comparisons,
     help: help::Help,
     asked: Option<why::Asked>,
     dots: why::Dots,
@@ -156,13 +157,16 @@ impl Driver {
             (kubernetes.give_names)(&mut world, &mut session);
         }
         let (progress, of) = (Progress::of(&session), kubernetes.filter(|_| setup.kubernetes));
+        let comparisons = comparison::Comparisons::of(&session);
         let replay = Replay::new(session, preparation, setup.kubelet, of);
-        Self::replaying(world, replay, progress, (machines.clone(), kubernetes), of.map(Kubernetes::observer))
+        let reporter = of.map(Kubernetes::observer);
+        Self { comparisons, ..Self::replaying(world, replay, progress, (machines.clone(), kubernetes), reporter) }
     }
 
     /// Whether a checkpoint is due, and can be stored before the next pump.
     pub fn wants_checkpoint(&self) -> bool {
         let has_forks = self.check.is_some() || !self.queries.is_empty() || self.asked.is_some();
+        let has_forks = has_forks || self.comparisons.is_running();
         self.is_ready() && !self.behind && !has_forks && self.progress.is_due(self.world.now())
     }
 
@@ -176,9 +180,11 @@ impl Driver {
     #[must_use]
     pub fn resume(mut self, session: Session) -> Self {
         self.shown.extend(std::iter::from_fn(|| self.printed.pop()));
+        let comparisons = self.comparisons.resumed(&session);
         let replay = Replay::resumed(session, self.progress.inputs(), self.shown);
         let reporter = self.reporter.and(self.kubernetes).map(Kubernetes::observer);
-        Self::replaying(self.world, replay, self.progress, (self.machines, self.kubernetes), reporter)
+        let driver = Self::replaying(self.world, replay, self.progress, (self.machines, self.kubernetes), reporter);
+        Self { comparisons, ..driver }
     }
 
     fn replaying(
@@ -209,6 +215,7 @@ impl Driver {
             pending_completion: None,
             queries: Queries::default(),
             trials: Trials::default(),
+            comparisons: Default::default(),
             asked: None,
             dots: why::Dots::default(),
             captures: capture::Captures::default(),
@@ -239,7 +246,7 @@ impl Driver {
 
     /// Whether the last pump exhausted its budget with work left. Work that waits for code to load does not count.
     pub fn is_behind(&self) -> bool {
-        self.behind && !self.world.is_fetching() || self.has_experiments()
+        self.behind && !self.world.is_fetching() || self.has_experiments() || self.comparisons.is_busy()
     }
 
     /// Handles a message from the page.
@@ -277,6 +284,7 @@ impl Driver {
             }
             ToWorld::Trial(trial) => self.start_trial(&trial),
             ToWorld::Proof(action) => self.start_action(&action),
+            ToWorld::Compare { id, request } => self.start_comparison(id, &request),
             ToWorld::Help(request) => self.help.requests.push(request),
             ToWorld::Capture(request) => self.captures.request = Some(request),
             ToWorld::Complete { id, terminal, line, cursor } => {
@@ -380,6 +388,9 @@ impl Driver {
         let is_due = self.since_frame >= self.frame_interval && (!self.behind || self.since_frame >= FRAME_MIN_WALL);
         self.report(is_due, wall, out);
         self.report_fetching(wall, out);
+        if self.comparisons.is_running() {
+            self.continue_comparison(in_time, out);
+        }
         if self.asked.is_some() {
             self.continue_experiments(in_time, out);
         }
@@ -447,6 +458,7 @@ impl Driver {
             if let (Input::Submit { text, .. }, Some(kubernetes)) = (&input, self.kubernetes) {
                 out.extend((kubernetes.generated_names)(&self.world, text).into_iter().map(FromWorld::MadeUp));
             }
+            self.comparisons.before_input(&self.world, self.progress.inputs());
             self.world.apply(&input);
             self.time.reported = None;
             // The page considers the prompt busy from here on. It has to be sent again even if the command ends before
@@ -466,7 +478,11 @@ impl Driver {
             return;
         };
         self.behind = true;
-        if replay.advance(&mut self.world, in_time, &mut |world| self.help.lets_replay_continue(world))
+        let mut may_continue = |world: &World, inputs: Option<usize>| {
+            inputs.into_iter().for_each(|inputs| self.comparisons.before_input(world, inputs));
+            self.help.lets_replay_continue(world)
+        };
+        if replay.advance(&mut self.world, in_time, &mut may_continue)
             && (!self.captures.wants_replayed_work() || self.report_replayed_work(out))
         {
             self.help.ready_at = self.world.now();
@@ -494,81 +510,6 @@ impl Driver {
         let of_kubernetes = || self.reporter.as_ref()?.details(&self.world.cluster, component);
         let past = crate::view::past_details(&self.world.cluster, component);
         past.or_else(|| self.world.details(component.member()?)).or_else(of_kubernetes)
-    }
-
-    /// Takes pending output, up to the limit of a frame.
-    fn console(&mut self) -> Vec<ConsoleChunk> {
-        let (mut console, mut budget) = (Vec::new(), CONSOLE_MAX);
-        while budget > 0 {
-            let Some(chunk) = self.printed.pop() else {
-                console.extend(self.dots.end(&self.world));
-                console.extend(self.world.take_console(budget));
-                console.extend(self.dots.advance(&self.world));
-                break;
-            };
-            budget = budget.saturating_sub(chunk.text.len());
-            console.push(chunk);
-        }
-        // The page waits for the rest of a long output.
-        if console.iter().map(|chunk| chunk.text.len()).sum::<usize>() >= CONSOLE_MAX {
-            self.help.is_output_pending = true;
-            self.time.unattended = 0;
-        }
-        self.shown.extend(console.iter().cloned());
-        console
-    }
-
-    fn frame(&mut self, out: &mut Vec<FromWorld>) {
-        let slow = !self.playing || self.speed <= protocol::SLOW;
-        self.observer.report_changes(&self.world, slow, self.time.past, out);
-        let members = self.world.members();
-        let changes =
-            self.reporter.as_mut().and_then(|reporter| reporter.changes(&self.world)).map(FromWorld::Kubernetes);
-        let details = self.inspected.as_ref().and_then(|component| self.details(component));
-        let (wire, wire_skipped) = self.world.wire_since(&mut self.last_sent.wire, WIRE_MAX);
-        let console = self.console();
-        let prompts = self.world.prompts();
-        let commands = self.world.commands();
-        let clock = (self.playing, self.speed);
-        let changed = self.last_sent.now != Some(self.world.now())
-            || self.last_sent.clock != Some(clock)
-            || self.last_sent.members != members
-            || self.last_sent.prompts != prompts
-            || self.last_sent.commands != commands
-            || self.last_sent.details != details
-            || !console.is_empty();
-        if !changed {
-            return out.extend(changes);
-        }
-        let news_of =
-            |all: &[CommandView]| all.iter().filter(|c| !self.last_sent.commands.contains(c)).cloned().collect();
-        let frame = Frame {
-            now: self.world.now(),
-            playing: self.playing,
-            speed: self.speed,
-            members: members.clone(),
-            wire,
-            wire_skipped,
-            console,
-            prompts: prompts.iter().filter(|p| !self.last_sent.prompts.contains(p)).cloned().collect(),
-            commands: news_of(&commands),
-            lines: self.sent_records.news(&self.world),
-            sales: self.world.cluster.sales(),
-            details: details.clone(),
-        };
-        self.time.reported.take_if(|_| !frame.commands.is_empty());
-        out.push(FromWorld::Frame(frame));
-        // Messages come first, followed by their effects.
-        out.extend(changes);
-        self.last_sent = SentState {
-            now: Some(self.world.now()),
-            clock: Some(clock),
-            members,
-            prompts,
-            commands,
-            details,
-            wire: self.last_sent.wire,
-        };
     }
 }
 

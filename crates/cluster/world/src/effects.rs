@@ -87,7 +87,8 @@ impl World {
     }
 }
 
-fn comes_back(object: &Object) -> bool {
+/// Whether the cluster creates an object again after you have deleted it.
+pub(crate) fn comes_back(object: &Object) -> bool {
     let kind = object.kind();
     object.controller().is_some() || RENEWED_KINDS.contains(&kind) || RENEWED_OBJECTS.contains(&(kind, object.name()))
 }
@@ -96,6 +97,7 @@ fn changes_in_etcd(member: &Server, call: u64) -> Vec<Effect> {
     let mut effects = Vec::new();
     for receipt in member.receipts(LEARNER, call) {
         match receipt {
+            Receipt::Compaction => effects.push(Effect::Compaction),
             Receipt::Other => effects.push(Effect::Etcd),
             Receipt::V2 { key, is_deleted } => effects.push(Effect::Key { key: key.clone(), is_deleted: *is_deleted }),
             Receipt::Revision(revision) => {

@@ -12,6 +12,7 @@ mod check;
 mod checkpoint;
 mod clock_step;
 mod cluster;
+mod comparison;
 mod condition;
 mod contained;
 mod data_dirs;

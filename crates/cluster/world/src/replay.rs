@@ -157,12 +157,13 @@ impl Replay {
     }
 
     /// Continues as long as `in_time` returns true. Returns whether the replay is finished. Its result does not depend
-    /// on where it is interrupted. `may_continue` sees the world before each input and at the end, and can interrupt too.
+    /// on where it is interrupted. `may_continue` can interrupt too. It sees the world before each input, with the number
+    /// of earlier inputs, and at the end.
     pub fn advance(
         &mut self,
         world: &mut World,
         in_time: &mut dyn FnMut() -> bool,
-        may_continue: &mut dyn FnMut(&World) -> bool,
+        may_continue: &mut dyn FnMut(&World, Option<usize>) -> bool,
     ) -> bool {
         if let Some(steps) = &mut self.preparation {
             if !steps.advance(world, in_time) {
@@ -176,7 +177,7 @@ impl Replay {
         }
         loop {
             let Some(next) = self.stored.log.last() else {
-                if !world.advance(self.check_at.max(self.until()), in_time) || !may_continue(world) {
+                if !world.advance(self.check_at.max(self.until()), in_time) || !may_continue(world, None) {
                     return false;
                 }
                 if !self.is_exact && self.lacks_end(world) {
@@ -190,7 +191,8 @@ impl Replay {
                 return true;
             };
             let at = next.at;
-            if !world.advance(self.check_at.max(at + self.delay), in_time) || !may_continue(world) {
+            let inputs = Some(self.recorded.log.len());
+            if !world.advance(self.check_at.max(at + self.delay), in_time) || !may_continue(world, inputs) {
                 return false;
             }
             if self.has_diverged && self.misses_message(world) {

@@ -29,6 +29,6 @@ pub fn prove(claims: &[Claim]) -> Result<String, String> {
 
     let test = claims[solved].test.clone().map(|(check, _)| (check, Expected::Reached(PAUSES.to_vec())));
     let words = "It stays solved after a start from its disks".to_owned();
-    bench::prove(&mut bench, &[Claim { words, section: "Check", actions: Vec::new(), test }])?;
+    bench::prove(&mut bench, &[Claim { words, section: "Check", actions: Vec::new(), test, model: None }])?;
     Ok(format!("stays solved, from {} kB of disks", archive.to_bytes().len() / 1000))
 }

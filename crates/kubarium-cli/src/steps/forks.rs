@@ -1,6 +1,6 @@
 //! Judges many answers to the steps of a note, in forks of one cluster.
 
-use super::{act_on_targets, open, place};
+use super::{act_on_targets, open, place, tasks_before};
 use crate::labs::bench::{act, bench, finish};
 use lesson::Note;
 use lesson::proof::{Action, Answered, Prover, SEEDS};
@@ -12,7 +12,10 @@ use world::{Bench, World};
 const SHELL_STATE: &str = "/tmp/.shell-state";
 
 /// The cluster of a note before one of its steps.
-pub struct Moment(World);
+pub struct Moment {
+    world: World,
+    earlier: Vec<Task>,
+}
 
 impl Moment {
     /// Judges an answer in a fork. That lacks the programs which earlier steps have left in the background, so a
@@ -27,11 +30,11 @@ impl Moment {
             let setup = LabSetup { name: "fork".to_owned(), members: 1, ..LabSetup::default() };
             act(&mut bench, Action::Open { seed: SEEDS[0], setup })?;
             let world = bench.world().expect("it is open");
-            *world = self.0.fork();
+            *world = self.world.fork();
             world.open_terminal(TerminalId(0));
 
             act(&mut bench, Action::Type(format!(". {SHELL_STATE} 2> /dev/null")))?;
-            Prover(async |action| act_on_targets(&mut bench, action)).answer_step(task, commands).await
+            Prover(async |action| act_on_targets(&mut bench, action)).answer_step(task, &self.earlier, commands).await
         })
     }
 }
@@ -47,7 +50,8 @@ pub fn before_each_question(note: &Note, mut visit: impl FnMut(usize, &Moment)) 
 
     for (index, step) in steps.iter().enumerate() {
         if step.task.is_asked {
-            visit(index, &capture(&mut bench).map_err(|problem| place(step, &problem))?);
+            let world = capture(&mut bench).map_err(|problem| place(step, &problem))?;
+            visit(index, &Moment { world, earlier: tasks_before(note, index) });
         }
         if steps[index + 1..].iter().any(|later| later.task.is_asked) {
             let mut prover = Prover(async |action| act_on_targets(&mut bench, action));
@@ -57,10 +61,10 @@ pub fn before_each_question(note: &Note, mut visit: impl FnMut(usize, &Moment)) 
     Ok(())
 }
 
-fn capture(bench: &mut Bench) -> Result<Moment, String> {
+fn capture(bench: &mut Bench) -> Result<World, String> {
     let saved = act(bench, Action::Type(format!("{{ declare -p; declare -f; echo \"cd '$PWD'\"; }} > {SHELL_STATE}")));
     finish(async { saved })?;
-    Ok(Moment(bench.world().expect("it is open").fork()))
+    Ok(bench.world().expect("it is open").fork())
 }
 
 #[cfg(test)]

@@ -44,6 +44,9 @@ pub struct PageData {
 pub struct LabData {
     pub setup: LabSetup,
     pub check: String,
+    /// The right answers, with which the judge compares yours.
+    pub solution: Vec<crate::Move>,
+    pub also_right: Vec<String>,
     /// See [`crate::Lab::placeholders`].
     pub placeholders: String,
     /// The items of the goal as plain text. A goal without a list has its paragraphs as items.

@@ -87,7 +87,7 @@ pub struct Lab {
     pub explanation: Vec<Block>,
     pub references: Vec<Reference>,
     pub warnings: Vec<ParseError>,
-    /// Other solutions, right and wrong. Only the proof of the lab uses them.
+    /// Other solutions, right and wrong. Learners do not see them.
     pub attempts: Vec<Attempt>,
 }
 
@@ -120,6 +120,11 @@ impl Lab {
 
         targets.extend(focus::targets(&self.focus));
         self.framing.highlighting(targets)
+    }
+
+    /// The commands of each solution under `## Also right`.
+    pub fn also_right(&self) -> Vec<String> {
+        self.attempts.iter().filter(|attempt| attempt.is_right).map(|attempt| attempt.commands.clone()).collect()
     }
 
     /// The number of items in the goal; 1 for a goal without a list.

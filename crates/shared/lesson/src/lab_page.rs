@@ -43,6 +43,8 @@ impl Lab {
         let lab = LabData {
             setup: self.lab_setup.clone(),
             check: self.check.clone(),
+            solution: self.solution.clone(),
+            also_right: self.also_right(),
             placeholders: self.placeholders.clone(),
             items: self.item_texts(),
             hints: self.hint_ladders(|hint| context.piece(|context| blocks(context, hint))),

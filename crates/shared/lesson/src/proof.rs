@@ -13,8 +13,10 @@ pub use lab::SEEDS;
 pub use protocol::proof::{Action, Failure, Report};
 pub use step::Answered;
 
+use crate::judge::{self, Answer, Findings, Model, Next, Origin, Review};
 use crate::{Attempt, Move, exam, goals};
 use calendar::micros::SECOND;
+use protocol::record::LineRecord;
 use protocol::{LabSetup, Verdict};
 
 /// How long a goal must stay unreached if you do nothing.
@@ -30,6 +32,8 @@ pub struct Claim {
     pub actions: Vec<Action>,
     /// What has to hold after the actions; without it, they only have to succeed.
     pub test: Option<(Check, Expected)>,
+    /// For another solution of a lab, the right ones. It misses the goal if it removes what they leave alone.
+    pub model: Option<Box<Model>>,
 }
 
 /// A script that judges a world.
@@ -55,7 +59,7 @@ pub enum Expected {
 impl Claim {
     /// That these actions lead to this verdict.
     pub fn new(words: &str, section: &'static str, actions: Vec<Action>, check: &Check, expected: Expected) -> Self {
-        Self { words: words.to_owned(), section, actions, test: Some((check.clone(), expected)) }
+        Self { words: words.to_owned(), section, actions, test: Some((check.clone(), expected)), model: None }
     }
 
     /// That the setup succeeds, and that these items are missed at first and after ten minutes.
@@ -63,7 +67,7 @@ impl Claim {
         let actions = vec![Action::Open { seed, setup }];
         let missed = |words, actions| Self::new(words, "Check", actions, check, Expected::Missed(items.to_vec()));
         vec![
-            Self { words: "The setup succeeds".to_owned(), section: "Setup", actions, test: None },
+            Self { words: "The setup succeeds".to_owned(), section: "Setup", actions, test: None, model: None },
             missed("The goal is not reached at first", Vec::new()),
             missed("Ten minutes of waiting do not reach it", vec![Action::Pass(WAIT)]),
         ]
@@ -138,9 +142,11 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
     /// # Errors
     /// If the claim does not hold.
     pub async fn prove(&mut self, claim: &Claim) -> Result<Option<String>, Failure> {
-        let mut output = String::new();
+        let (mut output, mut lines) = (String::new(), Vec::new());
         for action in &claim.actions {
-            output += &self.0(action.clone()).await?.transcript();
+            let outcome = self.0(action.clone()).await?;
+            output += &outcome.transcript();
+            outcome.lines.open().into_iter().flatten().for_each(|line| judge::add_line(&mut lines, line));
         }
         let Some((check, expected)) = &claim.test else { return Ok(None) };
         let mut miss = None;
@@ -149,6 +155,10 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             if miss.is_none() {
                 break;
             }
+        }
+        if let Some(model) = claim.model.as_deref().filter(|_| miss.is_none()) {
+            let loss = self.review(&mut Review::new(model.clone()), &lines, true).await?.loss;
+            miss = loss.map(|loss| Miss { reason: loss.sentence, items: Vec::new(), is_dead_end: false });
         }
         let reason = match (expected, miss) {
             (Expected::Reached(_), None) => return Ok(None),
@@ -168,6 +178,26 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             },
         };
         Err(Failure { reason, output })
+    }
+
+    /// Reviews the lines of an answer, in the world that they have left.
+    async fn review(
+        &mut self,
+        review: &mut Review,
+        lines: &[LineRecord],
+        has_reached_goal: bool,
+    ) -> Result<Findings, Failure> {
+        let lines = lines.iter().filter(|line| !line.effects.is_empty()).map(|line| (line.clone(), Origin::Answer));
+        let mut next = review.start(Answer { lines: lines.collect(), has_reached_goal });
+        loop {
+            match next {
+                Next::Done(findings) => return Ok(findings),
+                Next::Ask(request) => {
+                    let response = self.0(Action::Compare(request)).await?.compared.open();
+                    next = review.take(response.unwrap_or_default());
+                }
+            }
+        }
     }
 
     async fn judge(&mut self, check: &Check, pause: u64) -> Result<Option<Miss>, Failure> {

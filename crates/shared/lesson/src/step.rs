@@ -4,8 +4,9 @@ mod gaps;
 pub(crate) mod html;
 pub(crate) mod parse;
 
+pub use protocol::press_targets;
+
 use calendar::micros::SECOND;
-use protocol::{Fault, MemberView, Power, Role};
 use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Inline, Quiz};
@@ -16,6 +17,8 @@ use crate::spotlight::{Framing, Spotlight};
 
 /// The most pieces of an output that may come in any order. Each is compared with all others.
 const UNORDERED_MAX: usize = 100;
+/// The commands that only change the shell.
+const BUILTINS: [&str; 6] = [".", "alias", "cd", "export", "source", "unset"];
 
 /// A step with its texts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,7 +85,7 @@ pub struct Task {
     pub is_ordered: bool,
     /// Pieces of lines that it must not contain.
     pub forbidden: Vec<String>,
-    /// Whether the cash register must not lose a sale.
+    /// Whether the cash register must not lose a sale, and no Service its pods or a visitor.
     pub forbids_outage: bool,
     /// How long the goal may take after the solution, in microseconds of world time.
     pub timeout: u64,
@@ -95,6 +98,41 @@ impl Task {
             Move::Commands(script) => Some(script.as_str()),
             Move::Press { .. } => None,
         })
+    }
+
+    /// The moves of its solution, with an answer in place of the commands.
+    pub(crate) fn moves_with(&self, answer: &str) -> Vec<Move> {
+        let mut moves = Vec::new();
+        let mut answer = Some(Move::Commands(answer.to_owned()));
+        for action in &self.solution {
+            match action {
+                Move::Commands(_) => moves.extend(answer.take()),
+                Move::Press { .. } => moves.push(action.clone()),
+            }
+        }
+        moves.extend(answer);
+        moves
+    }
+
+    /// The lines of its solution that set the folder, a variable or an alias, and run nothing. A step that needs the
+    /// output of a command in a variable runs that command itself.
+    pub fn settings(&self) -> Vec<&str> {
+        let mut found = Vec::new();
+        let mut lines = self.scripts().flat_map(str::lines);
+
+        while let Some(line) = lines.next() {
+            let words: Vec<&str> = line.split_whitespace().collect();
+            if let Some((_, rest)) = line.split_once("<<").filter(|(_, rest)| !rest.starts_with('<')) {
+                let end = rest.split_whitespace().next().unwrap_or_default().trim_matches(['-', '\'', '"']);
+                lines.find(|line| line.trim() == end);
+            } else if !line.starts_with(' ') && !line.contains(['(', '`', ';', '&', '|', '\\']) {
+                let is_assignment = matches!(words[..], [only] if only.contains('='));
+                if is_assignment || words.first().is_some_and(|first| BUILTINS.contains(first)) {
+                    found.push(line);
+                }
+            }
+        }
+        found
     }
 
     /// The task with the values of a draw in place of its placeholders. After the last draw, the first one follows.
@@ -181,25 +219,6 @@ pub fn is_role(target: &str) -> bool {
     matches!(target, "leader" | "follower" | "all")
 }
 
-/// The components that the target of a button stands for: `leader`, `follower` and `all` choose among the members.
-pub fn press_targets(target: &str, fault: Fault, members: &[MemberView]) -> Vec<String> {
-    let name = |member: &MemberView| member.name.clone();
-    let mut working = members.iter().filter(|member| member.power == Power::Running && !member.cut_off);
-    let is_affected = |member: &&MemberView| match fault {
-        Fault::Restart => member.power == Power::Stopped,
-        Fault::Resume => member.power == Power::Paused,
-        Fault::Reconnect => member.cut_off,
-        _ => true,
-    };
-
-    match target {
-        "leader" => Vec::from_iter(working.find(|member| member.role == Role::Leader).map(name)),
-        "follower" => Vec::from_iter(working.rfind(|member| member.role != Role::Leader).map(name)),
-        "all" => members.iter().filter(is_affected).map(name).collect(),
-        component => vec![component.to_owned()],
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use crate::{Note, ParseError};
@@ -264,7 +283,7 @@ mod tests {
             ("```step a\nT\n--- press\nKill leader\n```", 7, "needs a check"),
             ("```step a\nT\n--- do\nls\n--- wrong\npwd\n```", 7, "need a section `solution`"),
             ("```step a\nT\n--- do\nls\n--- other output\na\n```", 10, "after a section `output`"),
-            ("```step a\nT\n--- do\nls\n--- no outage\n```", 7, "needs `cash-register`"),
+            ("```step a\nT\n--- do\nls\n--- no outage\n```", 7, "needs Kubernetes, or `cash-register`"),
             ("> ```step a\n> T\n> ```", 7, "on its own"),
             ("```step a\nT\n--- values a=1|2\n--- do\nls {{b}}\n```", 8, "does not declare"),
             ("```step a\nT\n--- values a=2..1\n--- do\nls\n```", 8, "write a value"),

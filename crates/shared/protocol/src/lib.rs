@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 pub mod capture;
+pub mod comparison;
 mod debrief;
 pub mod decisions;
 pub mod disks;
@@ -57,7 +58,7 @@ pub use store::{KeysQuery, KeysView};
 pub use story::{Leg, LegKind, STEPS_MAX, StepChange, StepEvent, StepWrite, Story, StoryStep};
 pub use view::{
     CommandState, CommandView, ConsoleChunk, Details, Elsewhere, Fact, Frame, Gist, LogEntry, MemberView, PeerView,
-    Power, PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage,
+    Power, PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage, press_targets,
 };
 pub use waterfall::{Waterfall, WaterfallSpan};
 pub use why::{Progress, Step, Subject, Why};
@@ -120,6 +121,9 @@ pub enum ToWorld {
     Continue(u64),
     /// Requests an object in etcd as YAML; answered by [`Inside::Decoded`].
     Decode(objects::Packed<writes::KeyVersion>),
+    /// Asks what the judge has to know, in place of its earlier request; answered by [`FromWorld::Compared`] with the
+    /// same `id`, except for [`comparison::Request::Begin`].
+    Compare { id: u64, request: objects::Packed<comparison::Request> },
 }
 
 impl ToWorld {
@@ -206,6 +210,8 @@ pub enum FromWorld {
     Help(objects::Packed<help::Answer>),
     /// An answer to [`ToWorld::Capture`].
     Capture(capture::Report),
+    /// The answer to [`ToWorld::Compare`].
+    Compared { id: u64, response: objects::Packed<comparison::Response> },
 }
 
 /// A completion candidate.

@@ -19,6 +19,8 @@ pub enum Action {
     Check(String),
     /// Tries a line in a fork.
     Try(Trial),
+    /// Asks what the judge has to know. The outcome has the response.
+    Compare(crate::comparison::Request),
 }
 
 /// Why an action or a claim has failed.

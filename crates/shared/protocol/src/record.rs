@@ -42,7 +42,9 @@ pub enum Effect {
     Key { key: String, is_deleted: bool },
     /// A key that had a value, and has got another one. It comes before the [`Self::Key`] of that write.
     OverwrittenKey(String),
-    /// Anything else in etcd: its members, leader, leases, users, roles, alarms or history.
+    /// The old revisions of etcd were discarded.
+    Compaction,
+    /// Anything else in etcd: its members, leader, leases, users, roles or alarms.
     Etcd,
     /// A file or a folder, by its real path on its machine or in its volume, with the program that changed it first.
     File { path: String, program: String },

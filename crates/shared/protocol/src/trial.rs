@@ -59,6 +59,8 @@ pub struct Outcome {
     pub store: Packed<StillStore>,
     /// Those of the cash register, after a block that a proof has typed.
     pub sales: Packed<Sales>,
+    /// The response to a comparison that a proof has asked for.
+    pub compared: Packed<crate::comparison::Response>,
 }
 
 impl Outcome {

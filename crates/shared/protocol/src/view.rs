@@ -1,6 +1,6 @@
 //! The site's view of the world.
 
-use crate::{Part, TerminalId};
+use crate::{Fault, Part, TerminalId};
 use serde::{Deserialize, Serialize};
 
 /// An update for the display: the current state of the cluster, and what happened since the previous frame.
@@ -67,6 +67,25 @@ pub struct MemberView {
     pub cluster_id: Option<u64>,
     /// Whether the others have removed it, or have yet to add it, so that it is not meant to run.
     pub is_unlisted: bool,
+}
+
+/// The components that the target of a button stands for: `leader`, `follower` and `all` choose among the members.
+pub fn press_targets(target: &str, fault: Fault, members: &[MemberView]) -> Vec<String> {
+    let name = |member: &MemberView| member.name.clone();
+    let mut working = members.iter().filter(|member| member.power == Power::Running && !member.cut_off);
+    let is_affected = |member: &&MemberView| match fault {
+        Fault::Restart => member.power == Power::Stopped,
+        Fault::Resume => member.power == Power::Paused,
+        Fault::Reconnect => member.cut_off,
+        _ => true,
+    };
+
+    match target {
+        "leader" => Vec::from_iter(working.find(|member| member.role == Role::Leader).map(name)),
+        "follower" => Vec::from_iter(working.rfind(|member| member.role != Role::Leader).map(name)),
+        "all" => members.iter().filter(is_affected).map(name).collect(),
+        component => vec![component.to_owned()],
+    }
 }
 
 impl MemberView {

@@ -233,6 +233,7 @@ impl StepHandle {
                 next_help: stages.read_value().get(opened.get()).copied(),
                 can_restart: status.can_restart && status.current == index,
                 has_result: parts.result.is_some(),
+                extras: if status.current == index { status.extras.clone() } else { String::new() },
                 is_next: index == status.current + 1 && status.states[status.current] == StepState::Done,
                 obstacle: status.obstacle().filter(|_| index == status.first && status.is_step_unknown()),
             }

@@ -15,7 +15,7 @@ use leptos::{html::Section, prelude::*};
 use lesson::{HintLadder, data::LabData};
 use page::exam::of_labs::{self, Sitting};
 use page::exercise::Ladder;
-use page::kept::lab::{Version, new_world, next_seed};
+use page::kept::lab::{Version, model, new_world, next_seed};
 use page::lab::{self, Event, Lab};
 use page::query::Parameter;
 use page::today::AGAIN;
@@ -205,7 +205,11 @@ impl FlowLink for LabLink {
                     go_on_from(&onward);
                 }
             }
-            Effect::Check => self.world.check(self.version.get().goal.check),
+            Effect::Check => {
+                let version = self.version.get();
+                let model = model(&self.data.read_value(), &version);
+                self.world.check_lab(version.goal.check, model);
+            }
             Effect::SetTimer(milliseconds) => {
                 let timer =
                     set_timeout_with_handle(move || self.send(Event::Timer), Duration::from_millis(milliseconds));

@@ -15,7 +15,7 @@ impl Driver {
         let mut turns = 0..TURNS;
         let mut start = Some(self.world.now());
 
-        let mut is_at_start = |world: &World| start.take() == Some(world.now());
+        let mut is_at_start = |world: &World, _| start.take() == Some(world.now());
         replay.advance(&mut self.world, &mut || turns.next().is_some(), &mut is_at_start)
     }
 

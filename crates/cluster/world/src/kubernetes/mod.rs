@@ -12,6 +12,7 @@ mod flows;
 mod graph;
 mod names;
 mod objects;
+mod outages;
 mod registry;
 mod routing;
 mod services;

@@ -2,10 +2,10 @@
 //! nodes only remember the latest ones.
 
 use super::traffic;
-use crate::{World, cluster::Cluster};
+use crate::{World, cluster::Cluster, comparison::Origin};
 use calendar::micros::SECOND;
 use kube_runtime::journal::{Load, Sender};
-use protocol::Debrief;
+use protocol::{Debrief, comparison::ServiceOutage};
 use why::Tally;
 
 /// The time between two counts, in microseconds.
@@ -16,7 +16,7 @@ const DECIDED: u64 = 3 * SECOND;
 /// The requests to one Service.
 #[derive(Clone)]
 pub(crate) struct Visitors {
-    load: Load,
+    pub(super) load: Load,
     /// The requests that were sent before `counted`.
     tally: Tally,
     counted: u64,
@@ -34,14 +34,17 @@ pub(crate) struct Visiting {
     /// The number of failed requests so far; `None` without visitors.
     pub failed: fn(&World) -> Option<u64>,
     pub debrief: fn(&World, &str) -> Debrief,
+    /// The outages of a world since its beginning, which is the second argument.
+    pub outages: fn(&World, &World, &Origin) -> Vec<ServiceOutage>,
 }
 
 impl Visiting {
     pub const SERVICES: Self = Self {
         begin,
         count,
-        failed: |world| Some(world.visitors.as_ref()?.tally_until(&world.cluster, world.now(), u64::MAX).failed),
+        failed: |world| Some(world.visitors.as_ref()?.failed(world)),
         debrief,
+        outages: super::outages::since,
     };
 }
 
@@ -73,6 +76,11 @@ fn debrief(world: &World, lab: &str) -> Debrief {
 }
 
 impl Visitors {
+    /// The number of failed requests so far.
+    pub(super) fn failed(&self, world: &World) -> u64 {
+        self.tally_until(&world.cluster, world.now(), u64::MAX).failed
+    }
+
     /// The tally with the further requests that were sent before `until` and whose outcome is known.
     fn tally_until(&self, cluster: &Cluster, now: u64, until: u64) -> Tally {
         let mut tally = self.tally.clone();

@@ -25,7 +25,9 @@ pub enum Receipt {
         /// Whether it is gone.
         is_deleted: bool,
     },
-    /// Something besides the keys.
+    /// The old revisions.
+    Compaction,
+    /// Something else besides the keys.
     Other,
 }
 
@@ -62,10 +64,13 @@ impl Receipts {
 
     /// Notes a call that has succeeded.
     pub(crate) fn answered(&mut self, caller: &Caller, response: &Response) {
+        if matches!(response, Response::Compact(_)) {
+            return self.add(caller, Receipt::Compaction);
+        }
+
         let is_change = matches!(
             response,
-            Response::Compact(_)
-                | Response::Defragment(_)
+            Response::Defragment(_)
                 | Response::MoveLeader(_)
                 | Response::LeaseGrant(_)
                 | Response::LeaseRevoke(_)

@@ -42,11 +42,6 @@ fn normal_kind(word: &str) -> String {
     common_kind(word).unwrap_or(word.trim_end_matches('s')).to_lowercase()
 }
 
-/// Whether a call may be about objects of a kind, which is spelled as in a manifest.
-pub(super) fn may_have_kind(call: &Call, kind: &str) -> bool {
-    common_kind(&call.kind).is_none() || call.kind == normal_kind(&kind.to_lowercase())
-}
-
 /// A kind as a sentence has it.
 pub(super) fn kind_name(kind: &str) -> &str {
     match kind {

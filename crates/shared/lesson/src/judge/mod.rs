@@ -1,10 +1,11 @@
 //! The judge of steps and drills.
 //!
 //! A drill has the results of its model answer, so it gets a [`Ruling`] by comparing states. A step gets a [`Judgment`]:
-//! its check and its output decide whether the goal is reached, and the judge refuses an answer that has caused a
-//! [`Loss`], or that contradicts what the task names. It only speaks about commands that have run: a failed one is left
-//! to the console. Refusing a right answer is the worse error, so whatever it cannot read counts as a possible way.
+//! its check and its output decide whether the goal is reached, and the judge refuses an answer that contradicts what
+//! the task names, or in which a [`Review`] finds a [`Loss`]. It only speaks about commands that have run: a failed one is
+//! left to the console. Refusing a right answer is the worse error, so whatever it cannot read counts as a possible way.
 
+mod blame;
 mod call;
 mod effects;
 mod etcdctl;
@@ -18,6 +19,8 @@ mod outcome;
 mod parts;
 mod programs;
 mod purpose;
+mod remarks;
+mod review;
 mod ruling;
 mod source;
 mod state;
@@ -25,10 +28,13 @@ mod state;
 mod tests;
 mod work;
 
+pub use blame::Origin;
 pub(crate) use effects::check_of;
-pub use losses::{Culprit, Loss, Origin};
+pub use losses::{Culprit, Loss};
 pub use obstacles::is_in_the_way;
 pub(crate) use outcome::gives_away;
+pub(crate) use review::LAB_TIMEOUT;
+pub use review::{Answer, Findings, Model, Next, Review};
 pub use ruling::{AnswerKind, Ruling};
 pub(crate) use ruling::{KnownMistake, Rehearsed, state_after, verdicts};
 pub use source::is_wanted_source;

@@ -58,7 +58,7 @@ pub(super) fn is_look(call: &Call) -> bool {
 }
 
 /// What a call of `systemctl` does with its unit.
-pub(super) fn action(call: &Call) -> &str {
+fn action(call: &Call) -> &str {
     match call.verb.as_str() {
         "restart" | "reload-or-restart" => "start",
         "enable" if call.has("now") => "start",

@@ -1,7 +1,5 @@
 //! The replies to one line. The tests of `page` and the attacks play whole steps on the simulator.
 
-mod losses;
-
 use super::{Entry, Judgment, Reply, call, is_in_the_way, is_wanted_source};
 use crate::Move;
 use crate::spotlight::script;

@@ -4,13 +4,13 @@ use calendar::micros::SECOND;
 
 use super::{Action, Check, Claim};
 use crate::Lab;
+use crate::judge::{LAB_TIMEOUT, Model};
+use protocol::comparison::Request;
 
 /// The seeds of the worlds for a lab's own solution. A lab must not depend on which member wins an election.
 pub const SEEDS: [u64; 2] = [1, 20_260_101];
 /// How long a learner reads before the first command.
 const READING: u64 = 10 * SECOND;
-/// How long the cluster may take to reach the goal after the last step of the lab's own solution.
-const GRACE: u64 = 30 * SECOND;
 
 impl Lab {
     /// That the lab is unsolved at first and after waiting, and that its solution solves it. This is claimed twice: with
@@ -26,16 +26,19 @@ impl Lab {
         let check = Check::Goal(self.check.clone());
         let mut claims = Claim::unsolved(seed, self.lab_setup.clone(), &check, &[]);
         let actions = self.opening(seed).chain(self.solution.iter().map(Action::from));
-        claims.push(Claim::solved(actions.collect(), &check, &[0, GRACE]));
+        claims.push(Claim::solved(actions.collect(), &check, &[0, LAB_TIMEOUT]));
         claims
     }
 
     /// A claim for each of its other solutions.
     pub fn other_claims(&self, seed: u64) -> Vec<Claim> {
         let lab = self.drawn(Some(seed));
+        let model = Box::new(Model::of_lab(lab.check.clone(), lab.solution.clone(), lab.also_right()));
         let claim = |at: usize| {
-            let actions = lab.opening(seed).chain([Action::Type(lab.attempts[at].commands.clone())]);
-            Claim::judged(&lab.attempts, at, actions.collect(), &Check::Goal(lab.check.clone()))
+            let typed = [Action::Compare(Request::Begin), Action::Type(lab.attempts[at].commands.clone())];
+            let actions = lab.opening(seed).chain(typed).collect();
+            let claim = Claim::judged(&lab.attempts, at, actions, &Check::Goal(lab.check.clone()));
+            Claim { model: Some(model.clone()), ..claim }
         };
         (0..lab.attempts.len()).map(claim).collect()
     }

@@ -2,9 +2,10 @@
 
 use super::{Action, Check, Claim, Expected, Failure, Prover, Report};
 use crate::Move;
-use crate::judge::{Entry, Judgment, Loss, Origin, Reply, is_wanted_source};
+use crate::judge::{Entry, Judgment, Loss, Model, Reply, Review, is_wanted_source};
 use crate::step::{Task, check_interval};
 use calendar::micros::SECOND;
+use protocol::comparison::Request;
 use protocol::record::LineRecord;
 use protocol::sales::Sales;
 
@@ -18,6 +19,8 @@ pub struct Answered {
     pub refusal: Option<String>,
     /// What a learner reads until the step is done or its time is over, in order.
     pub replies: Vec<Reply>,
+    /// What the finished card says besides its result; it may be empty.
+    pub remark: String,
     pub output: String,
     /// How long the verdict has taken after the answer had ended, in microseconds of world time.
     pub waited: u64,
@@ -45,7 +48,7 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             self.prove(&claim).await.map_err(denied)?;
         }
 
-        let Answered { refusal, output, has_other_format, .. } = self.play(task, &task.solution).await?;
+        let Answered { refusal, output, has_other_format, .. } = self.play(task, &task.solution, None).await?;
         // The page shows what the step expects, so the solution has to print exactly that.
         match refusal.or_else(|| task.mismatch(&output).filter(|_| has_other_format)) {
             Some(reason) => Err(Failure { reason, output }),
@@ -54,25 +57,17 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
     }
 
     /// Types an answer in place of the commands of a step's solution, and judges it as the page does. Continues in the
-    /// open world.
+    /// open world, in which the `earlier` steps are done.
     ///
     /// # Errors
     /// If the answer is incomplete or does not end.
-    pub async fn answer_step(&mut self, task: &Task, answer: &str) -> Result<Answered, Failure> {
-        let mut moves = Vec::new();
-        let mut answer = Some(Move::Commands(answer.to_owned()));
-        for action in &task.solution {
-            match action {
-                Move::Commands(_) => moves.extend(answer.take()),
-                Move::Press { .. } => moves.push(action.clone()),
-            }
-        }
-
-        moves.extend(answer);
-        self.play(task, &moves).await
+    pub async fn answer_step(&mut self, task: &Task, earlier: &[Task], answer: &str) -> Result<Answered, Failure> {
+        self.0(Action::Compare(Request::Begin)).await?;
+        let mut review = Review::new(Model::of_step(task, earlier));
+        self.play(task, &task.moves_with(answer), Some(&mut review)).await
     }
 
-    async fn play(&mut self, task: &Task, moves: &[Move]) -> Result<Answered, Failure> {
+    async fn play(&mut self, task: &Task, moves: &[Move], review: Option<&mut Review>) -> Result<Answered, Failure> {
         // What earlier steps have printed late does not count.
         let mut before = Answered::default();
         self.add_outcome(Action::Type(String::new()), &mut before).await?;
@@ -96,9 +91,10 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             }
         }
 
+        let mut review = review.filter(|_| !answered.is_solution);
         loop {
             let is_late = answered.waited >= task.timeout;
-            let is_final = self.assess(task, &mut answered, is_late).await?;
+            let is_final = self.assess(task, &mut answered, review.as_deref_mut(), is_late).await?;
             if is_final || is_late {
                 return Ok(answered);
             }
@@ -111,29 +107,44 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
     }
 
     /// Sets the refusal for the present, and adds its reply. Returns whether time can no longer change it.
-    async fn assess(&mut self, task: &Task, answered: &mut Answered, is_late: bool) -> Result<bool, Failure> {
+    async fn assess(
+        &mut self,
+        task: &Task,
+        answered: &mut Answered,
+        review: Option<&mut Review>,
+        is_late: bool,
+    ) -> Result<bool, Failure> {
         let counts = answered.is_solution || is_wanted_source(task, &answered.lines);
         let mismatch = task.mismatch(if counts { &answered.output } else { "" });
-        let entry = Entry { lines: &answered.lines, output: Some(&answered.output) };
-        let origin = if answered.is_solution { Origin::Solution } else { Origin::Answer };
-        let lines: Vec<_> = answered.lines.iter().map(|line| (line, origin)).collect();
-        let loss =
-            Loss::gravest([Loss::find(task, &[], &lines), Loss::of_sales(task, &answered.sales, answered.since)]);
-        let judgment = Judgment::of(task, &[entry], mismatch.is_none(), loss);
-        answered.has_other_format = judgment.has_other_format;
+        let entries = [Entry { lines: &answered.lines, output: Some(&answered.output) }];
+        let has_output = mismatch.is_none();
+        let lost_sales = Loss::of_sales(task, &answered.sales, answered.since);
 
-        let mut missing = String::new();
-        let mut is_dead_end = false;
-        answered.refusal = match (mismatch.filter(|_| !judgment.has_other_format), &task.check) {
-            (mismatch, _) if judgment.is_refused && (mismatch.is_none() || judgment.loss.is_some()) => {
-                let reason = format!("The answer contradicts the task: {}", judgment.reply("", is_late).text());
-                Some(reason.trim_end_matches([':', ' ']).to_owned())
-            }
-            (None, Some(check)) => self.judge(&Check::Goal(check.clone()), 0).await?.map(|miss| {
-                (missing, is_dead_end) = (miss.reason, miss.is_dead_end);
-                format!("The check still says: {missing}")
-            }),
-            (mismatch, _) => mismatch,
+        let mut judgment = Judgment::of(task, &entries, has_output, lost_sales.clone());
+        answered.has_other_format = judgment.has_other_format;
+        let mismatch = mismatch.filter(|_| !judgment.has_other_format);
+
+        let check = task.check.clone().map(Check::Goal);
+        let may_be_done = mismatch.is_none() && !judgment.is_refused;
+        let mut miss = match &check {
+            Some(check) if may_be_done => self.judge(check, 0).await?,
+            _ => None,
+        };
+
+        if let Some(review) = review {
+            let findings = self.review(review, &answered.lines, may_be_done && miss.is_none()).await?;
+            judgment = Judgment::of(task, &entries, has_output, Loss::gravest([findings.loss, lost_sales]));
+            miss = miss.or(check.zip(findings.relapse).and_then(|(check, verdict)| check.read(&verdict)));
+            answered.remark = findings.remark;
+        }
+
+        let (missing, is_dead_end) =
+            miss.as_ref().map_or((String::new(), false), |it| (it.reason.clone(), it.is_dead_end));
+        answered.refusal = if judgment.is_refused && (mismatch.is_none() || judgment.loss.is_some()) {
+            let reason = format!("The answer contradicts the task: {}", judgment.reply("", is_late).text());
+            Some(reason.trim_end_matches([':', ' ']).to_owned())
+        } else {
+            mismatch.or(miss.map(|_| format!("The check still says: {missing}")))
         };
 
         let reply = judgment.reply(&missing, is_late || is_dead_end);

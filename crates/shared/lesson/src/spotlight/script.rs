@@ -12,8 +12,6 @@ pub(crate) struct Command {
     pub document: String,
     /// The files after `<`, `>` and `>>`.
     pub redirections: Vec<String>,
-    /// Those of them after `>`.
-    pub overwritten: Vec<String>,
 }
 
 impl Command {
@@ -61,12 +59,7 @@ pub(crate) fn commands(script: &str) -> Vec<Command> {
                         let document = lines.by_ref().take_while(|line| line.trim() != end);
                         command.document = document.collect::<Vec<_>>().join("\n");
                     }
-                    ">" => {
-                        let file = words.next();
-                        command.overwritten.extend(file.clone());
-                        command.redirections.extend(file);
-                    }
-                    "<" | ">>" => command.redirections.extend(words.next()),
+                    "<" | ">" | ">>" => command.redirections.extend(words.next()),
                     ">&" => _ = words.next(),
                     "timeout" if command.words.is_empty() => _ = words.next(),
                     _ if command.words.is_empty() && (PREFIXES.contains(&word.as_str()) || word.contains('=')) => {}

@@ -289,8 +289,9 @@ pub(crate) fn setup(slug: &str, front: &Front, body: &mut Vec<Block>) -> Result<
         }
         ids.push(step.task.id.clone());
 
-        if step.task.forbids_outage && !has_cash_register {
-            return Err(ParseError::new(step.line, "`no outage` needs `cash-register` in a block `setup servers`"));
+        if step.task.forbids_outage && !has_cash_register && setup.kubernetes.is_none() {
+            let what = "`no outage` needs Kubernetes, or `cash-register` in a block `setup servers`";
+            return Err(ParseError::new(step.line, what));
         }
 
         if let Some(check) = step.task.check.as_mut().filter(|_| has_kubeadm) {

@@ -22,6 +22,7 @@ mod own_files;
 mod queue;
 mod recovery;
 mod rehearsal;
+mod review;
 pub mod saving;
 mod state;
 mod story;
@@ -36,6 +37,7 @@ pub use kubernetes::{Known, Scene, diagram_query};
 pub use need::Need;
 pub use note::NoteCluster;
 pub use recovery::InterruptWatch;
+pub use review::LabLoss;
 pub use state::{Claim, Module, Notice, Offer, Phase, Stage, State};
 pub use terminals::Terminals;
 pub use undo::Deed;
@@ -135,6 +137,7 @@ struct Run {
     /// The latest lines that have effects.
     changes: Vec<undo::Change>,
     sales: protocol::objects::Packed<protocol::sales::Sales>,
+    reviews: review::Reviews,
     /// Your files as they were before the page's latest command.
     guarded: OwnFiles,
     /// How each terminal's screen is used.

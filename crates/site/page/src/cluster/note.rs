@@ -96,6 +96,7 @@ impl<B: Browser> Cluster<'_, B> {
     /// Stores with the session that a step is done.
     pub(crate) fn finish_step(&mut self, id: &str) {
         self.keeper.record.finish_step(id);
+        self.begin_comparison();
         self.prepare_next_chapter();
         self.store_soon();
     }

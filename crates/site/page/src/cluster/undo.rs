@@ -77,9 +77,14 @@ impl<B: Browser> Cluster<'_, B> {
         changes
     }
 
-    /// Your command with the [line](protocol::record::LineVersion::line) that has this number.
-    pub(crate) fn deed_of_line(&self, number: u64) -> Option<Deed> {
-        self.latest_deeds().find(|deed| self.changes_of(deed.input).any(|line| line.version.line == number))
+    /// Your command or button that has caused a loss.
+    pub(crate) fn deed_of(&self, culprit: lesson::judge::Culprit) -> Option<Deed> {
+        match culprit {
+            lesson::judge::Culprit::Line(number) => {
+                self.latest_deeds().find(|deed| self.changes_of(deed.input).any(|line| line.version.line == number))
+            }
+            lesson::judge::Culprit::LatestChange(until) => self.latest_change_until(until),
+        }
     }
 
     /// The lines of the input with this index that have had effects so far.

@@ -36,6 +36,8 @@ pub struct Snapshot {
     pub is_in_exam: bool,
     /// What Undo takes back.
     pub latest_change: Option<Deed>,
+    /// What the review before the latest check of a lab has found.
+    pub loss: Option<crate::cluster::LabLoss>,
     /// How its incident has ended.
     pub resolution: Option<Resolution>,
 }

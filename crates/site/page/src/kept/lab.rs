@@ -1,7 +1,7 @@
 //! A lab's session keeps its goal and its check, beside its world and its values.
 
 use crate::route::FOREIGN;
-use lesson::{data::LabData, exam::Values};
+use lesson::{Move, data::LabData, exam::Values, judge::Model};
 use protocol::{LabSetup, Preparation, Session};
 
 /// What a lab asks for, with its values filled in.
@@ -94,6 +94,16 @@ impl Version {
             None => Self { values, goal, outdated: None },
         }
     }
+}
+
+/// The solutions of a lab with the values and the check of a version.
+pub fn model(lab: &LabData, version: &Version) -> Model {
+    let mut solution = lab.solution.clone();
+    for Move::Commands(text) | Move::Press { component: text, .. } in &mut solution {
+        *text = version.values.fill(text);
+    }
+    let also_right = lab.also_right.iter().map(|commands| version.values.fill(commands)).collect();
+    Model::of_lab(version.goal.check.clone(), solution, also_right)
 }
 
 /// The goal of a session whose lab now has another world or other items. A new check alone changes nothing that you read.

@@ -391,7 +391,7 @@ impl Lab {
 
     fn take_verdict(
         &mut self,
-        verdict: Verdict,
+        mut verdict: Verdict,
         log: &[Logged],
         cluster: &Snapshot,
         now: u64,
@@ -405,6 +405,14 @@ impl Lab {
             self.attempt.way_back = None;
         } else if !self.is_dead_end() {
             self.attempt.way_back = find_way_back(log, self.attempt.harmless_inputs);
+        }
+
+        // On the way, you may have removed something in order to make it again, so a loss only counts at the goal.
+        let marks = goals::marks(&verdict, self.item_count);
+        if let Some(loss) = cluster.loss.as_ref().filter(|_| verdict.reached && self.exam_session.is_none()) {
+            verdict = Verdict { reached: false, says: loss.sentence.clone() };
+            self.attempt.wants_feedback = true;
+            self.attempt.way_back.clone_from(&loss.cause);
         }
 
         if verdict.reached {
@@ -421,7 +429,6 @@ impl Lab {
             effects.push(Effect::RecordMerit(Merit::Solved));
         }
 
-        let marks = goals::marks(&verdict, self.item_count);
         effects.extend(self.exam_session.is_some().then(|| Effect::RecordMarks(marks.clone())));
         self.hints.set_marks(marks);
         self.attempt.verdict = Some(verdict);

@@ -4,6 +4,7 @@ use super::steps::{Finished, Learned, Tries};
 use super::trouble::Outage;
 use crate::cluster::{Cluster, Deed, NoteCluster};
 use crate::store::Browser;
+use lesson::judge::{Answer, Model};
 use protocol::{ClockControl, Fault, Frame, Input, LabSetup, Setup, Verdict, help::Tip};
 
 /// Follows a reader through one text. It only looks at the cluster, and changes it through its effects.
@@ -62,6 +63,8 @@ pub enum Effect {
     },
     /// Run this script in a fork of the world, and send [`Event::Judged`].
     Check(String),
+    /// Compare an answer with the solutions of its step. The cluster then has the findings.
+    Review(Box<Model>, Answer),
     /// Enter a script at the visible terminal, whose prompt is free.
     Submit(String),
     /// Run the script of a block as soon as the prompt is free.
@@ -115,6 +118,7 @@ impl Effect {
                 cluster.learn(|record| learned.write(record, &note, today));
             }
             Self::Check(script) => cluster.check(script),
+            Self::Review(model, answer) => cluster.review(*model, answer),
             Self::Submit(script) => {
                 cluster.make_move(Input::Submit { terminal: cluster.state().terminals.active, text: script })
             }

@@ -23,6 +23,8 @@ pub struct Situation {
     pub can_restart: bool,
     /// Whether its text explains the result.
     pub has_result: bool,
+    /// See [`super::StepsStatus::extras`].
+    pub extras: String,
     /// Whether it has a prediction that the reader has neither made nor passed.
     pub awaits_prediction: bool,
     /// Whether the reader has asked to go back, and has yet to confirm it.
@@ -167,7 +169,7 @@ impl Situation {
         use TaskState::{Done, Open, Waiting, Wrong};
 
         match &self.state {
-            StepState::Done => (Done, self.when_done().to_owned()),
+            StepState::Done => (Done, format!("{} {}", self.when_done(), self.extras).trim().to_owned()),
             StepState::Skipped => (Done, "Skipped.".to_owned()),
             // What the check misses can be the answer to the prediction.
             _ if self.is_predicting() => (Open, String::new()),
@@ -280,6 +282,7 @@ mod tests {
             next_help: Some(HelpStage::Hint),
             can_restart: false,
             has_result: true,
+            extras: String::new(),
             is_next: false,
             obstacle: None,
         }

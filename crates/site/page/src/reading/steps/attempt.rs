@@ -126,6 +126,7 @@ pub(super) struct Attempt {
     /// In a step that forbids an outage, the sales that it has cost, and whether a customer may still leave.
     lost_sales: Option<Loss>,
     has_open_sale: bool,
+    pub harm: harm::Harm,
 }
 
 impl Attempt {
@@ -216,6 +217,10 @@ impl Attempt {
     }
 
     pub fn is_solved(&self, task: &Task, text: &Text) -> bool {
+        self.has_reached_goal(task, text) && !self.harm.is_open()
+    }
+
+    fn has_reached_goal(&self, task: &Task, text: &Text) -> bool {
         let is_open = self.is_running() || self.is_refused() || self.lacks_output(task, text) || self.has_open_sale;
         !is_open && (task.check.is_none() || self.is_reached)
     }
@@ -283,9 +288,12 @@ impl Attempt {
                     }
                 }
                 let has_lost_sales = self.follow_sales(step, cluster);
-                let is_readers = self.is_untried() || self.is_typed && !step.is_planned;
-                if is_readers && text.is_proved() && (has_news || news.has_lines || has_lost_sales) {
+                let has_findings = self.harm.collect(cluster);
+                if self.is_readers(step) && (has_news || news.has_lines || has_lost_sales || has_findings) {
                     self.judge(step, transcript, cluster);
+                }
+                if let Some(relapse) = self.harm.findings.relapse.take() {
+                    self.note_verdict(&relapse);
                 }
                 if !self.lacks_output(task, text) && !self.is_refused() {
                     effects.extend(self.check_if_due(task, frame.now));
@@ -293,10 +301,19 @@ impl Attempt {
             }
         }
 
+        if self.is_readers(step) {
+            let has_reached_goal = self.has_reached_goal(task, text);
+            effects.extend(self.harm.review_if_due(step, cluster, has_reached_goal, transcript.now));
+        }
         if self.is_untried() && text.is_proved() {
             self.update_reply(step, transcript, cluster);
         }
         effects
+    }
+
+    /// Whether the commands so far are the reader's, in a step that the judge knows.
+    fn is_readers(&self, step: Step<'_>) -> bool {
+        step.text.is_proved() && (self.is_untried() || self.is_typed && !step.is_planned)
     }
 
     /// Returns whether there is news of lost sales, which can come long after the command that has caused them.
@@ -331,7 +348,8 @@ impl Attempt {
         }
 
         let has_output = !self.lacks_output(step.task, step.text);
-        let judgment = Judgment::of(step.task, &entries, has_output, harm::loss(step, cluster));
+        let loss = Loss::gravest([self.harm.findings.loss.clone(), harm::lost_sales(step, cluster)]);
+        let judgment = Judgment::of(step.task, &entries, has_output, loss);
         self.is_output_accepted |= judgment.has_other_format;
 
         // A step that only forbids some output has accepted the failure with it.
@@ -376,7 +394,7 @@ impl Attempt {
 
         let now = transcript.now;
         let is_checked = step.task.check.is_some() && !self.is_refused() && !self.lacks_output(step.task, step.text);
-        if is_checked && (!self.is_verdict_fresh || self.is_reached) {
+        if self.harm.is_open() || is_checked && (!self.is_verdict_fresh || self.is_reached) {
             self.reply.get_or_insert(Reply::Open(String::new()));
             return;
         }
@@ -402,13 +420,17 @@ impl Attempt {
             return;
         }
 
-        self.is_reached = verdict.reached && !self.is_refused();
+        self.note_verdict(verdict);
         self.is_verdict_fresh = self.checked_at.is_some();
-        self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
-        self.is_dead_end = goals::is_dead_end(verdict);
         if self.asked_check == AskedCheck::Pending {
             self.asked_check = AskedCheck::Answered;
         }
+    }
+
+    fn note_verdict(&mut self, verdict: &Verdict) {
+        self.is_reached = verdict.reached && !self.is_refused();
+        self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
+        self.is_dead_end = goals::is_dead_end(verdict);
     }
 
     fn check_if_due(&mut self, task: &Task, now: u64) -> Option<Effect> {

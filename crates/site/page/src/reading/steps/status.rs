@@ -35,6 +35,8 @@ pub struct StepsStatus {
     pub current: usize,
     /// The index of the first step of the open cluster's chapter; 0 without one.
     pub first: usize,
+    /// What the reader has done in the current step beyond its solution, for its finished card. It may be empty.
+    pub extras: String,
     /// Whether the check of the current step has failed when the reader asked for it.
     pub is_rejected: bool,
     /// Whether the page can still do the current step.
@@ -121,6 +123,7 @@ impl Steps {
             done,
             current: self.current,
             first: self.scope.start,
+            extras: self.turn.attempt.harm.findings.remark.clone(),
             is_rejected: open.is_some() && self.turn.attempt.is_answered(),
             can_solve: open.is_some_and(|task| !task.solution.is_empty()) && self.turn.attempt.is_untried(),
             is_ready: self.is_in_own_world(session),

@@ -407,6 +407,24 @@ fn any_change_can_be_undone_until_the_lab_is_solved_but_not_in_an_exam() {
 }
 
 #[test]
+fn a_removal_keeps_a_lab_open_at_its_goal_but_not_in_an_exam() {
+    let loss = page::cluster::LabLoss { sentence: "You deleted it.".into(), cause: Some(deed(1, "rm a")) };
+    let harmed = Snapshot { loss: Some(loss), latest_change: Some(deed(3, "touch b")), ..ready("lab") };
+    let mut page = Page::new(harmed.clone());
+    page.work(&[], missing("1"));
+    assert_eq!(page.lab.feedback(), Feedback::Nothing);
+
+    assert!(!page.work(&[], reached()).contains(&SOLVED));
+    assert_eq!(page.bar().reply, "Not yet. You deleted it.");
+    assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(1, "rm a"))]);
+
+    page.lab = Lab::new("lab".into(), Some(harmed.session_id.clone()), &harmed);
+    page.send(loaded());
+    page.work(&[], reached());
+    assert!(page.lab.is_solved());
+}
+
+#[test]
 fn without_such_a_command_it_leads_back_to_the_last_action() {
     let mut page = Page::new(ready("lab"));
     page.work(&[], dead_end());

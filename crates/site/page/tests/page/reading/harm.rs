@@ -81,3 +81,100 @@ fn your_lines_wait_while_the_page_does_earlier_steps() {
     reader.until(|reader| reader.tab.lines().len() == 2);
     assert_eq!(reader.tab.lines(), ["etcdctl del oven/photo", "touch mine"]);
 }
+
+#[test]
+fn a_file_is_compared_by_its_content_also_after_undo_and_beside_a_right_command() {
+    let mut reader = Reader::arrive(Browser::start(), &parse(FRUIT));
+    reader.enter("etcdctl del fruit/fig");
+    let deed = reader.status().to_undo.unwrap();
+    reader.tab.act(|core| core.take_back(&deed));
+    reader.pause(2);
+
+    let cause = "etcdctl del oven/photo && seq 101 200 > /etc/fruit.conf";
+    reader.enter(cause);
+    reader.assert_loss("You overwrote `/etc/fruit.conf`, whose earlier content has to stay.", cause);
+    reader.enter("seq 100 > /etc/fruit.conf");
+    assert_eq!(reader.states()[0], Done);
+}
+
+/// A reader who has entered a line at the last of these steps.
+fn answering(steps: &str, line: &str) -> Reader {
+    let note = parse(steps);
+    let mut reader = Reader::arrive(Browser::start(), &note);
+    reader.request(Request::GoTo(note.steps().len() - 1));
+    reader.until(|reader| reader.status().current == note.steps().len() - 1);
+    reader.goes_on = false;
+    reader.enter(line);
+    reader
+}
+
+#[test]
+fn the_solution_runs_in_the_shell_of_the_earlier_ones_and_another_right_answer_excuses_a_loss() {
+    let steps = "```setup\nmkdir /srv/a; cd /srv/a; echo 1 | tee old spare notes\n```\n\
+                 ```step a\nT\n--- do\ncd /srv/a\nfile=old\n```\n\
+                 ```step b\nT\n--- solution\nrm $file\n--- also right\nrm old spare\n\
+                 --- check\ntest ! -e /srv/a/old || { echo No.; exit 1; }\n--- within 2\n```";
+
+    assert_eq!(answering(steps, "rm /srv/a/{old,spare}").states()[1], Done);
+    answering(steps, "rm /srv/a/*").assert_loss("You deleted `/srv/a/notes`, which has to stay.", "rm /srv/a/*");
+}
+
+#[test]
+fn if_the_solution_fails_in_the_fork_any_answer_passes() {
+    let steps = "```setup\netcdctl put fig green\n```\n```step a\nT\n--- solution\ntrue\n\
+                 --- check\nkey_is k v || { echo No.; exit 1; }\n--- within 2\n```";
+    assert_eq!(answering(steps, "etcdctl del fig; etcdctl put k v").states(), [Done]);
+}
+
+#[test]
+fn what_expires_by_itself_is_no_loss_and_what_you_add_is_named() {
+    let steps = "```setup\netcdctl put fresh 1 --lease=$(etcdctl lease grant 60 | cut -d ' ' -f 2)\n```\n\
+                 ```step a\nT\n--- solution\netcdctl put k v\n--- check effects\n```";
+    let mut reader = answering(steps, "etcdctl user add mia:rye");
+    reader.pause(70);
+    reader.enter("etcdctl put 'k' v");
+
+    assert_eq!(reader.states(), [Done]);
+    assert_eq!(reader.status().extras, "Unlike the solution, you added the user `mia`.");
+}
+
+#[test]
+fn a_goal_has_to_last_as_long_as_that_of_the_solution() {
+    let fleeting = |seconds| format!("etcdctl put k v --lease=$(etcdctl lease grant {seconds} | cut -d ' ' -f 2)");
+    let state = |solution: &str| {
+        let steps = format!(
+            "```step a\nT\n--- solution\n{solution}\n--- check\nkey_is k v || {{ echo No key.; exit 1; }}\n```"
+        );
+        let mut reader = answering(&steps, &fleeting(5));
+        reader.pause(10);
+        reader.states().swap_remove(0)
+    };
+
+    assert_ne!(state("etcdctl put k v"), Done);
+    assert_eq!(state(&fleeting(4)), Done);
+}
+
+#[test]
+fn a_lab_finds_a_removal_but_no_other_change() {
+    let setup = protocol::Preparation::Script("etcdctl put fig green; etcdctl put plum blue".into());
+    let lab = protocol::LabSetup { steps: vec![setup], ..crate::tab::lab("sample") };
+    let tab = Browser::start().load(page::route::Route::Lab("sample".into()), None);
+    let entry = page::store::Entry::new("lab/sample".into(), "Sample".into(), page::store::Origin::Lab);
+    tab.act(|core| core.start_lab(lab, entry));
+    tab.settle();
+
+    let check = "etcdctl get k | grep -q v";
+    let solution = vec![lesson::Move::Commands("etcdctl put k v".into())];
+    let model = lesson::judge::Model::of_lab(check.into(), solution, Vec::new());
+    let loss_after = |line: &str| {
+        tab.enter(line);
+        tab.act(|core| core.check_lab(check.into(), model.clone()));
+        tab.idle();
+        tab.core().lab_loss().map(|loss| (loss.sentence, loss.cause.unwrap().label))
+    };
+
+    assert_eq!(loss_after("etcdctl put k v; etcdctl put plum red"), None);
+    let expected = ("You deleted the key `fig`, which has to stay.".to_owned(), "etcdctl del fig".to_owned());
+    assert_eq!(loss_after("etcdctl del fig"), Some(expected));
+    assert_eq!(loss_after("etcdctl put fig brown"), None);
+}

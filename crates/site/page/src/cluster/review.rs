@@ -1,0 +1,89 @@
+//! Carries the requests of the judge's [`Review`] to the worker, and keeps its findings for the flow of a step or a lab.
+
+use super::Cluster;
+use crate::store::Browser;
+use lesson::judge::{Answer, Findings, Model, Next, Origin, Review};
+use protocol::ToWorld;
+use protocol::comparison::{Request, Response};
+use protocol::objects::Packed;
+
+/// The review in the running world.
+#[derive(Default)]
+pub(super) struct Reviews {
+    review: Option<Box<Review>>,
+    /// The id of the latest request.
+    asked: u64,
+    /// `None` while a review is under way.
+    findings: Option<Findings>,
+    /// The check of a lab, which follows the review.
+    check: Option<String>,
+}
+
+/// Something that a lab needs, and that you have removed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LabLoss {
+    /// With code between backticks.
+    pub sentence: String,
+    /// What Undo takes back.
+    pub cause: Option<super::Deed>,
+}
+
+impl<B: Browser> Cluster<'_, B> {
+    /// Reviews an answer, in place of any earlier one.
+    pub(crate) fn review(&mut self, model: Model, answer: Answer) {
+        let reviews = &mut self.run.reviews;
+        reviews.findings = None;
+        reviews.review.take_if(|review| *review.model() != model);
+
+        let next = reviews.review.get_or_insert_with(|| Box::new(Review::new(model))).start(answer);
+        self.follow_review(next);
+    }
+
+    /// Those of the latest review, once it has ended.
+    pub(crate) fn findings(&self) -> Option<&Findings> {
+        self.run.reviews.findings.as_ref()
+    }
+
+    /// Like [`Self::check`]. When the verdict arrives, [`Self::lab_loss`] is up to date.
+    pub fn check_lab(&mut self, script: String, model: Model) {
+        self.latest_check += 1;
+        self.run.reviews.check = Some(script);
+        let lines = self.changes().into_iter().map(|(_, line)| (line.clone(), Origin::Answer)).collect();
+        self.review(model, Answer { lines, has_reached_goal: true });
+    }
+
+    pub fn lab_loss(&self) -> Option<LabLoss> {
+        let loss = self.findings()?.loss.as_ref()?;
+        Some(LabLoss { sentence: loss.sentence.clone(), cause: self.deed_of(loss.culprit) })
+    }
+
+    /// The next step is compared with the world as it is before the next input.
+    pub(super) fn begin_comparison(&mut self) {
+        let asked = self.run.reviews.asked + 1;
+        self.run.reviews = Reviews { asked, ..Reviews::default() };
+        self.send(ToWorld::Compare { id: asked, request: Packed::of(&Request::Begin) });
+    }
+
+    pub(super) fn receive_comparison(&mut self, id: u64, response: &Packed<Response>) {
+        let Reviews { review, asked, .. } = &mut self.run.reviews;
+        if let Some(review) = review.as_mut().filter(|_| id == *asked) {
+            let next = review.take(response.open().unwrap_or_default());
+            self.follow_review(next);
+        }
+    }
+
+    fn follow_review(&mut self, next: Next) {
+        self.run.reviews.asked += 1;
+        match next {
+            Next::Ask(request) => {
+                self.send(ToWorld::Compare { id: self.run.reviews.asked, request: Packed::of(&request) });
+            }
+            Next::Done(findings) => {
+                self.run.reviews.findings = Some(findings);
+                if let Some(script) = self.run.reviews.check.take() {
+                    self.check(script);
+                }
+            }
+        }
+    }
+}
