@@ -69,6 +69,8 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
        [--attack]                  instead, try variants of each step's solution, and other orders of a scene's controls
   answer FILE STEP COMMANDS        judge an answer to a step of a note, and print the reply; `-` reads standard input
        [--verbose]                 also print its output
+  damage DIR [NAME...]             after the solution of each lab and step, damage one thing at a time that it has made,
+                                   and list the checks that still pass; also takes the file of a lab or a note
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation
 ";

@@ -5,7 +5,7 @@ mod disks;
 pub mod drills;
 mod examples;
 pub mod incidents;
-mod source;
+pub(crate) mod source;
 
 use crate::{options, parallel};
 use lesson::exam::mix;

@@ -8,6 +8,7 @@ mod check;
 mod conformance;
 mod console;
 pub mod content;
+mod damage;
 mod exchange;
 mod false_tips;
 pub mod help;
@@ -64,6 +65,7 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
         "drills" => labs::drills::run(rest),
         "runs" => runs::run(rest),
         "answer" => return answer::run(rest),
+        "damage" => damage::run(rest),
         "bench" => bench::run(rest),
         "help" | "--help" | "-h" => output::print(help::USAGE).map(drop),
         "--version" | "-V" => output::print(help::VERSION).map(drop),
