@@ -278,7 +278,7 @@ impl WorldLink {
     }
 
     pub fn lab_loss(self) -> Option<page::cluster::LabLoss> {
-        self.inspect(Core::lab_loss)
+        self.core().lab_loss()
     }
 
     /// Whether the current world has Kubernetes.
