@@ -52,6 +52,7 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
         "drills" => labs::drills::run(rest),
         "runs" => runs::run(rest),
         "answer" => return answer::run(rest),
+        "damage" => damage::run(rest),
         "bench" => bench::run(rest),
         "help" | "--help" | "-h" => output::print(help::USAGE).map(drop),
         "--version" | "-V" => output::print(help::VERSION).map(drop),

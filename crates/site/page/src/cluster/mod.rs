@@ -25,6 +25,7 @@ mod own_files;
 mod queue;
 mod recovery;
 mod rehearsal;
+mod review;
 pub mod saving;
 mod shells;
 mod state;
@@ -40,6 +41,7 @@ pub use kubernetes::{Known, Scene, diagram_query};
 pub use need::Need;
 pub use note::NoteCluster;
 pub use recovery::InterruptWatch;
+pub use review::LabLoss;
 pub use state::{Claim, Module, Notice, Offer, Phase, Stage, State};
 pub use terminals::Terminals;
 pub use undo::Deed;
@@ -144,6 +146,7 @@ struct Run {
     /// The latest lines that have effects.
     changes: Vec<undo::Change>,
     sales: protocol::objects::Packed<protocol::sales::Sales>,
+    reviews: review::Reviews,
     /// Your files as they were before the page's latest command.
     guarded: OwnFiles,
     /// How each terminal's screen is used.
