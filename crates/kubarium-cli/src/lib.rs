@@ -17,7 +17,7 @@ mod up;
 
 pub use console::console;
 
-use provers::{answer, conformance, labs, output, runs};
+use provers::{answer, conformance, damage, labs, output, runs};
 use std::process::ExitCode;
 
 /// Runs the command in the process's arguments. `otherwise` gets arguments that do not begin with the name of a

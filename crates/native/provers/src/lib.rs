@@ -6,6 +6,7 @@
 pub mod answer;
 pub mod conformance;
 pub mod content;
+pub mod damage;
 mod false_tips;
 pub mod kubernetes;
 pub mod labs;
