@@ -261,7 +261,7 @@ impl<'a> Assembly<'a> {
         };
         let state = match attempt {
             0 => state,
-            restarts => format!("{state} · {}", count(*restarts as usize, "restart")),
+            restarts => format!("{state}, after {}", count(*restarts as usize, "restart")),
         };
         let is_arriving =
             self.step == Some(PodStep::Start) && self.sandbox.and_then(|it| it.containers.last()) == Some(container);

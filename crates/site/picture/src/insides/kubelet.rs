@@ -122,7 +122,7 @@ fn sentence(pod: &PodProgress) -> String {
             format!("{name} runs and passes its readiness probe, so the kubelet reports it as ready.")
         }
         (None, None, PodStep::Ready) => {
-            format!("The runtime runs the containers of {name}, so the kubelet reports the pod as ready.")
+            format!("{name} has no readiness probe, so the kubelet reports it as ready once its containers run.")
         }
         (None, None, PodStep::Ended) => {
             format!("All containers of {name} have ended, and the kubelet does not restart them.")

@@ -78,7 +78,7 @@ fn sentence(sandbox: &SandboxState) -> String {
             format!("The runtime runs {running} containers in the sandbox of {pod}, where they share {network}.")
         }
         Some(container) => format!(
-            "For {pod}, the runtime made a sandbox with {network}, and started the image {} in it.",
+            "For {pod}, the runtime made a sandbox with {network}, and started a container from the image {} in it.",
             short_image(&container.image)
         ),
     }

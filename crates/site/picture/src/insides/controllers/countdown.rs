@@ -1,4 +1,4 @@
-//! The node controller: for each node, the time that is left for its next heartbeat.
+//! The node controller: for each node, the time until it counts as lost without a heartbeat.
 
 use super::super::Picture;
 use super::super::elements::{bar, div, duration, not_shown, of_object, span};
@@ -33,7 +33,7 @@ pub fn draw(manager: &ControlLoops, report: &Report) -> Picture {
     shown.sort_by_key(|heartbeat| &heartbeat.node);
     let omitted = not_shown(heartbeats.len() - shown.len(), "node");
     let rows = shown.into_iter().map(|heartbeat| row(heartbeat, *grace_period, report.now));
-    let title = span("in-note", "Time left for the next heartbeat");
+    let title = span("in-note", "Time until a silent node counts as lost");
     let drawing = div("in-countdowns", [title].into_iter().chain(rows).chain(omitted).collect());
 
     let grace = duration(*grace_period);

@@ -109,7 +109,7 @@ fn the_containers_of_a_sandbox_share_its_address() {
 #[test]
 fn the_runtime_only_shows_the_latest_attempt_of_a_container() {
     let restarted = runtime(&[("app", 0, Some(1)), ("app", 1, None)]);
-    assert_shows(&restarted, &["10.244.1.5 container app running · 1 restart"]);
+    assert_shows(&restarted, &["10.244.1.5 container app running, after 1 restart"]);
     assert!(restarted.sentence.starts_with("The runtime replaced app with a new container."));
     assert!(!restarted.is_trouble);
 
