@@ -8,7 +8,6 @@ use crate::spotlight::script;
 use crate::step::Task;
 use protocol::TerminalId;
 use protocol::record::{Effect, LineRecord, LineVersion, RunRecord};
-use protocol::store::WriteVerb;
 
 fn task(wording: &str, solution: &str, expected: &str) -> Task {
     Task {
