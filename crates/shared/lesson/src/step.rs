@@ -4,6 +4,7 @@ mod edit;
 mod gaps;
 pub(crate) mod html;
 pub(crate) mod parse;
+mod settings;
 
 pub use edit::{EDIT_PROGRAM, Edit};
 pub use protocol::press_targets;
@@ -19,9 +20,6 @@ use crate::spotlight::{Framing, Spotlight};
 
 /// The most pieces of an output that may come in any order. Each is compared with all others.
 const UNORDERED_MAX: usize = 100;
-/// The commands that only change the shell.
-const BUILTINS: [&str; 6] = [".", "alias", "cd", "export", "source", "unset"];
-
 /// A step with its texts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
@@ -121,22 +119,7 @@ impl Task {
     /// The lines of its solution that set the folder, a variable or an alias, and run nothing. A step that needs the
     /// output of a command in a variable runs that command itself.
     pub fn settings(&self) -> Vec<&str> {
-        let mut found = Vec::new();
-        let mut lines = self.scripts().flat_map(str::lines);
-
-        while let Some(line) = lines.next() {
-            let words: Vec<&str> = line.split_whitespace().collect();
-            if let Some((_, rest)) = line.split_once("<<").filter(|(_, rest)| !rest.starts_with('<')) {
-                let end = rest.split_whitespace().next().unwrap_or_default().trim_matches(['-', '\'', '"']);
-                lines.find(|line| line.trim() == end);
-            } else if !line.starts_with(' ') && !line.contains(['(', '`', ';', '&', '|', '\\']) {
-                let is_assignment = matches!(words[..], [only] if only.contains('='));
-                if is_assignment || words.first().is_some_and(|first| BUILTINS.contains(first)) {
-                    found.push(line);
-                }
-            }
-        }
-        found
+        self.scripts().flat_map(settings::settings).collect()
     }
 
     /// The task with the values of a draw in place of its placeholders. After the last draw, the first one follows.
