@@ -158,7 +158,7 @@ for (const isShared of [false, true]) {
       }
 
       // Once after turning to the next chapter, and once before.
-      if (index !== 5 && index < CHAPTERS.length - 1) await taskButton(page, 'Next chapter').click();
+      if (index !== 5 && index < CHAPTERS.length - 1) await page.locator('.chapter-end .signpost:visible').click();
       if (index === 2 || index === 5) {
         await page.context().close();
         site = await start(NOTE);
@@ -183,5 +183,4 @@ test('after a jump, the card names the file, and Apply in the Files tab shows th
   await waitUntilDone(page);
   // The old pods are gone by now, so only their past names their version.
   await expect(drawing).toContainText('1.0');
-  await page.screenshot({ path: '/tmp/logs/142/rollout.png' });
 });

@@ -154,7 +154,10 @@ impl<B: Browser> Cluster<'_, B> {
         let Some((path, first)) = self.carried_file().zip(FirstFile::read(self.session())) else { return };
         let Some(Offer::Sequel(content) | Offer::Skipped(content)) = &self.run.offer else { return };
 
-        if matches!(first.origin, Origin::Skipped | Origin::Unfit) && self.keeper.may_write() && !self.is_transferring(&path) {
+        if matches!(first.origin, Origin::Skipped | Origin::Unfit)
+            && self.keeper.may_write()
+            && !self.is_transferring(&path)
+        {
             let file = OwnFile { path, mode: 0o644, content: Bytes(content.as_slice().into()) };
             self.keep_versions(OwnFiles { files: vec![file], left_out: Vec::new() });
         }

@@ -80,7 +80,9 @@ impl<B: Browser> Cluster<'_, B> {
     /// Whether a file is on its way to `~/earlier` in the open cluster.
     pub(super) fn is_transferring(&self, path: &str) -> bool {
         let transfer = self.transfer.as_ref().filter(|transfer| transfer.to == self.entry().id);
-        transfer.and_then(|transfer| transfer.files.as_ref()).is_some_and(|own| own.files.iter().any(|file| file.path == path))
+        transfer
+            .and_then(|transfer| transfer.files.as_ref())
+            .is_some_and(|own| own.files.iter().any(|file| file.path == path))
     }
 
     /// Shows the files to a world that has become ready, if they are for it.
