@@ -286,8 +286,11 @@ impl Write {
 
 /// `ReplicaSet controller`, `node lifecycle controller`, `garbage collector`
 pub(crate) fn controller_title(name: &str) -> String {
+    // A table of writes asks for thousands of titles.
+    static RESOURCES: std::sync::LazyLock<Vec<kube_api::Resource>> = std::sync::LazyLock::new(built_in);
+
     let words = name.strip_suffix("-controller").unwrap_or(name);
-    match find_resource(&built_in(), &words.replace('-', "")) {
+    match find_resource(&RESOURCES, &words.replace('-', "")) {
         Some(resource) => format!("{} controller", resource.kind),
         None if words.ends_with("-collector") => words.replace('-', " "),
         None => format!("{} controller", words.replace('-', " ")),
