@@ -34,7 +34,8 @@ fn roll_out(workers: u16, pods: u32, view: ToWorld) -> Result<f64, String> {
     let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut reports);
     pump_until(&mut driver, |report| matches!(report, FromWorld::Ready))?;
 
-    let text = format!("kubectl scale deployment web --replicas={pods}; kubectl rollout status deployment web | tail -n 1");
+    let text =
+        format!("kubectl scale deployment web --replicas={pods}; kubectl rollout status deployment web | tail -n 1");
     let submit = ToWorld::Input(Input::Submit { terminal: TerminalId(0), text });
     let started = Instant::now();
     for message in [view, ToWorld::Timeline(TimelineRequest::Watch), submit] {
