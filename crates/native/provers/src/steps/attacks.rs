@@ -322,9 +322,11 @@ mod tests {
 
     #[test]
     fn an_attack_finds_harm_that_neither_the_check_nor_the_judge_notices() {
+        // The judge's fork lacks a variable that a command has filled, so the solution fails there, and the judge accepts.
         let attacked = |check: &str| {
             let steps = format!(
-                "```setup\necho one > ~/list\n```\n```step a\nAdd a line.\n--- solution\necho two >> ~/list\n\
+                "```setup\necho one > ~/list\n```\n```step word\nT\n--- do\nword=$(echo two)\n```\n\
+                 ```step a\nAdd a line.\n--- solution\necho ${{word:?}} >> ~/list\n\
                  --- check\n{check} || {{ echo Not so.; exit 1; }}\n--- within 1\n```"
             );
             let text = format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n{steps}");
@@ -332,7 +334,7 @@ mod tests {
         };
 
         let problem = attacked("grep -q two ~/list").unwrap_err();
-        assert!(problem.contains("a: accepted\n        echo two > ~/list"), "{problem}");
+        assert!(problem.contains("a: accepted\n        echo ${word:?} > ~/list"), "{problem}");
         assert_eq!(attacked("grep -q one ~/list && grep -q two ~/list"), Ok(()));
     }
 
