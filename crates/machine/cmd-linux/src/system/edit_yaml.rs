@@ -1,7 +1,7 @@
 //! `kubarium-edit`: merges lines from standard input into a manifest, and prints the difference. Only Kubarium has this
 //! tool, with which a step edits the learner's own file.
 
-use shell::{Process, Reader, pipe};
+use shell::{Process, Reader, options, pipe};
 
 const USAGE: &str = "Usage: kubarium-edit FILE KIND/NAME [PATH] < LINES\n\
                      Merges lines of YAML into an object in a file. Only Kubarium has this tool: elsewhere, use an editor.\n";
@@ -10,7 +10,15 @@ const USAGE: &str = "Usage: kubarium-edit FILE KIND/NAME [PATH] < LINES\n\
 const INPUT_MAX: usize = 1 << 20;
 
 pub async fn run(process: &Process) -> i32 {
-    let (file, object, path) = match &process.args[1..] {
+    let options = match options::parse(process, &options::Spec::new(""), &process.args[1..]) {
+        Ok(options) => options,
+        Err(error) if error.option == "--help" => return usage(process),
+        Err(error) => {
+            process.eprint(format!("kubarium-edit: {error}\n"));
+            return usage(process);
+        }
+    };
+    let (file, object, path) = match options.operands.as_slice() {
         [file, object] => (file, object, ""),
         [file, object, path] => (file, object, path.as_str()),
         _ => return usage(process),
