@@ -362,7 +362,7 @@ fn what_an_earlier_release_has_finished_stays_finished() {
         assert!(summary("architecture").starts_with("3 of ") && summary("architecture").ends_with(" done"));
         assert!(summary("cka").starts_with("2 of "), "the first commands and their lab are now in this track");
         assert!(summary("applications").starts_with("1 of "));
-        assert!(summary("ckad").starts_with("3 of "), "it also has the drills for applications");
+        assert!(summary("ckad").starts_with("2 of "), "it has the first lab, and the drills for applications");
     });
 }
 
