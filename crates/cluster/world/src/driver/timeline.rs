@@ -23,6 +23,9 @@ const COMMANDS_MAX: usize = 100;
 /// of wall time. The interval is a little shorter than the worker's pause between two pumps.
 const FRAME_INTERVAL: u64 = 190_000;
 const ATTENTION: u64 = 400_000;
+/// A frame compares every pod, so in a large cluster, each pod counts this much toward the interval, up to the limit.
+const INTERVAL_OF_POD: u64 = 1_000;
+const FRAME_INTERVAL_MAX: u64 = 750_000;
 
 /// The timeline's part of a driver.
 #[derive(Default)]
@@ -75,7 +78,10 @@ impl Driver {
             _ if self.time.unattended < ATTENTION || !self.waiting.is_empty() => 0,
             Some(_) if is_running || self.speed > SPEED_ONE => SECOND,
             Some(_) => u64::MAX,
-            None if self.reporter.is_some() && self.playing && self.speed > protocol::SLOW => FRAME_INTERVAL,
+            None if self.reporter.is_some() && self.playing && self.speed > protocol::SLOW => {
+                let pods = self.reporter.as_ref().map_or(0, |reporter| reporter.pod_count());
+                (INTERVAL_OF_POD * pods as u64).clamp(FRAME_INTERVAL, FRAME_INTERVAL_MAX)
+            }
             None => 0,
         }
     }

@@ -144,6 +144,9 @@ pub(crate) trait Reporter {
     /// The objects as of the last call of [`Self::changes`].
     fn stored_objects(&self) -> &dyn crate::decisions::Objects;
 
+    /// The number of pods among those objects.
+    fn pod_count(&self) -> usize;
+
     /// The view of the objects, if the page shows it and it has changed. `wall` is the wall time since the last call.
     fn objects(&mut self, world: &World, wall: u64, tells_causes: bool) -> Option<protocol::Inside>;
 }
@@ -256,6 +259,10 @@ impl Reporter for Observer {
 
     fn flows(&mut self, world: &World, wall: u64) -> Option<Vec<Flow>> {
         self.flows.report(world, &self.registry, wall)
+    }
+
+    fn pod_count(&self) -> usize {
+        self.registry.pod_count()
     }
 
     fn changes(&mut self, world: &World) -> Option<KubernetesNews> {

@@ -151,6 +151,10 @@ pub(super) fn is_ready(cluster: &Cluster) -> bool {
 }
 
 impl Registry {
+    pub fn pod_count(&self) -> usize {
+        self.pods.len()
+    }
+
     /// Whether it has not seen a store yet.
     pub fn is_unread(&self) -> bool {
         self.revision == 0
