@@ -103,7 +103,10 @@ impl<B: Browser> Cluster<'_, B> {
         }
         self.keep_copy();
 
-        self.make_room_for(&Input::Submit { terminal: self.state.terminals.active, text: text.clone() });
+        // A story that holds the clock halfway through its command keeps it, or you would miss the rest.
+        if !self.runs_story_command() {
+            self.make_room_for(&Input::Submit { terminal: self.state.terminals.active, text: text.clone() });
+        }
         if self.queue.len() < LIMIT {
             self.queue.push_back(Queued { text, source });
         }
