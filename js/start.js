@@ -2,7 +2,6 @@
 // The build writes the folder of the two files into the page.
 import { transfer } from './transfer.js';
 import { retryStyles, superviseDownloads, withDeadline } from './page-downloads.js';
-import { askForFirstFiles } from './first-files.js';
 import { keepFocus } from './focus.js';
 import { followKeyboard } from './keyboard.js';
 import { offerOfflineCopy } from './offline.js';
@@ -169,17 +168,4 @@ if (!document.body.classList.contains('embedded')) {
     }
   });
 }
-
-const requestedAt = performance.now();
-const code = await fetch(new URL(site.dataset.wasm, document.baseURI).href).catch(notLoaded);
-// The front page and /etcd always begin with the same cluster.
-const front = shell.querySelector('[data-arrangement="front"]');
-if (front) {
-  askForFirstFiles({
-    cluster: front.matches('.etcd-page') ? 'etcd' : 'kubernetes',
-    downloadTime: performance.now() - requestedAt,
-    siteScript: new URL(site.content, document.baseURI),
-    workerScript: new URL(document.querySelector('meta[name="kubarium-worker"]').content, document.baseURI),
-  });
-}
-await start({ module_or_path: code }).catch(notLoaded);
+await start({ module_or_path: new URL(site.dataset.wasm, document.baseURI).href }).catch(notLoaded);

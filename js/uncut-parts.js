@@ -2,4 +2,3 @@
 
 export const prefetch = async () => [];
 export const fetchAll = async () => [];
-export const filesOf = () => [];
