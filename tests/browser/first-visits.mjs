@@ -117,7 +117,7 @@ const VISITS = [
       { until: 'then `scale` and `describe`', recorded: 3_233, reach: scaleAndDescribe },
     ],
   },
-  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', recorded: 2_136, reach: putKey }] },
+  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', recorded: 2_387, reach: putKey }] },
   { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', recorded: 2_668, reach: putKey }] },
   { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', recorded: 2_565, reach: answerDrill }] },
   { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", recorded: 3_828, reach: doFirstStep }] },
