@@ -50,7 +50,7 @@ pub struct Solved {
     pub lasts: bool,
 }
 
-/// How a world differs from the beginning, whoever has caused that. It leaves out what the cluster brings back.
+/// The differences between a world and its beginning, from any cause. They leave out what the cluster brings back.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Changes {
     pub differences: Vec<Difference>,
@@ -108,7 +108,7 @@ pub struct Difference {
     /// The kind of an object; empty for other things, and for an object that is encrypted.
     pub kind: String,
     pub fate: Fate,
-    /// The facts that it no longer has, and those that are new. Both are sorted.
+    /// The facts that the thing has lost, and those that it has gained. Both lists are sorted.
     pub lost: Vec<String>,
     pub gained: Vec<String>,
     /// The number of facts that it still has.

@@ -1,5 +1,5 @@
-//! The section `edit` of a step: lines of YAML for a place in a manifest. The reader sees the lines, and whoever plays the
-//! solution runs a command that merges them into the file as it is.
+//! The section `edit` of a step: lines of YAML for a place in a manifest. The reader sees the lines. To play the
+//! solution, the page and the prover run a command that merges them into the reader's file.
 
 use serde::{Deserialize, Serialize};
 

@@ -41,7 +41,7 @@ pub enum Source {
     Timer,
     /// From the runtime or a probe.
     Node,
-    /// The record has no cause, or no longer.
+    /// The record of writes does not contain the cause.
     Unknown,
 }
 

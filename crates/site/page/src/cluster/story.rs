@@ -36,7 +36,7 @@ impl<B: Browser> Cluster<'_, B> {
         true
     }
 
-    /// The story has a caption on the screen, so your lines are meant for its copy from now on.
+    /// Notes that the story has a caption on the screen. Your later lines run in the story's copy of the cluster.
     pub fn note_story_shown(&mut self) {
         self.run.story.is_shown = true;
     }
