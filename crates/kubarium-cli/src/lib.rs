@@ -6,7 +6,7 @@ mod bench;
 mod check;
 mod console;
 mod exchange;
-pub mod help;
+mod help;
 mod memory;
 mod online;
 mod options;
@@ -15,17 +15,15 @@ mod run;
 mod serve;
 mod up;
 
-pub use console::console;
-
+use console::console;
 use provers::{answer, conformance, damage, labs, output, runs};
 use std::process::ExitCode;
 
-/// Runs the command in the process's arguments. `otherwise` gets arguments that do not begin with the name of a
-/// command.
-pub fn main(otherwise: fn(&[String]) -> Result<ExitCode, String>) -> ExitCode {
+/// Runs the command in the process's arguments, or the console if they name none.
+pub fn main() -> ExitCode {
     let words: Result<Vec<String>, _> = std::env::args_os().skip(1).map(std::ffi::OsString::into_string).collect();
     let outcome = match words {
-        Ok(words) => command(&words, otherwise),
+        Ok(words) => command(&words),
         Err(word) => Err(format!("{}: this is not UTF-8", word.display())),
     };
     outcome.unwrap_or_else(|message| {
@@ -34,8 +32,8 @@ pub fn main(otherwise: fn(&[String]) -> Result<ExitCode, String>) -> ExitCode {
     })
 }
 
-fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String>) -> Result<ExitCode, String> {
-    let Some((command, rest)) = words.split_first() else { return otherwise(words) };
+fn command(words: &[String]) -> Result<ExitCode, String> {
+    let Some((command, rest)) = words.split_first() else { return console(words) };
     let asks_for_help = rest.iter().any(|word| word == "--help" || word == "-h");
     let outcome = match command.as_str() {
         "run" => return run::run(rest),
@@ -56,7 +54,7 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
         "bench" => bench::run(rest),
         "help" | "--help" | "-h" => output::print(help::USAGE).map(drop),
         "--version" | "-V" => output::print(help::VERSION).map(drop),
-        flag if flag.starts_with('-') => return otherwise(words),
+        flag if flag.starts_with('-') => return console(words),
         unknown => Err(format!("there is no command {unknown:?}\n\n{}", help::USAGE)),
     };
     outcome.map(|()| ExitCode::SUCCESS)

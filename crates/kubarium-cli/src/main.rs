@@ -1,9 +1,9 @@
-//! `kubarium-cli`: the same program under the name that scripts use. Without a command, it prints its usage.
+//! `kubarium`: the console in a terminal, scripts, and a server for the site.
 
 #![forbid(unsafe_code)]
 
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    kubarium_cli::main(|_| Err(kubarium_cli::help::USAGE.to_string()))
+    kubarium_cli::main()
 }

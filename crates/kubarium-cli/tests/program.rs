@@ -8,7 +8,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_kubarium");
-const TWIN: &str = env!("CARGO_BIN_EXE_kubarium-cli");
 
 /// The result of running the program.
 struct Ended {
@@ -97,11 +96,16 @@ fn both_programs_run_scripts_from_a_file_and_from_standard_input() {
     let put = "# a comment\nfor i in 1 2\ndo etcdctl put key$i value$i\ndone\nls nowhere\netcdctl get key2\n";
     check(PROGRAM, "run -", put, (0, "OK\nOK\nkey2\nvalue2\n", "nowhere"));
     check(PROGRAM, "", put, (0, "OK\nOK\nkey2\nvalue2\n", "nowhere"));
-    check(TWIN, "run --members 1 --seed 7 -", "etcdctl member list", (0, "started", ""));
-    check(TWIN, "run --json -", "false", (0, "{\"cmd\":\"false\",\"stdout\":\"\",\"stderr\":\"\",\"code\":1}\n", ""));
+    check(PROGRAM, "run --members 1 --seed 7 -", "etcdctl member list", (0, "started", ""));
+    check(
+        PROGRAM,
+        "run --json -",
+        "false",
+        (0, "{\"cmd\":\"false\",\"stdout\":\"\",\"stderr\":\"\",\"code\":1}\n", ""),
+    );
     let file = std::env::temp_dir().join(format!("kubarium script {}", std::process::id()));
     std::fs::write(&file, "echo from a file").unwrap();
-    let ended = start(TWIN, &["run", file.to_str().unwrap()], "");
+    let ended = start(PROGRAM, &["run", file.to_str().unwrap()], "");
     std::fs::remove_file(&file).unwrap();
     assert_eq!((ended.code, ended.out.as_str()), (Some(0), "from a file\n"));
 }
@@ -141,15 +145,12 @@ fn the_commands_for_authors_print_their_help() {
 fn invalid_arguments_are_rejected_with_a_reason_and_exit_code_2() {
     check(PROGRAM, "--version", "", (0, concat!("kubarium ", env!("CARGO_PKG_VERSION")), ""));
     check(PROGRAM, "--help", "", (0, "usage: kubarium", ""));
-    check(TWIN, "", "", (2, "", "usage: kubarium"));
-    for program in [PROGRAM, TWIN] {
-        check(program, "walk", "", (2, "", "there is no command \"walk\""));
-        check(program, "run", "", (2, "", "which file?"));
-        check(program, "run --walk x", "", (2, "", "unknown flag --walk"));
-        check(program, "run /nowhere/script", "", (2, "", "/nowhere/script: No such file"));
-        check(program, "run --members 2 -", "", (2, "", "1, 3, 5 or 7"));
-        check(program, "labs", "", (2, "", "which content folder?"));
-    }
+    check(PROGRAM, "walk", "", (2, "", "there is no command \"walk\""));
+    check(PROGRAM, "run", "", (2, "", "which file?"));
+    check(PROGRAM, "run --walk x", "", (2, "", "unknown flag --walk"));
+    check(PROGRAM, "run /nowhere/script", "", (2, "", "/nowhere/script: No such file"));
+    check(PROGRAM, "run --members 2 -", "", (2, "", "1, 3, 5 or 7"));
+    check(PROGRAM, "labs", "", (2, "", "which content folder?"));
     check(PROGRAM, "--walk", "", (2, "", "there is no option --walk"));
     check(PROGRAM, "--workers 1000", "", (2, "", "1 to 100 workers"));
     check(PROGRAM, "serve --port 70000", "", (2, "", "up to 65535"));

@@ -4,7 +4,7 @@ use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
 fn call(words: &[&str], script: &str) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_kubarium-cli"));
+    let mut command = Command::new(env!("CARGO_BIN_EXE_kubarium"));
     let mut child = command
         .args(words)
         .stdin(Stdio::piped())

@@ -80,7 +80,6 @@ pub fn from_repository(folder: &Path) -> Result<()> {
 
     let program = folder.join("bin/kubarium");
     works(&program)?;
-    works(&folder.join("bin/kubarium-cli"))?;
     match served(&program) {
         Err(error) if error.to_string().contains("archive") => {
             println!("ok      the installed program runs scripts, and says where the site is to be had");

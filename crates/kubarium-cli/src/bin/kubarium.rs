@@ -1,9 +1,0 @@
-//! `kubarium`: the console in a terminal, scripts, and a server for the site.
-
-#![forbid(unsafe_code)]
-
-use std::process::ExitCode;
-
-fn main() -> ExitCode {
-    kubarium_cli::main(kubarium_cli::console)
-}
