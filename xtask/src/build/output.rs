@@ -80,26 +80,13 @@ fn rename(from: &Path, to: &Path) -> io::Result<()> {
 
 fn foreign_entry(folder: &Path) -> io::Result<Option<String>> {
     let inventory = fs::read_to_string(folder.join(INVENTORY)).ok();
-    let is_unlisted_build = match &inventory {
-        Some(inventory) => inventory.is_empty(),
-        None => is_released_site(folder) || is_released_package(folder),
-    };
+    let is_unfinished_build = inventory.as_ref().is_some_and(String::is_empty);
 
     let is_own = |name: &str| {
         let is_listed = inventory.iter().flat_map(|inventory| inventory.lines()).any(|line| line == name);
-        is_listed || DISPOSABLE.contains(&name) || is_unlisted_build && name != ".git"
+        is_listed || DISPOSABLE.contains(&name) || is_unfinished_build && name != ".git"
     };
     Ok(entries(folder)?.into_iter().find(|name| !is_own(name)))
-}
-
-/// Earlier releases wrote no inventory. The checkout has such an `index.html` too, but no `_headers`.
-fn is_released_site(folder: &Path) -> bool {
-    let page = fs::read_to_string(folder.join("index.html"));
-    folder.join("_headers").is_file() && page.is_ok_and(|page| page.contains("kubarium-worker"))
-}
-
-fn is_released_package(folder: &Path) -> bool {
-    folder.join("bin/kubarium.js").is_file() && is_released_site(&folder.join("site"))
 }
 
 /// The sorted names in a folder; none if it does not exist.
@@ -156,18 +143,5 @@ mod tests {
 
         let half_way = replace(folder, || write(&folder.join("half.html"), "").and_then(|()| check(folder)));
         half_way.unwrap();
-    }
-
-    #[test]
-    fn the_site_of_an_earlier_release_is_replaced_unless_it_is_a_repository() {
-        let scratch = tempfile::tempdir().unwrap();
-        let folder = scratch.path();
-
-        write(&folder.join("index.html"), "<meta name=\"kubarium-worker\">").unwrap();
-        write(&folder.join("_headers"), "").unwrap();
-        check(folder).unwrap();
-
-        fs::create_dir(folder.join(".git")).unwrap();
-        assert!(check(folder).unwrap_err().to_string().contains("holds .git"));
     }
 }

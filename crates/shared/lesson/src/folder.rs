@@ -26,8 +26,8 @@ use crate::trial::file::{OWN_TASKS, Sources, own_task};
 use crate::trial::{self, Trial};
 
 const DRILL_CORE: &str = "drills/core.txt";
-/// The table of moved content, and its name in the folders of earlier releases.
-const MOVED: [&str; 2] = ["moved.txt", "anchors.txt"];
+/// The table of moved content.
+const MOVED: &str = "moved.txt";
 
 /// All parsed files under `content/`. Pages have their path relative to it, with forward slashes.
 pub struct Content {
@@ -70,11 +70,9 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let mut problems = Vec::new();
     let mut notes = pages(root, "notes", plain::parse_any_note, &mut problems);
     plain::arrange(&mut notes);
-    for table in MOVED {
-        // A note that cannot be parsed would also be reported as missing.
-        if problems.is_empty() && root.join(table).exists() {
-            single(root, table, |text| moved::check::apply(text, &mut notes), &mut problems);
-        }
+    // A note that cannot be parsed would also be reported as missing.
+    if problems.is_empty() && root.join(MOVED).exists() {
+        single(root, MOVED, |text| moved::check::apply(text, &mut notes), &mut problems);
     }
     let mut labs = pages(root, "labs", parse_lab, &mut problems);
     for (path, lab) in &mut labs {

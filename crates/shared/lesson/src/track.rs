@@ -108,8 +108,7 @@ impl Track {
 /// The first mistake, with its line.
 pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
     let text = normalize(text)?;
-    // `short` has no effect, but the tracks of release 0.6 may have it.
-    let (front, body, first_line) = front::split(&text, &["title", "summary", "after", "short"])?;
+    let (front, body, first_line) = front::split(&text, &["title", "summary", "after"])?;
     let (_, slug) = number_and_name(path);
     if slug.is_empty() || slugify(slug) != slug {
         return Err(ParseError::new(1, format!("`{path}`: name the file NN-words-with-hyphens.md")));
@@ -183,14 +182,6 @@ mod tests {
         assert_eq!(track.stages[0].about, "Two lines.");
         assert_eq!([track.stages[0].part, track.stages[1].part], [Some(Component::Etcd), None]);
         assert_eq!(Vec::from_iter(track.pages()), [&Page::Question("a".into()), &Page::Trial("short".into())]);
-    }
-
-    #[test]
-    fn a_track_with_a_short_way_is_still_read() {
-        let stages = "## One\n- lab:a\n## End\n- trial:t\n";
-        let track = parse_track("tracks/1-t.md", &format!("---\ntitle: T\nsummary: S.\nshort: One\n---\n{stages}"));
-
-        assert_eq!(Vec::from_iter(track.unwrap().pages()), [&Page::Lab("a".into()), &Page::Trial("t".into())]);
     }
 
     #[test]

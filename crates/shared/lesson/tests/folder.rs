@@ -73,13 +73,11 @@ fn a_row_of_moved_content_leads_from_what_is_gone_to_what_exists() {
         ("fourth third\nthird first", Some("there is no note `third`")),
         ("first old here", Some("write the old address, and the new one")),
     ] {
-        for file in ["moved.txt", "anchors.txt"] {
-            let root = content_with("moved", "");
-            fs::write(root.join(file), format!("# A comment\n{line}\n")).unwrap();
-            let problem = folder::read(&root).err().map(|problems| problems[0].to_string());
-            fs::remove_dir_all(&root).unwrap();
-            assert_eq!(problem, expected.map(|what| format!("{file}:2: {what}")));
-        }
+        let root = content_with("moved", "");
+        fs::write(root.join("moved.txt"), format!("# A comment\n{line}\n")).unwrap();
+        let problem = folder::read(&root).err().map(|problems| problems[0].to_string());
+        fs::remove_dir_all(&root).unwrap();
+        assert_eq!(problem, expected.map(|what| format!("moved.txt:2: {what}")));
     }
 }
 
