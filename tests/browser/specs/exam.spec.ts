@@ -1,7 +1,6 @@
 // The mock exam: tasks against the clock, each in its own cluster, and a score from their final state.
 import { readOn, reply, taskButton } from '../support/task';
-import { putSetting } from '../support/lab-values';
-import { button, excess, expect, Site, tapSingly, test, violations } from '../support/site';
+import { button, excess, expect, Site, test, violations } from '../support/site';
 
 const outcome = (name: string | RegExp) => ({ level: 2, name });
 
@@ -103,28 +102,15 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
-  test('an exam of an earlier release can be finished, also after a reload', { tag: '@gate' }, async ({ site, page }) => {
+  test('a running exam of an earlier release becomes a result', { tag: '@gate' }, async ({ site, page }) => {
     await site.open('labs');
-    // The releases 899eb4f and 0d361efc stored an exam in this format.
-    const exam = `kubarium-exam 1\nCKAD ${Date.now() + 600_000}\nfirst-steps 0 0 0\n`;
+    // The releases 899eb4f and 0d361efc stored an exam in this format. Of the three goals, one was reached from the start.
+    const exam = `kubarium-exam 1\nCKAD ${Date.now() + 600_000}\nfirst-steps 1 2 3\n`;
     await page.evaluate((exam) => localStorage.setItem('kubarium.exam', exam), exam);
     await page.reload();
-    await page.getByRole('link', { name: 'Continue' }).tap();
-    await expect(page.locator('.exam-clock')).toHaveText(/^9:\d\d$/);
-    expect(await excess(page)).toBeLessThanOrEqual(0);
-    await expect(button(page, 'Start over')).toBeVisible({ timeout: 60_000 });
-    // Of the three goals, one is reached from the start and does not count.
-    const stored = () => page.evaluate(() => localStorage.getItem('kubarium.exam'));
-    await expect.poll(stored, { timeout: 60_000 }).toContain('first-steps 1 1 3');
-    await page.getByRole('tab', { name: 'Console' }).tap();
-    await site.answers();
-    await site.outputOf(await putSetting(page, 'currency'));
-    await expect.poll(stored, { timeout: 60_000 }).toContain('first-steps 1 2 3');
-    await page.reload();
-    await tapSingly(button(page, 'End the exam'));
-    await tapSingly(button(page, 'Yes, end the exam'));
     await expect(page.getByRole('heading', outcome('Mock CKAD exam: 50 %'))).toBeVisible();
     await expect(page.getByRole('listitem').filter({ hasText: '1 of 2 goals' })).toBeVisible();
+    expect(await excess(page)).toBeLessThanOrEqual(0);
   });
 });
 

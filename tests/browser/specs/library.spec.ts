@@ -309,7 +309,7 @@ test('two tabs of the editor for labs keep a draft each', async ({ page, context
   await expect(editor(page)).toHaveValue('much work');
 });
 
-test('each task of an exam of 0d361efc keeps its cluster, also the one that was open', { tag: '@gate' }, async ({ site, page }) => {
+test('the open task of an exam of 0d361efc goes on as a lab', { tag: '@gate' }, async ({ site, page }) => {
   await page.goto('robots.txt');
   const exam = `kubarium-exam 1\nCKA ${Date.now() + 600_000}\nfirst-steps 0 0 0\nranges 0 0 0\n`;
   const old = { 'kubarium.exam': exam, 'kubarium.session.lab': RELEASED.rows.find(({ id }) => id === 'lab/first-steps')?.session };
@@ -317,12 +317,7 @@ test('each task of an exam of 0d361efc keeps its cluster, also the one that was 
   await site.open('labs/first-steps');
   await expect(button(page, 'Start over')).toBeVisible();
   await site.answers();
-  await site.outputOf('echo kept > notes.txt');
-  await page.getByRole('link', { name: /^Task 2/ }).click();
-  await expect(site.log).not.toContainText('notes.txt');
-  await page.getByRole('link', { name: /^Task 1/ }).click();
-  await expect(site.log).toContainText('notes.txt');
-  expect(await site.outputOf('cat notes.txt')).toEqual(['kept']);
+  await expect(site.log).toContainText('put mine lab');
   expect(await mine(site)).toEqual(['lab']);
 });
 

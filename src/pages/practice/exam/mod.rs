@@ -3,8 +3,8 @@
 //! The views draw the state of `page::exam::Desk`. All of this is in the part `views`.
 
 mod bar;
+pub mod earlier;
 mod link;
-pub mod of_labs;
 mod page;
 mod result;
 mod retry;

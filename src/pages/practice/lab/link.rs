@@ -9,11 +9,10 @@ use crate::link::{
     world_link::{Narrator, PracticeFacet},
 };
 use crate::pages::practice::hints::{keep_hints, stored_hints};
-use crate::pages::practice::{cluster, controls::go_on_from, exam::of_labs::SittingLink};
+use crate::pages::practice::{cluster, controls::go_on_from};
 use crate::views::console::type_on_after_click;
 use leptos::{html::Section, prelude::*};
 use lesson::{HintLadder, data::LabData};
-use page::exam::of_labs::{self, Sitting};
 use page::exercise::Ladder;
 use page::kept::lab::{Version, model, new_world, next_seed};
 use page::lab::{self, Event, Lab};
@@ -29,8 +28,6 @@ pub struct LabLink {
     pub data: StoredValue<LabData>,
     /// The values and the goal of the open session.
     pub version: Memo<Version>,
-    /// The exam of labs in which this lab is a task.
-    pub sitting: Option<SittingLink>,
     /// What you read once the lab is solved.
     pub onward: NodeRef<Section>,
     timer: StoredValue<Option<TimeoutHandle>>,
@@ -52,14 +49,10 @@ impl LabLink {
             Version::new(&data.read_value(), &world.session())
         });
 
-        let check_requests = Trigger::new();
-        let sitting = SittingLink::at_lab(&slug, Callback::new(move |()| check_requests.notify()));
-        let exam_session = sitting.map(|sitting| sitting.peek(Sitting::session_id));
         let link = Self {
-            lab: RwSignal::new(Lab::new(slug, exam_session, &cluster::snapshot(world))),
+            lab: RwSignal::new(Lab::new(slug, &cluster::snapshot(world))),
             data,
             version,
-            sitting,
             onward: NodeRef::new(),
             timer: StoredValue::new(None),
             world,
@@ -71,14 +64,8 @@ impl LabLink {
 
         link.follow_cluster();
         link.show_subject();
-        if sitting.is_none() {
-            // The next attempt at a solved lab begins without hints.
-            keep_hints(
-                link.slug(),
-                link.select(|lab| if lab.is_solved() { String::new() } else { lab.hints().opened() }),
-            );
-        }
-        Effect::watch(move || check_requests.track(), move |(), _, _| link.send(Event::Check), false);
+        // The next attempt at a solved lab begins without hints.
+        keep_hints(link.slug(), link.select(|lab| if lab.is_solved() { String::new() } else { lab.hints().opened() }));
         on_cleanup(move || link.timer.get_value().iter().for_each(TimeoutHandle::clear));
         link
     }
@@ -101,9 +88,7 @@ impl LabLink {
             } else {
                 let ladders = self.data.read_value().hints.iter().map(Ladder::from).collect();
                 self.send(Event::Loaded { item_count, ladders });
-                if self.sitting.is_none() {
-                    self.send(Event::HintsRead(stored_hints(&self.slug())));
-                }
+                self.send(Event::HintsRead(stored_hints(&self.slug())));
                 if self.router.fragment.get_untracked() == AGAIN {
                     self.router.drop_fragment();
                     self.send(Event::Again);
@@ -149,10 +134,7 @@ impl LabLink {
         let seed = next_seed(&self.data.read_value(), &self.world.session(), dom::random_seed());
         let setup = new_world(&self.data.read_value(), has_new_values.then_some(seed));
         let title = self.catalog.lab_title(&setup.name).unwrap_or_else(|| setup.name.clone());
-        let entry = match self.sitting {
-            Some(sitting) => Entry::new(sitting.peek(Sitting::session_id), title, Origin::Exam),
-            None => Entry::new(format!("lab/{}", setup.name), title, Origin::Lab),
-        };
+        let entry = Entry::new(format!("lab/{}", setup.name), title, Origin::Lab);
 
         self.world.start_lab(setup, entry);
     }
@@ -221,11 +203,6 @@ impl FlowLink for LabLink {
             Effect::RecordProgress { is_solved } => self.progress.note(&self.slug(), is_solved),
             Effect::RecordMerit(merit) => {
                 Record::change(store::get(), |record| merit.apply(record, &self.slug(), dom::today()));
-            }
-            Effect::RecordMarks(marks) => {
-                if let Some(sitting) = self.sitting {
-                    sitting.send(of_labs::Event::Marked(marks));
-                }
             }
             Effect::AnnounceSolved => embed::tell(self.router, embed::Event::Solved),
         }

@@ -4,10 +4,10 @@ mod debrief;
 mod link;
 mod text;
 
+use super::controls::Controls;
 use super::hints::{LatestHint, TypedWords};
 use super::names::CopyableNames;
 use super::panes::{focus_console, keep_layout};
-use super::{controls::Controls, exam::of_labs::Bar};
 use crate::base::{
     flow::FlowLink,
     island::{Moved, Place},
@@ -20,7 +20,7 @@ use crate::link::{catalog::Catalog, progress::Progress, reading::LabNeedsButtons
 use crate::pages::{learning::NextUp, notes::Body};
 use crate::views::{etcd_view::BrokenRestore, task_bar::TaskBar};
 use debrief::CommandsDebrief;
-use leptos::{either::Either, prelude::*};
+use leptos::prelude::*;
 use lesson::data::LabData;
 use link::LabLink;
 use page::lab::{Event, Feedback, Lab};
@@ -40,12 +40,8 @@ pub(crate) fn lazy_controls(data: LabData, text: Place) -> LazyView {
         on_cleanup(move || _ = needs_buttons.try_set(false));
 
         let goal = text.find(".goal");
-        let bar = match link.sitting {
-            Some(link) => Either::Left(view! { <Bar link goal /> }),
-            None => Either::Right(view! { <LabBar link goal /> }),
-        };
         view! {
-            {bar}
+            <LabBar link goal />
             <BelowGoal link />
             <LiveText link text />
         }

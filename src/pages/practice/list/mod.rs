@@ -4,7 +4,7 @@
 mod filters;
 mod transfer;
 
-use super::exam::of_labs::EarlierExam;
+use super::exam::earlier::EarlierExam;
 use crate::base::island::{Mount, Place};
 use crate::base::{
     lazy::{LazyView, wasm_split},

@@ -117,9 +117,9 @@ fn on_page(selector: &str) -> Vec<Element> {
     root.map_or_else(Vec::new, |root| dom::all(&root, selector))
 }
 
-/// While the page has these classes, `style/help.css` hides all help.
+/// While the page has this class, `style/help.css` hides all help.
 fn is_exam_running() -> bool {
-    !on_page("body.in-exam, body.in-lab-exam").is_empty()
+    !on_page("body.in-exam").is_empty()
 }
 
 fn ask(world: ConsoleFacet, request: &Request) {

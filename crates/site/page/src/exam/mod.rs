@@ -5,7 +5,6 @@
 
 mod bar;
 mod clock;
-pub mod of_labs;
 mod paper;
 mod review;
 mod scoring;

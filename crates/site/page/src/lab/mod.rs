@@ -79,8 +79,6 @@ pub enum Effect {
     },
     /// [Apply](Merit::apply) this to the record of learning.
     RecordMerit(Merit),
-    /// Record the marks in the exam of labs.
-    RecordMarks(Vec<bool>),
     /// Tell a page that embeds this one.
     AnnounceSolved,
 }
@@ -155,8 +153,6 @@ struct Attempt {
 #[derive(Clone, Debug, Default)]
 pub struct Lab {
     name: String,
-    /// The id of its session, if the lab is a task in an exam of labs.
-    exam_session: Option<String>,
     item_count: usize,
     status: Status,
     is_confirming: bool,
@@ -172,9 +168,8 @@ pub struct Lab {
 }
 
 impl Lab {
-    /// `exam_session` is the id of the session if the lab is a task in a running exam.
-    pub fn new(name: String, exam_session: Option<String>, cluster: &Snapshot) -> Self {
-        Self { status: cluster.status(&name), name, exam_session, ..Self::default() }
+    pub fn new(name: String, cluster: &Snapshot) -> Self {
+        Self { status: cluster.status(&name), name, ..Self::default() }
     }
 
     pub fn status(&self) -> Status {
@@ -196,7 +191,7 @@ impl Lab {
 
     /// Only you know whether a command was a mistake, so you can take back any change until the lab is solved.
     fn to_undo(&self) -> Option<&Deed> {
-        if self.exam_session.is_some() || self.is_solved() {
+        if self.is_solved() {
             return None;
         }
         self.attempt.way_back.as_ref().or(self.attempt.latest_change.as_ref())
@@ -227,7 +222,7 @@ impl Lab {
         let reason = goals::read(&verdict.says).0.to_owned();
         if verdict.reached {
             Feedback::Solved(reason)
-        } else if self.is_dead_end() && self.exam_session.is_none() {
+        } else if self.is_dead_end() {
             Feedback::DeadEnd { reason, way_back: self.attempt.way_back.clone() }
         } else if self.attempt.wants_feedback {
             Feedback::NotYet(reason)
@@ -268,11 +263,7 @@ impl Lab {
             Event::Loaded { item_count, ladders } => {
                 self.item_count = item_count;
                 self.hints = Hints::new(ladders);
-                let is_missing = match &self.exam_session {
-                    Some(id) => *id != cluster.session_id,
-                    None => self.status == Status::Closed,
-                };
-                if is_missing && !cluster.is_in_exam {
+                if self.status == Status::Closed && !cluster.is_in_exam {
                     effects.push(Effect::Open);
                 }
             }
@@ -409,7 +400,7 @@ impl Lab {
 
         // On the way, you may have removed something in order to make it again, so a loss only counts at the goal.
         let marks = goals::marks(&verdict, self.item_count);
-        if let Some(loss) = cluster.loss.as_ref().filter(|_| verdict.reached && self.exam_session.is_none()) {
+        if let Some(loss) = cluster.loss.as_ref().filter(|_| verdict.reached) {
             verdict = Verdict { reached: false, says: loss.sentence.clone() };
             self.attempt.wants_feedback = true;
             self.attempt.way_back.clone_from(&loss.cause);
@@ -429,7 +420,6 @@ impl Lab {
             effects.push(Effect::RecordMerit(Merit::Solved));
         }
 
-        effects.extend(self.exam_session.is_some().then(|| Effect::RecordMarks(marks.clone())));
         self.hints.set_marks(marks);
         self.attempt.verdict = Some(verdict);
 

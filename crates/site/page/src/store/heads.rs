@@ -3,7 +3,6 @@
 //! A *head* is a session without its inputs. With it, the page is built for the right world before the database answers.
 
 use super::draft::Unreadable;
-use super::kinds::lab_exam;
 use super::{Browser, Draft, Entry, Kind, Origin, Records, Store, outbox};
 use crate::{route::Route, session};
 use protocol::Session;
@@ -155,7 +154,7 @@ pub fn move_in(store: &Store<impl Browser>) -> Option<Unreadable> {
                 let (entry, session) = (&mut draft.entry, course.session());
                 entry.name = session::name(session);
                 (entry.id, entry.origin) = match &session.lab {
-                    Some(lab) if was_open => place_of_lab(store, &lab.name, entry.changed_at),
+                    Some(lab) if was_open => (format!("lab/{}", lab.name), Origin::Lab),
                     // Two tabs may move it at the same time.
                     _ => (format!("{:x}", entry.digest.0), Origin::Own),
                 };
@@ -167,14 +166,4 @@ pub fn move_in(store: &Store<impl Browser>) -> Option<Unreadable> {
         store.adopt(draft, key.to_owned());
     }
     damaged
-}
-
-/// The open lab may be a task of a running exam.
-fn place_of_lab(store: &dyn Records, lab: &str, now: u64) -> (String, Origin) {
-    match lab_exam::parse(&store.record(Kind::LabExam)) {
-        Some(exam) if exam.ends_at > now && exam.tasks.iter().any(|task| task.lab == lab) => {
-            (exam.session(lab), Origin::Exam)
-        }
-        _ => (format!("lab/{lab}"), Origin::Lab),
-    }
 }

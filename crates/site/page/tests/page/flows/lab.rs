@@ -32,7 +32,7 @@ struct Page {
 
 impl Page {
     fn new(cluster: Snapshot) -> Self {
-        let mut page = Self { lab: Lab::new("lab".into(), None, &cluster), cluster, log: Vec::new(), now: 500 };
+        let mut page = Self { lab: Lab::new("lab".into(), &cluster), cluster, log: Vec::new(), now: 500 };
         let opens = page.send(loaded()).contains(&Effect::Open);
         assert_eq!(opens, page.lab.status() == Status::Closed && !page.cluster.is_in_exam);
         page
@@ -135,7 +135,7 @@ fn a_solved_lab_leads_to_its_explanation_and_then_on() {
 
 #[test]
 fn a_lab_that_is_being_prepared_can_only_be_left() {
-    assert_eq!(Lab::new("lab".into(), None, &preparing("lab")).status(), Status::Preparing);
+    assert_eq!(Lab::new("lab".into(), &preparing("lab")).status(), Status::Preparing);
     let mut page = Page::new(preparing("lab"));
     for event in [Event::StartOver, Event::StartOver, Event::Check] {
         assert_eq!(page.send(event), []);
@@ -392,36 +392,27 @@ fn a_dead_end_leads_back_to_the_first_command_since_the_goal_was_in_reach() {
 }
 
 #[test]
-fn any_change_can_be_undone_until_the_lab_is_solved_but_not_in_an_exam() {
+fn any_change_can_be_undone_until_the_lab_is_solved() {
     let changed = Snapshot { latest_change: Some(deed(3, "rm a")), ..ready("lab") };
-    let mut page = Page::new(changed.clone());
+    let mut page = Page::new(changed);
     assert_eq!(buttons(&page.bar()), ["Hint", "Undo", "Check"]);
     assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(3, "rm a"))]);
 
     page.work(&[], reached());
     assert_eq!(page.send(Event::Undo), []);
-
-    page.lab = Lab::new("lab".into(), Some(changed.session_id.clone()), &changed);
-    page.send(loaded());
-    assert_eq!(page.send(Event::Undo), []);
 }
 
 #[test]
-fn a_removal_keeps_a_lab_open_at_its_goal_but_not_in_an_exam() {
+fn a_removal_keeps_a_lab_open_at_its_goal() {
     let loss = page::cluster::LabLoss { sentence: "You deleted it.".into(), cause: Some(deed(1, "rm a")) };
     let harmed = Snapshot { loss: Some(loss), latest_change: Some(deed(3, "touch b")), ..ready("lab") };
-    let mut page = Page::new(harmed.clone());
+    let mut page = Page::new(harmed);
     page.work(&[], missing("1"));
     assert_eq!(page.lab.feedback(), Feedback::Nothing);
 
     assert!(!page.work(&[], reached()).contains(&SOLVED));
     assert_eq!(page.bar().reply, "Not yet. You deleted it.");
     assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(1, "rm a"))]);
-
-    page.lab = Lab::new("lab".into(), Some(harmed.session_id.clone()), &harmed);
-    page.send(loaded());
-    page.work(&[], reached());
-    assert!(page.lab.is_solved());
 }
 
 #[test]
@@ -445,18 +436,6 @@ fn a_kept_goal_has_a_mark_for_each_of_its_own_items() {
     page.send(Event::GoalChanged { item_count: 2 });
     page.work(&[], missing("2"));
     assert_eq!(page.lab.hints().marks(), [true, false]);
-}
-
-#[test]
-fn a_task_of_an_exam_starts_by_itself_and_offers_no_way_back() {
-    let mut page = Page::new(preparing("lab"));
-    page.lab = Lab::new("lab".into(), Some("exam/1/lab".into()), &page.cluster);
-    assert_eq!(page.send(loaded()), [Effect::Open]);
-
-    page.switch_to(Snapshot { session_id: "exam/1/lab".into(), ..ready("lab") });
-    assert_eq!(page.send(loaded()), []);
-    assert_eq!(page.work(&["rm a"], dead_end()), [Effect::RecordMarks(vec![false, true, true])]);
-    assert_eq!(page.lab.feedback(), Feedback::Nothing);
 }
 
 #[test]

@@ -60,7 +60,7 @@ impl LabPage {
         let loaded = lab::Event::Loaded { item_count: file.items(), ladders: file.hints.iter().map(ladder).collect() };
 
         let cluster = Cluster::open(Session::of_lab(1, file.lab_setup.clone()));
-        let mut page = Self { lab: lab::Lab::new(slug.into(), None, &ready(slug)), file, cluster };
+        let mut page = Self { lab: lab::Lab::new(slug.into(), &ready(slug)), file, cluster };
         page.send(loaded);
         page
     }
