@@ -28,6 +28,8 @@ jobs:
             packages: etcd-server etcd-client webkit2gtk-driver xvfb
           - name: install
             command: test cargo-install
+          - name: advisories
+            command: test --strict advisories
           - name: storms
             command: storm --seeds 20000 --from "$SEED"
           - name: chaos
@@ -44,6 +46,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/prepare
         with:
+          micromamba: true
           packages: ${{ matrix.packages }}
       - run: cargo xtask ${{ matrix.command }}
       - name: Keep the screenshots and sessions of failed tests
@@ -86,6 +89,8 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
+        with:
+          micromamba: true
       - name: Allow the user namespaces that the sandbox needs
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Create a cluster of Kubernetes 1.36, and copy its kubectl
@@ -135,6 +140,8 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
+        with:
+          micromamba: true
       - name: Allow the user namespaces that the sandbox needs
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Download the releases that Kubarium simulates

@@ -21,6 +21,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/prepare
         with:
+          micromamba: true
           packages: etcd-server etcd-client webkit2gtk-driver xvfb
       - run: cargo xtask test --strict
 

@@ -5,6 +5,9 @@ inputs:
   cache:
     description: The name of the cache. Without one, everything is compiled from its source.
     required: false
+  micromamba:
+    description: Whether to install micromamba, which `cargo xtask replay` and some steps of the whole check need.
+    default: "false"
   packages:
     description: Packages to install with apt-get.
     required: false
@@ -14,8 +17,9 @@ runs:
   steps:
     - uses: actions/setup-node@v6.4.0
       with:
-        node-version: 20.20.2
-    - uses: mamba-org/setup-micromamba@v3.0.0
+        node-version: 24.14.0
+    - if: inputs.micromamba == 'true'
+      uses: mamba-org/setup-micromamba@v3.0.0
     - shell: bash
       # Nothing is built twice here, and the runner has a browser.
       run: |

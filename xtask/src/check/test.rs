@@ -23,7 +23,7 @@ use crate::{setup, sh};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 30] = [
+static STEPS: [Step; 31] = [
     step("format", &[], format, "rustfmt"),
     step("tidy", &[], project_rules, "the rules of this repository"),
     step("scripts", &[], scripts::step, "types and lints of scripts, and what browsers support"),
@@ -57,6 +57,12 @@ static STEPS: [Step; 30] = [
     step("first-answer", IN_CHROMIUM, first_answer, "the downloads of each first visit behind a slow line"),
     step("stutter", IN_CHROMIUM, stutter, "the page does bounded work under load"),
     step("lighthouse", IN_CHROMIUM, lighthouse, "Lighthouse's scores, except performance"),
+    step(
+        "advisories",
+        &[],
+        advisories,
+        "no new advisory for a crate or a shipped npm package; runs only if you name it",
+    ),
     step("cargo-install", &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
     step("mutants", &[], mutants::step, "tests notice mistakes in changed lines; runs only if you name it"),
 ];
@@ -69,8 +75,9 @@ pub const BROWSER_TESTS: &str = "tests/browser";
 /// The example of `world` that prints its messages to the page.
 const PARITY: &str = "parity";
 
-/// The steps that compile the whole program once more, which takes too long for every change.
-const BY_NAME: [&str; 2] = ["cargo-install", "mutants"];
+/// The steps that do not suit every change: the result of the first changes from day to day, and the others compile the
+/// whole program once more.
+const BY_NAME: [&str; 3] = ["advisories", "cargo-install", "mutants"];
 
 /// The steps of `cargo xtask check`. None of them needs Node, a browser or a system package.
 const QUICK: [&str; 5] = ["format", "clippy", "tests", "rest", "tidy"];
@@ -207,8 +214,24 @@ fn deny() -> Result<Outcome> {
     if let Some(skipped) = CONDA.missing() {
         return Ok(skipped);
     }
+    one(cargo_deny()?.args(["bans", "licenses", "sources"]).run())
+}
+
+/// Asks RustSec about the crates, and npm's registry about the packages that ship. `deny.toml` lists the known advisories.
+fn advisories() -> Result<Outcome> {
+    if let Some(skipped) = CONDA.missing() {
+        return Ok(skipped);
+    }
+
+    let crates = cargo_deny()?.arg("advisories").run();
+    let packages = sh::command_in("js/editor", sh::node_tool("npm")).args(["audit", "--omit=dev"]).run();
+    one(crates.and(packages))
+}
+
+/// The command `cargo deny check`, which is installed first.
+fn cargo_deny() -> Result<Cmd<'static>> {
     let program = CONDA.install("deny", &["cargo-deny=0.19.0"])?.join("bin/cargo-deny");
-    one(sh::command(program).args(["--log-level=error", "check", "bans", "licenses", "sources"]).run())
+    Ok(sh::command(program).args(["--log-level=error", "check"]))
 }
 
 fn local_site() -> Result<Outcome> {
