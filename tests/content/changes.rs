@@ -53,9 +53,7 @@ impl Changes {
         if std::env::var_os("KUBARIUM_REWRITE").is_some() {
             fs::write(RECORD, &self.record).expect(RECORD);
         } else if !self.paths.is_empty() {
-            println!(
-                "Changed files are proved in every run, until you run `KUBARIUM_REWRITE=1 cargo test --test content`."
-            );
+            println!("Changed files are proved in every run, until you run `cargo xtask rewrite`.");
         }
     }
 }

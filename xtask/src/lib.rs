@@ -11,6 +11,7 @@ pub mod build;
 mod check;
 mod codegen;
 mod release;
+mod rewrite;
 mod setup;
 pub mod sh;
 
@@ -40,6 +41,7 @@ usage: cargo xtask COMMAND
   screenshot                             record the pictures in docs/ from dist/, which is built if it is missing
   size [--dir DIR]                       compare the built site with the budgets for downloads
   tidy                                   check the rules of the project: layers, file sizes, wording, licenses
+  rewrite                                write the files again that are generated from the code and the content
   codegen --all DIR                      run every generator for the simulated release, from openapi.json, go and bin in DIR
   codegen --release 1.36 --openapi PATH [--only PLURAL]
                                          write the tables of the Kubernetes API from the OpenAPI document of a release;
@@ -97,6 +99,7 @@ pub fn main() -> ExitCode {
         "screenshot" => without_arguments(rest, release::screenshot::main),
         "size" => check::size::main(rest),
         "tidy" => without_arguments(rest, check::tidy::main),
+        "rewrite" => without_arguments(rest, rewrite::main),
         "codegen" => codegen::main(rest),
         "trunk" => without_arguments(rest, build::local::trunk::main),
         "lay-out" => build::local::lay_out(rest),

@@ -10,7 +10,7 @@ use std::fs;
 use std::task::Poll;
 
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/lesson/src/judge/flags.txt");
-const COMMAND: &str = "KUBARIUM_REWRITE=1 cargo test -p kubarium-machine --lib flag_table";
+const COMMAND: &str = "cargo xtask rewrite";
 
 fn spell(names: &[String], takes_value: bool) -> String {
     names.join(",") + if takes_value { "=" } else { "" }

@@ -60,7 +60,7 @@ mod tests {
     use std::path::Path;
 
     const SAMPLE: usize = 8;
-    const CURE: &str = "run `kubarium drills content --examples > content/drills/examples.jsonl`";
+    const CURE: &str = "run `cargo xtask rewrite`";
 
     #[test]
     fn the_cheat_sheets_show_what_the_drills_print() {

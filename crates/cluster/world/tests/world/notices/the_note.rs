@@ -284,5 +284,5 @@ fn lists_what_is_simulated() {
     if std::env::var_os("KUBARIUM_REWRITE").is_some() {
         return std::fs::write(NOTE, current).expect("the note can be written");
     }
-    assert!(note == current, "{NOTE} is out of date: run this test with KUBARIUM_REWRITE=1");
+    assert!(note == current, "{NOTE} is out of date: run `cargo xtask rewrite`");
 }
