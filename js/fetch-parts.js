@@ -39,5 +39,8 @@ const loader = (part) => (callback, data) => {
 // Fetches parts before they are needed. Failures are ignored, because a part is fetched again when it is needed.
 export const prefetch = (names) => Promise.allSettled(names.flatMap((name) => parts[name]).map(file));
 
+// The addresses of the files of these parts.
+export const filesOf = (names) => [...new Set(names.flatMap((name) => parts[name]))].map((name) => new URL(name, import.meta.url));
+
 // Fetches all parts, or fails.
 export const fetchAll = () => Promise.all(Object.values(parts).flat().map((name) => file(name)));

@@ -1,5 +1,6 @@
 // Runs the wasm modules of the Web Worker: it loads first the cluster's, then the one with the learner's machine. The
 // worker's name selects the cluster: `etcd` or `kubernetes`.
+import { FIRST_PARTS } from './first-files.js';
 import { STAGE, stages } from './stages.js';
 import { requireCode, transfer } from './transfer.js';
 
@@ -31,7 +32,7 @@ const UNREAD = 8;
 const BUDGET = 768 << 20;
 // The parts of the machine that the first commands need, and those of the next commands
 // (crates/machine/wasm-machine/src/parts.rs). Any other part is fetched when a command needs it.
-const [FIRST, COMMON] = self.name === 'kubernetes' ? [['interpreter', 'kubectl'], ['extras']] : [['interpreter', 'etcd'], []];
+const [FIRST, COMMON] = self.name === 'kubernetes' ? [FIRST_PARTS.kubernetes, ['extras']] : [FIRST_PARTS.etcd, []];
 /** What the essay needs instead of `FIRST`. Its cluster is switched off, so it begins without `kubectl`. */
 const FIRST_OF_ESSAY = ['interpreter', 'utilities', 'containers', 'linux'];
 /** The pause before a download in the background is tried again, in milliseconds. */

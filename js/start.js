@@ -2,6 +2,7 @@
 // The build writes the folder of the two files into the page.
 import { transfer } from './transfer.js';
 import { retryStyles, superviseDownloads, withDeadline } from './page-downloads.js';
+import { FAST_DOWNLOAD, askForFirstFiles } from './first-files.js';
 import { keepFocus } from './focus.js';
 import { followKeyboard } from './keyboard.js';
 import { offerOfflineCopy } from './offline.js';
@@ -168,4 +169,17 @@ if (!document.body.classList.contains('embedded')) {
     }
   });
 }
-await start({ module_or_path: new URL(site.dataset.wasm, document.baseURI).href }).catch(notLoaded);
+
+const requestedAt = performance.now();
+const code = await fetch(new URL(site.dataset.wasm, document.baseURI).href).catch(notLoaded);
+const isLineFast = performance.now() - requestedAt <= FAST_DOWNLOAD;
+
+// The front page and /etcd always begin with the same kind of cluster. A service worker answers without a round trip.
+const front = shell.querySelector('[data-arrangement="front"]');
+if (front && isLineFast && !navigator.serviceWorker?.controller) {
+  // The site's code then starts the worker without waiting for the first screen (src/pages/startup.rs).
+  document.documentElement.dataset.fastLine = '';
+  const workerScript = new URL(document.querySelector('meta[name="kubarium-worker"]').content, document.baseURI);
+  askForFirstFiles(front.matches('.etcd-page') ? 'etcd' : 'kubernetes', workerScript).catch(() => {});
+}
+await start({ module_or_path: code }).catch(notLoaded);

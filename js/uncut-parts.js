@@ -2,3 +2,4 @@
 
 export const prefetch = async () => [];
 export const fetchAll = async () => [];
+export const filesOf = () => [];

@@ -32,7 +32,12 @@ pub fn schedule_downloads() {
         // The page around an embedded one waits for its cluster. A foreign lab starts it when it knows its world.
         let is_shown =
             if router.embedded { !router.is_foreign(&router.route.get()) } else { !layout.is(Arrangement::Page) };
-        if stage.is_built() && is_shown && world.is_decided.get() {
+        if !is_shown || !world.is_decided.get() {
+            return;
+        }
+        if is_line_fast() {
+            after(0, move || world.wake());
+        } else if stage.is_built() {
             after(WORKER_DELAY_MS, move || world.wake());
         }
     });
@@ -83,6 +88,11 @@ pub fn schedule_downloads() {
             keep_offline(router);
         }
     });
+}
+
+/// Whether `js/start.js` has found the line fast, and has already asked for the worker's files.
+fn is_line_fast() -> bool {
+    document().document_element().is_some_and(|root| root.has_attribute("data-fast-line"))
 }
 
 /// Whether the visitor has pointed, typed or scrolled. One who has not may leave again, and needs no further code.

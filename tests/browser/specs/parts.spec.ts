@@ -1,5 +1,6 @@
 // The machine's module has several parts. A part is fetched when it is first needed, and the world waits for it.
 import { button, expect, hold, test } from '../support/site';
+import { storedText } from '../support/stored';
 import type { Request } from '@playwright/test';
 
 const PART = '**/kubarium-machine_utilities.wasm';
@@ -80,6 +81,26 @@ for (const [path, command, answer, part] of [
     await expect(site.log).toContainText(answer, { timeout: 30_000 });
   });
 }
+
+test('storing the first line does not stop the worker for the rest of its code', async ({ site, page }) => {
+  await hold(page, REST);
+  await site.open('etcd');
+  await site.run('etcdctl put early bird');
+  await expect.poll(() => storedText(page, 'sessions')).toContain('early bird');
+
+  await site.run('etcdctl put late owl; etcdctl get late');
+  await expect(site.log).toContainText('OK\nlate\nowl', { useInnerText: true });
+});
+
+test('on a fast line, the page asks for the cluster before it has built its first screen', async ({ site, page }) => {
+  await hold(page, '**/content/index.json');
+  // The page's clock stands still, so that a busy machine does not look like a slow line.
+  await page.addInitScript(() => (performance.now = () => 0));
+  const early = page.waitForRequest((request) => request.url().endsWith('machine_kubectl.wasm') && request.resourceType() === 'fetch');
+  await hold(page, '**/kubarium-machine_bg.wasm');
+  await site.open('/');
+  await early;
+});
 
 test('a session that is taken up again waits for the rest of the code without stopping the worker', async ({ site, page }) => {
   await site.ready();

@@ -11,7 +11,7 @@ use protocol::objects::Packed;
 use protocol::timeline::{NAMESPACE, SERVICE, SKIP_LIMIT, TimelineRequest};
 use protocol::{
     ClockControl, EtcdRelease, Fault, Input, KeysQuery, LabSetup, Nodes, Part, Role, Session, Setup, Subscription,
-    ToWorld, help,
+    ToWorld, capture, help,
 };
 
 use super::Stage;
@@ -109,6 +109,8 @@ impl Cluster {
             worker.submit(command)?;
             worker.pass(1_000)?;
         }
+        // The page asks for the disks after the first line, as soon as it has the code that stores them.
+        worker.send(&ToWorld::Capture(capture::Request::Plain))?;
 
         worker.set_machine(true)?;
         let succeeded = vec![0; self.first_commands().len()];
