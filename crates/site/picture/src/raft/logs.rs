@@ -135,6 +135,7 @@ pub fn entries(cluster: &Cluster<'_>, first: u64) -> Vec<Entry> {
         let known = applied.map_or(any, |(_, entry)| *entry);
 
         let words = known.value.as_ref().map_or_else(|| known.text.clone(), |value| format!("{} {value}", known.text));
+        let words = crate::store::words::shown(words.as_bytes());
         let fate = fate(cluster, known, &committed);
         Entry { index: any.index, term: any.term, words: shown(words.as_bytes()), fate }
     };

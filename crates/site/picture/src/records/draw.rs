@@ -23,6 +23,8 @@ pub(super) const NOTE_MARGINS: f32 = 2.0 * PADDING + INDENT;
 /// More marks become a bar, which is as wide as a gauge.
 const MARKS_MAX: usize = 8;
 const GAUGE: f32 = 44.0;
+/// The width to which a long name is cut at most, to make room for its kind. That of a pod still fits.
+const NAME_MIN: f32 = 150.0;
 
 impl Row {
     fn indent(&self) -> f32 {
@@ -43,11 +45,12 @@ impl Row {
         if self.health == Health::Plain { REGULAR } else { STRONG }
     }
 
-    /// The kind and the name as they fit a row of this width, and the room that they leave for facts. The name goes first.
+    /// The kind and the name as they fit a row of this width, and the room that they leave for facts.
     fn title(&self, row_width: f32) -> (&str, String, f32) {
         let room = row_width - self.indent() - PADDING - self.end_width();
-        let name = fit(&self.name, STRONG, room);
-        let (kind, rest) = (width(&self.kind, SMALL) + 4.0, room - width(&name, STRONG));
+        let kind = width(&self.kind, SMALL) + 4.0;
+        let name = fit(&self.name, STRONG, if room - kind >= NAME_MIN { room - kind } else { room });
+        let rest = room - width(&name, STRONG);
         if kind <= rest { (&self.kind, name, rest - kind - SPACE) } else { ("", name, rest - SPACE) }
     }
 

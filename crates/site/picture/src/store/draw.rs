@@ -4,12 +4,15 @@ use super::words::{count, shown};
 use super::{Cell, Line, LineKind, Mark, Meter, Panel, PanelRow, Press, Scene, Station, Tone};
 use super::{VersionChip, VersionState};
 use crate::element::el;
+use crate::labels::cut;
 use fnv1a::Fnv64;
 use page::help::{Span, spans};
 use page::shown::Selection;
 
 /// The most bytes of a key or a value that stays on one line.
 const UNBROKEN_MAX: usize = 24;
+/// The most letters of a key in its row.
+const KEY_LETTERS_MAX: usize = 120;
 /// The attribute of a value of which you may only see the beginning.
 const SHORTENED: &str = "data-shortened";
 
@@ -236,7 +239,7 @@ impl Keys<'_> {
                 && line.key.starts_with(&other.key)
         };
         let skipped = self.lines.iter().rfind(is_around).map_or(0, |folder| folder.key.len());
-        let text = shown(&line.key[skipped..]);
+        let text = cut(&shown(&line.key[skipped..]), KEY_LETTERS_MAX);
 
         let name = match line.kind {
             LineKind::Folder { is_open, .. } if self.is_live => {
