@@ -73,7 +73,8 @@ const fetchBlocking = (address, attempts = BLOCKING_ATTEMPTS) => {
 
   if (request.status === 200) return request.response;
   if (request.status === 404) throw new Error('the site has probably been updated, so reload the page');
-  if (attempts === 1) throw new Error(`${address} could not be fetched (${request.status})`);
+  if (attempts === 1 && request.status === 0) throw new Error('a part of its code could not be downloaded, so check your network');
+  if (attempts === 1) throw new Error(`the server answered with status ${request.status}`);
 
   if (request.status === 429) pauseBlocking(throttledPause(request.getResponseHeader('Retry-After')));
   return fetchBlocking(address, attempts - 1);

@@ -466,7 +466,7 @@ impl Keys {
         let is_command = matches!(self.prompt_state(), Some(PromptState::Ready | PromptState::Closed));
         let entered = if text.len() > INPUT_LIMIT {
             let limit = INPUT_LIMIT / 1024;
-            let size = text.len() / 1024;
+            let size = text.len().div_ceil(1024);
             Err(format!("kubarium: an input can have at most {limit} KiB; this one has {size} KiB and was ignored"))
         } else if is_command && !text.contains('\n') {
             self.readline

@@ -5,7 +5,7 @@ use base64::{
     Engine,
     engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
 };
-use protocol::{CommandView, Digest, Logged, MadeUp, Nodes, SESSION_LIMITS, Session, Setup};
+use protocol::{CommandView, Digest, EtcdRelease, Logged, MadeUp, Nodes, SESSION_LIMITS, Session, Setup};
 use std::sync::Arc;
 
 /// The world with which your Kubernetes begins.
@@ -52,7 +52,7 @@ pub fn from_link(text: &str) -> Result<Session, String> {
     if text.len() > LINK_BYTES {
         return Err(format!("it is longer than {} kB", LINK_BYTES / 1000));
     }
-    let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| NO_SESSION)?;
+    let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| "it is damaged or cut short")?;
     Session::read(&bytes)
 }
 
@@ -287,9 +287,15 @@ pub fn kind(setup: Setup) -> &'static str {
     }
 }
 
-/// The first name of a session in the store.
+/// The first name of a session in the store. It includes the release of etcd, unless that is the current one.
 pub fn name(session: &Session) -> String {
-    session.lab.as_ref().map_or_else(|| kind(session.setup).to_owned(), |lab| lab.name.clone())
+    match (&session.lab, session.etcd_release()) {
+        (Some(lab), _) => lab.name.clone(),
+        (None, Some(release)) if release != EtcdRelease::CURRENT => {
+            format!("{} (etcd {})", kind(session.setup), release.name())
+        }
+        (None, _) => kind(session.setup).to_owned(),
+    }
 }
 
 #[cfg(test)]
@@ -309,6 +315,24 @@ mod tests {
         assert_eq!(record.course().digest(), record.session().digest());
         let text = to_text(record.session());
         assert_eq!(from_text(&text).as_ref(), Ok(record.session()));
+    }
+
+    #[test]
+    fn a_name_has_the_release_of_etcd_unless_that_is_the_current_one() {
+        let on = |release| name(&Session::fresh(7, Setup::default()).with_etcd(Some(release)));
+        assert_eq!(on(EtcdRelease::V3_4), "Three etcd members (etcd 3.4)");
+        assert_eq!(on(EtcdRelease::CURRENT), "Three etcd members");
+    }
+
+    #[test]
+    fn a_link_that_is_cut_anywhere_says_so() {
+        let mut record = Record::of(Session::fresh(7, Setup::Bare));
+        record.add(submit(5, "etcdctl put a b"));
+        let link = to_link(record.session()).unwrap();
+
+        for end in link.len() - 8..link.len() {
+            assert_eq!(from_link(&link[LINK.len()..end]).unwrap_err(), "it is damaged or cut short", "{end}");
+        }
     }
 
     #[test]

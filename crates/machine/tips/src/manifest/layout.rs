@@ -56,6 +56,21 @@ pub fn repeated_kind(lines: &[&str]) -> Option<LineProblem> {
     Some((index, "A second object begins here. Put a line with `---` before it.".to_owned()))
 }
 
+/// What a manifest has picked up on its way from a web page: a fence of Markdown, or a non-breaking space after a key.
+/// Either may still leave valid YAML, with another meaning.
+pub fn trace_of_copying(lines: &[&str]) -> Option<LineProblem> {
+    for (index, line) in lines.iter().enumerate() {
+        if line.starts_with("```") {
+            return Some((index, "These backticks mark a block in Markdown. Remove their lines.".to_owned()));
+        }
+        if line.split_once(':').is_some_and(|(_, value)| value.starts_with('\u{a0}')) {
+            let text = "The space after the colon is a non-breaking one, probably from a web page. Type it again.";
+            return Some((index, text.to_owned()));
+        }
+    }
+    None
+}
+
 pub fn syntax_error(lines: &[&str]) -> Option<LineProblem> {
     let margin = |line: &str, blank: char| line.chars().take_while(|c| c.is_whitespace()).any(|c| c == blank);
     for (blank, name) in [('\t', "a tab"), ('\u{a0}', "non-breaking spaces")] {

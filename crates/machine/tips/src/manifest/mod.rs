@@ -54,6 +54,10 @@ fn examine(call: &Call<'_>, manifest: &Manifest) -> Option<Finding> {
             }),
             Ok(_) => None,
         };
+        let found = found.map(|found| match layout::trace_of_copying(document) {
+            Some((index, text)) => (Some(index), text),
+            None => found,
+        });
 
         match found {
             Some((Some(index), text)) => {
