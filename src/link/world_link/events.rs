@@ -184,6 +184,10 @@ impl WorldLink {
         self.act(|core| core.start_fresh(setup));
     }
 
+    pub fn leave_chosen_cluster(self) {
+        self.act(Core::leave_chosen_cluster);
+    }
+
     pub fn start_fresh_with(self, setup: Setup, release: EtcdRelease) {
         self.act(|core| core.start_fresh_with(setup, release));
     }

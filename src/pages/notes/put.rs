@@ -10,6 +10,7 @@ use crate::link::world_link::NoteFacet;
 use crate::views::hooks::closest;
 use leptos::{ev, prelude::*};
 use page::cluster::Need;
+use protocol::Setup;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
@@ -43,7 +44,13 @@ pub fn follow_presses(root: Place) {
         match pressed.get_attribute(PUT).as_deref() {
             Some("etcd") => world.require(Need::Etcd),
             Some("kubernetes") => world.require(Need::Kubernetes),
-            _ => {}
+            // An older release of etcd gets a cluster of its own, so that yours stays as it is.
+            Some(other) => {
+                if let Ok(release) = other.parse() {
+                    world.require(Need::Dedicated(Setup::default(), Some(release)));
+                }
+            }
+            None => {}
         }
         layout.reveal(Pane::Console);
         // Only a visible prompt can take the focus.

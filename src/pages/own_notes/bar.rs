@@ -43,13 +43,14 @@ fn ClusterMenu() -> impl IntoView {
         }
     };
 
-    let open = move || {
+    let has_only_etcd = move || {
         // Another cluster begins with another phase.
         world.phase.track();
-        match world.has_kubernetes() {
-            true => "Kubernetes".to_owned(),
-            false => format!("etcd {}", world.etcd_release().name()),
-        }
+        !world.has_kubernetes()
+    };
+    let open = move || match has_only_etcd() {
+        true => format!("etcd {}", world.etcd_release().name()),
+        false => "Kubernetes".to_owned(),
     };
     let etcd = |release: EtcdRelease| {
         let start = move |_| world.start_fresh_with(ETCD_ALONE, release);
@@ -68,6 +69,9 @@ fn ClusterMenu() -> impl IntoView {
         >
             <summary>"Cluster: "{open}</summary>
             <div on:click=move |_| close()>
+                <Show when=has_only_etcd>
+                    <button type="button" on:click=move |_| world.leave_chosen_cluster()>"Back to your Kubernetes"</button>
+                </Show>
                 <p>"Start a new cluster"</p>
                 <button type="button" on:click=move |_| world.start_fresh(TOUR)>"Kubernetes "{KUBERNETES_MINOR}</button>
                 {EtcdRelease::ALL.map(etcd)}

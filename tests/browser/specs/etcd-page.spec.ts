@@ -192,3 +192,26 @@ test('a report quotes its tip, and has the session only if you agree', async ({ 
   await expect(report).toHaveValue(/Cluster: http/);
   expect(await violations(page, 'dialog')).toEqual([]);
 });
+
+test('a command of version 2 on the cheat sheet gets etcd 3.5, and the others your own etcd', async ({ site, page }) => {
+  await site.ready('etcd');
+  await site.outputOf('etcdctl put mine kept');
+
+  await site.open('docs/etcdctl-cheat-sheet');
+  await page.locator('#shell').waitFor({ state: 'detached' });
+  await page.locator('[id^="version-2/"] [data-put]').first().click();
+  await expect(site.input).toHaveValue(/etcdctl/);
+  expect(await site.outputOf('etcdctl version')).toContain('API version: 3.5');
+
+  await page.locator('[id="keys/put"] [data-put]').click();
+  await expect(site.input).toHaveValue(/^etcdctl put/);
+  expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['kept']);
+});
+
+test('a very long key is shortened, and a key cannot reverse the words around it', async ({ site, page }) => {
+  await site.ready('etcd');
+  await site.outputOf(String.raw`etcdctl put $(head -c 10000 /dev/zero | tr '\0' w) v; etcdctl put "$(printf 'r\342\200\256abc')" xyz`);
+
+  await expect(page.locator('.store-title')).toHaveText(String.raw`You stored xyz under r\u{202e}abc`);
+  await expect(page.locator('.store-keys tbody th').last()).toHaveText(/^w{100,120}…$/);
+});

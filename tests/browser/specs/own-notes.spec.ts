@@ -77,6 +77,9 @@ test('a note that is dropped on Learn opens, and its commands work', async ({ si
   await expect(site.input).toHaveValue('etcdctl set a 1');
   await site.input.press('Enter');
   expect(await site.outputOf('etcdctl ls')).toEqual(['/a']);
+  await page.locator('.own-cluster summary').click();
+  await button(page, 'Back to your Kubernetes').click();
+  await expect(page.locator('.own-cluster summary')).toHaveText('Cluster: Kubernetes');
 
   await link(page, 'Practice them').click();
   await expect(page).toHaveURL(/drills#.*keys\/put/);

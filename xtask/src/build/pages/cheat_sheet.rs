@@ -7,6 +7,7 @@ use anyhow::{Context, Result};
 use lesson::drill::{Deck, Drills, EXAMPLES_FILE, Example, TOOLS};
 use lesson::html::escape;
 use lesson::site::{CHEAT_SHEETS, Page};
+use protocol::EtcdRelease;
 
 use super::{docs, footer, index_head};
 use crate::build::postbuild;
@@ -63,6 +64,16 @@ fn printable(line: &str) -> String {
     let mut letters = line.chars().filter(|letter| *letter == '\t' || !letter.is_control());
     let shown: String = letters.by_ref().take(MAX_COLUMNS).collect();
     if letters.next().is_some() { shown + "…" } else { shown }
+}
+
+/// The cluster that the commands of a deck need: `kubernetes`, `etcd`, or an older release of etcd such as `3.5`
+/// (`src/pages/notes/put.rs`).
+fn cluster_of(deck: &Deck) -> &'static str {
+    match deck.world.etcd_release() {
+        _ if deck.world.kubernetes.is_some() => "kubernetes",
+        Some(release) if release < EtcdRelease::CURRENT => release.name(),
+        _ => "etcd",
+    }
 }
 
 impl Sheets<'_> {
@@ -145,7 +156,7 @@ impl Sheets<'_> {
             star = if self.drills.core.contains(&example.id) { "★ " } else { "" },
             task = with_code(&example.task),
             base = self.base,
-            cluster = if deck.world.kubernetes.is_some() { "kubernetes" } else { "etcd" },
+            cluster = cluster_of(deck),
             command = escape(&example.command),
         )
     }

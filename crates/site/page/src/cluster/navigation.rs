@@ -113,6 +113,15 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
+    /// Leaves a cluster that the learner has chosen on this page, for the one that the page has by itself.
+    pub fn leave_chosen_cluster(&mut self) {
+        if self.keeper.chosen_on.take().is_some() {
+            heads::write_choice(self.store, &self.entry().id, None);
+        }
+        self.state.notice.take_if(|notice| notice.topic == Topic::NewCluster);
+        self.meet_need();
+    }
+
     /// Replaces the placeholder of an embedded page whose author has only named a note.
     fn start_for_embedded_note(&mut self, need: &Need) {
         self.page.has_alias_etcdctl = *need == Need::Architecture;

@@ -3,7 +3,7 @@
 //! A *head* is a session without its inputs. With it, the page is built for the right world before the database answers.
 
 use super::draft::Unreadable;
-use super::{Browser, Draft, Entry, Kind, Origin, Records, Store, outbox};
+use super::{Browser, Draft, Entry, Origin, Store, outbox};
 use crate::{route::Route, session};
 use protocol::Session;
 
