@@ -155,6 +155,11 @@ fn ViewTabs() -> impl IntoView {
         true => vec![DIAGRAM, OBJECTS, ETCD],
         false => vec![DIAGRAM, OBJECTS, ETCD, FILES],
     });
+    Effect::new(move || {
+        if layout.is_playground() && layout.shown.view.get() == ClusterView::Files {
+            world.shown.send(ShownEvent::ViewChosen(ClusterView::Objects));
+        }
+    });
     let chosen = Signal::derive(move || layout.shown.view.get().tab());
     let on_choose = Callback::new(move |view: ClusterView| {
         let opens_keys = view == ClusterView::Raft && world.has_kubernetes();

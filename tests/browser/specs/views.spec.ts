@@ -50,3 +50,8 @@ test.describe('when the part does not come', () => {
     expect(await site.outputOf('echo all the same')).toEqual(['all the same']);
   });
 });
+
+test('the Playground has a picture even if the address asks for the files', async ({ site, page }) => {
+  await site.open('playground?view=files');
+  await expect(page.getByRole('tab', { name: 'Objects' })).toHaveAttribute('aria-selected', 'true');
+});

@@ -175,12 +175,12 @@ impl Tips {
                 dom::set(&card, "aria-live", "off");
                 let _ = root.insert_before(&card, next_row.map(|row| &**row));
             } else {
-                let is_repeated = self.shown.write_value().repeats(tip);
                 let summary = match self.discretion.read_value().fold(&found.line, tip) {
                     Some(Fold::Intended) => Some(MORE_DETAIL),
                     Some(Fold::BeforePrediction) => Some("A tip, which may give a prediction away"),
                     None if self.is_story_typing.get_untracked() || is_intended => Some(MORE_DETAIL),
-                    None => is_repeated.then_some("The same tip again"),
+                    // Only a tip that you have seen unfolded can be repeated.
+                    None => self.shown.write_value().repeats(tip).then_some("The same tip again"),
                 };
                 let card =
                     self.cards.insert(root, next_row, || view! { <LoggedTip tips=self tip=tip.clone() summary /> });
