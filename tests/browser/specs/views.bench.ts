@@ -82,9 +82,14 @@ const CASES: Case[] = [
     unit: 'commands',
     usual: 20,
     open: (_, page) => clock(page).click(),
-    async act(site, _, count) {
-      for (let key = 0; key < count; key += 1) await site.run(`etcdctl put key${key} value`);
-      await site.outputOf('true', TIMEOUT);
+    async act(site, page, count) {
+      // Finding the prompt by its role would cost the page more than the command does.
+      await site.input.focus();
+      for (let key = 0; key < count; key += 1) {
+        await page.keyboard.insertText(`etcdctl put key${key} value`);
+        await page.keyboard.press('Enter');
+      }
+      await runScript(site, 'true');
     },
   },
   { view: 'import', path: 'notes/etcd-playground', unit: 'clusters', usual: 20, act: (_, page, count) => importClusters(page, count) },
