@@ -1,4 +1,5 @@
-// Records a story of the front page as an animated PNG, and its end as a picture. Usage: node screenshot.mjs PICTURE ANIMATION
+// Records a walk through the components as an animated PNG, and one of its steps as a picture.
+// Usage: node screenshot.mjs PICTURE ANIMATION
 import { chromium, expect as base } from '@playwright/test';
 import { writeFileSync } from 'node:fs';
 import UPNG from 'upng-js';
@@ -19,9 +20,6 @@ try {
   const page = await browser.newPage({ viewport: VIEWPORT, colorScheme: 'light', serviceWorkers: 'block' });
   await page.goto(process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/');
   await expect(page.getByRole('group', { name: 'Timeline' })).toContainText('answered requests');
-  const input = page.getByRole('textbox', { name: 'Console input' });
-  await input.fill('kubectl get nodes');
-  await input.press('Enter');
   await page.evaluate(() => document.fonts.ready);
 
   /** @type {{ at: number, png: string }[]} */
@@ -34,19 +32,25 @@ try {
   });
   await screen.send('Page.startScreencast', { format: 'png' });
   await page.waitForTimeout(2_000);
-  await page.locator('button[data-break="plug"]').click();
-  for (const title of ['loses power', 'is NotReady', 'are evicted']) {
-    await expect(page.locator('.player')).toContainText(title);
-    await page.waitForTimeout(3_000);
-    await page.getByRole('button', { name: 'Next' }).click();
+  const press = (/** @type {string | RegExp} */ name) => page.getByRole('button', { name, exact: true }).click();
+  const player = page.locator('.player');
+
+  await press('Scale web up');
+  await page.waitForTimeout(3_000);
+  await press(/^Follow: /);
+  for (const title of ['asks the API server', 'etcd stores it', 'Deployment controller', 'ReplicaSet controller', 'The scheduler', 'The kubelet', 'EndpointSlice']) {
+    await expect(player).toContainText(title);
+    await page.waitForTimeout(2_500);
+    if (title === 'The scheduler') {
+      await page.screenshot({ path: picture, animations: 'disabled' });
+      await player.getByRole('button', { name: 'Look inside' }).click();
+      await page.waitForTimeout(5_000);
+      await page.getByRole('region', { name: 'Inside the component' }).getByRole('button', { name: /Back/ }).first().click();
+    }
+    await press('Next');
   }
-  await expect(page.getByRole('button', { name: 'Take the cluster back' })).toBeVisible();
-  await input.fill('kubectl get nodes');
-  await input.press('Enter');
-  // The diagram shows the last messages one after the other.
-  await page.waitForTimeout(4_000);
+  await page.waitForTimeout(2_500);
   await screen.send('Page.stopScreencast');
-  await page.screenshot({ path: picture, animations: 'disabled' });
 
   const kept = [...new Map(frames.map((frame) => [Math.floor(frame.at / INTERVAL), frame])).values()];
   const pixels = kept.flatMap(({ png }) => UPNG.toRGBA8(UPNG.decode(Uint8Array.from(Buffer.from(png, 'base64')).buffer)));
