@@ -19,8 +19,11 @@ revealResults();
 // Without this mark, the styles report that this script has not arrived.
 shell.dataset.started = '';
 
-// The prerendered text is visible first: the site's code is only fetched once the browser has painted it, because on a slow
-// line it would delay the styles. A page in the background is not painted, and not every browser reports that.
+/** A page that has its styles and scripts after this many milliseconds is on a line that the site's code cannot clog. */
+const FAST_START = 300;
+
+// The prerendered text is visible first: on a slow line, the site's code is only fetched once the browser has painted it,
+// because it would delay the styles. A page in the background is not painted, and not every browser reports that.
 const shown = new Promise((done) => {
   const type = 'largest-contentful-paint';
   if (document.hidden || !PerformanceObserver.supportedEntryTypes.includes(type)) return done();
@@ -157,7 +160,7 @@ const siteScript = importScript(site.content).catch(reloadOnce);
 // If the script still arrives, the warning goes away with the prerendered page.
 withDeadline(siteScript).catch(() => warn(shell));
 const { default: start } = await siteScript;
-await shown;
+if (performance.now() > FAST_START) await shown;
 // The first access to the storage waits for another process of the browser. Here, it does so while the code is loading.
 // An embedded page stores nothing.
 if (!document.body.classList.contains('embedded')) {
