@@ -329,6 +329,73 @@ test.describe('with a service worker', () => {
     expect(await site.outputOf('cat ~/mine')).toEqual([`work-${100 + lessons.length}`]);
   });
 
+  // The old build needs the diner, which came with release 0.10.
+  test('the components, the diner, a trial and own notes outlast a deployment, also offline', async ({ site, page, host }) => {
+    test.slow();
+    const lessons = ['notes/kube-apiserver', 'notes/kubelet', 'notes/run-an-application#chapter-a-deployment-replaces-lost-pods'];
+    const open = async (path: string) => {
+      await page.goto('/elsewhere');
+      await site.ready(path);
+    };
+    const doStep = async () => {
+      const pass = taskButton(page, "I don't know");
+      await expect(pass.or(taskButton(page, 'Do it for me'))).toBeVisible();
+      if (await pass.isVisible()) await pass.click();
+      await taskButton(page, 'Do it for me').click();
+      await expectTask(page, 'done');
+    };
+
+    await site.open('your-notes');
+    await page.getByRole('textbox', { name: 'Or paste your notes' }).fill('# Week 2\n\nRead it with `etcdctl get mine`.');
+    await button(page, 'Open the text').click();
+    await expect(button(page, 'etcdctl get mine')).toBeVisible();
+    const ownNote = page.url();
+
+    const doneSteps = new Map<string, string>();
+    for (const [index, path] of lessons.entries()) {
+      await open(path);
+      await doStep();
+      doneSteps.set(path, await page.locator('.note-step[data-state=done]').last().evaluate(({ id }) => id));
+      await site.outputOf(`echo work-$((100 + ${index})) > ~/mine`);
+      await expect.poll(() => storedText(page, 'files')).toContain(`work-${100 + index}`);
+    }
+    await taskButton(page, 'Next').click();
+    await doStep();
+    await site.outputOf('echo "# my $((6 * 7))" >> ~/diner.yaml');
+    await expect.poll(() => storedText(page, 'files')).toContain('# my 42');
+
+    await site.open('trials/architecture');
+    await button(page, 'Start the trial').click();
+    await page.getByRole('link', { name: 'Task 1' }).click();
+    await site.answers();
+    const task = await page.locator('.exam-task').innerText();
+    await site.outputOf('echo kept > ~/mine');
+    expect(await saveCopy(page)).toBe(SAVED);
+
+    host.folder = folder('NEW');
+    await clearHttpCache(page);
+    await open('trials/architecture');
+    await expectBuild(page, 'NEW');
+    expect(await saveCopy(page)).toBe(SAVED);
+    await leaveSite(page);
+    host.disconnect();
+    await clearHttpCache(page);
+
+    await open('trials/architecture');
+    expect(await page.locator('.exam-task').innerText()).toBe(task);
+    expect(await site.outputOf('cat ~/mine')).toEqual(['kept']);
+
+    for (const [index, path] of lessons.entries()) {
+      await open(path);
+      expect(await site.outputOf('cat ~/mine'), path).toEqual([`work-${100 + index}`]);
+      await expect(page.locator(`#${doneSteps.get(path)}`), path).toHaveAttribute('data-state', 'done');
+    }
+    expect(await site.outputOf('tail -n 1 ~/diner.yaml')).toEqual(['# my 42']);
+
+    await site.open(ownNote);
+    await expect(button(page, 'etcdctl get mine')).toBeVisible();
+  });
+
   // The old build needs the essay, which came with release 0.5.
   test('a half-done essay and a finished note outlast a deployment under an open tab', async ({ site, page, context, host }) => {
     const doneSteps = () => page.locator('.note-step[data-state=done]').evaluateAll((steps) => steps.map(({ id }) => id));
