@@ -94,8 +94,8 @@ test('the view is one tab stop, and the details offer their commands', async ({ 
   await expect(yaml).toContainText('replicas: 3');
   await site.outputOf('kubectl scale deployment web --replicas=2');
   await expect(yaml).toContainText('replicas: 2');
-  await yaml.getByRole('button', { name: 'kubectl get deployment web -o yaml' }).click();
-  await expect(site.input).toHaveValue('kubectl get deployment web -o yaml');
+  await yaml.getByRole('button', { name: 'kubectl get deployment web -n default -o yaml' }).click();
+  await expect(site.input).toHaveValue('kubectl get deployment web -n default -o yaml');
   await button(page, 'Back to the picture').press('Enter');
   await expect(details.getByRole('button', { name: 'YAML', exact: true })).toBeFocused();
   await details.getByRole('button', { name: 'In etcd' }).press('Enter');
