@@ -210,7 +210,8 @@ test('a command of version 2 on the cheat sheet gets etcd 3.5, and the others yo
 
 test('a very long key is shortened, and a key cannot reverse the words around it', async ({ site, page }) => {
   await site.ready('etcd');
-  await site.outputOf(String.raw`etcdctl put $(head -c 10000 /dev/zero | tr '\0' w) v; etcdctl put "$(printf 'r\342\200\256abc')" xyz`);
+  await site.outputOf(String.raw`etcdctl put $(head -c 10000 /dev/zero | tr '\0' w) v`);
+  await site.outputOf(String.raw`etcdctl put "$(printf 'r\342\200\256abc')" xyz`);
 
   await expect(page.locator('.store-title')).toHaveText(String.raw`You stored xyz under r\u{202e}abc`);
   await expect(page.locator('.store-keys tbody th').last()).toHaveText(/^w{100,120}…$/);

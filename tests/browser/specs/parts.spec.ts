@@ -86,10 +86,10 @@ test('storing the first line does not stop the worker for the rest of its code',
   await hold(page, REST);
   await site.open('etcd');
   await site.run('etcdctl put early bird');
-  await expect.poll(() => storedText(page, 'sessions')).toContain('early bird');
+  await expect.poll(() => storedText(page, 'pieces')).toContain('early bird');
 
-  await site.run('etcdctl put late owl; etcdctl get late');
-  await expect(site.log).toContainText('OK\nlate\nowl', { useInnerText: true });
+  await site.run('etcdctl get early');
+  await expect(site.log.getByText('bird', { exact: true }).and(page.locator('.line'))).toBeVisible();
 });
 
 test('on a fast line, the page asks for the cluster before it has built its first screen', async ({ site, page }) => {
