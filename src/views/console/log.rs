@@ -407,12 +407,6 @@ impl Sheet {
         };
         dom::set(&line, "translate", "no");
         _ = line.toggle_attribute_with_force("data-stderr", stream == Stream::Err);
-        if stream == Stream::Echo {
-            if self.echoes.len() == COMMANDS {
-                self.echoes.pop_front();
-            }
-            self.echoes.push_back((line.clone(), String::new()));
-        }
         self.open = Some((line, String::new()));
     }
 
@@ -443,15 +437,22 @@ impl Sheet {
             self.typed.push_back(TypedRow { element: line.clone(), text: written.clone() });
             self.pins.release();
         }
-        if stream == Stream::Echo
-            && let Some((of, echoed)) = self.echoes.back_mut()
-            && of == line
-        {
-            echoed.push_str(shown);
+        if stream == Stream::Echo {
+            let earlier = self.echoes.pop_back_if(|(of, _)| of == line).map(|(_, echoed)| echoed).unwrap_or_default();
+            self.echoes.push_back((line.clone(), earlier + shown));
+            if self.echoes.len() > COMMANDS {
+                self.echoes.pop_front();
+            }
         }
-        let class = if is_progress(shown) { "progress" } else { "err" };
-        let error = (stream == Stream::Err).then(|| el("span", class).add_to(line)).flatten();
-        let parent = error.as_ref().unwrap_or(line);
+        // As in a terminal, the prompt follows output that has no line break at its end.
+        let class = match stream {
+            Stream::Err if is_progress(shown) => Some("progress"),
+            Stream::Err => Some("err"),
+            Stream::Echo if !line.class_list().contains("echo") => Some("echoed"),
+            _ => None,
+        };
+        let span = class.and_then(|class| el("span", class).add_to(line));
+        let parent = span.as_ref().unwrap_or(line);
         if wraps {
             add_words(parent, shown);
         } else if let Some(cells) = cells(shown).filter(|_| !is_in_table) {

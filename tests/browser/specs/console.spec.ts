@@ -71,3 +71,14 @@ test('an editor follows the wheel, and the output behind it is out of reach', as
   await page.mouse.wheel(0, 700);
   await expect(site.screen).toContainText('1070');
 });
+
+test('a command after output without a line break has its exit code and Follow', async ({ site }) => {
+  await site.ready();
+  await site.run('printf "%s" open-end');
+  await expect(site.log).toContainText(/open-end[^]*open-end/);
+  await site.run('etcdctl put after end; false');
+
+  const line = site.log.locator('.line', { hasText: 'etcdctl put after end' });
+  await expect(line).toContainText('exit 1');
+  await expect(line.getByRole('button', { name: /^Follow/ })).toBeVisible();
+});
