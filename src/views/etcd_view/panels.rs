@@ -55,8 +55,8 @@ fn StorePanel() -> impl IntoView {
         }])
     });
     use_painter(details, move || Some(Vec::from_iter(draw::details(&scene.read()).filter(|_| !is_watching.get()))));
-    // The world reports one table at a time.
-    let has_tables = move || world.shown.closeup.get() != Some(Closeup::Keys);
+    // The world reports one table at a time, and the events of a watch beside it.
+    let has_tables = move || is_watching.get() || world.shown.closeup.get() != Some(Closeup::Keys);
 
     let heading = move || view! { <span node_ref=title></span> };
     let buttons = || view! { <CloseupButton closeup=Closeup::Keys label="All keys" /> };

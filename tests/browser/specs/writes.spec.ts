@@ -50,3 +50,14 @@ test('each write shows who made it and who acted next, in a watch, in Follow and
   await expect(yaml).toContainText('phase: Pending');
   await expect(yaml).not.toContainText('nodeName');
 });
+
+test('the events of a watch stay in the panel beside all keys', async ({ site, page }) => {
+  await site.ready('./');
+  await site.run('etcdctl watch /registry/deployments --prefix');
+  await expect(page.getByText('What you watch')).toBeVisible();
+  await page.getByRole('button', { name: 'Scale web up' }).click();
+  await page.getByRole('button', { name: 'All keys' }).click();
+
+  await expect(page.getByText(/^The store at revision/)).toBeVisible();
+  await expect(page.getByText(/^Your watch on .*\d events?/)).toBeVisible();
+});
