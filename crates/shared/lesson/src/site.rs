@@ -41,8 +41,9 @@ pub const FRONT: Page = page(
     "A Kubernetes cluster you can break",
     "It is simulated in this tab, from etcd to the kubelet. No account, no server.",
 );
-pub const LEARN: Page = page("learn", "Learn", "Do the essentials, then choose. Each part lights up as you learn it.")
-    .found_as("Learn Kubernetes and etcd");
+pub const LEARN: Page =
+    page("learn", "Learn", "Do the essentials, then choose. A part is done after one lesson or lab on it.")
+        .found_as("Learn Kubernetes and etcd");
 pub const TRACKS: Page = page("tracks", "Tracks", "A track leads you through notes and labs, and ends with a trial.")
     .found_as("Tracks for Kubernetes, etcd, CKA and CKAD");
 pub const TODAY: Page =
