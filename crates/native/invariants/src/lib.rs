@@ -1,5 +1,5 @@
 //! What holds in any Kubernetes cluster, whatever you have done to it. A violation is a fault of the simulation.
-//! `docs/internals/tests.md` lists the invariants, and where they are checked.
+//! `docs/internals/tests.md` says where the invariants are checked.
 
 #![forbid(unsafe_code)]
 
