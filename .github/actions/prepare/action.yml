@@ -17,7 +17,7 @@ runs:
   steps:
     - uses: actions/setup-node@v6.4.0
       with:
-        node-version: 24.14.0
+        node-version: 26.15.1
     - if: inputs.micromamba == 'true'
       uses: mamba-org/setup-micromamba@v3.0.0
     - shell: bash

@@ -181,7 +181,7 @@ test('the command says what it cannot do', () => {
   cpSync(installed, folder, { recursive: true, filter: (file) => !file.startsWith(join(installed, 'site')) });
   const bare = spawnSync('node', [join(folder, 'bin/kubarium.js')], { encoding: 'utf8' });
   rmSync(folder, { recursive: true });
-  expect([old.status, old.stderr]).toEqual([1, expect.stringContaining('needs Node 20 or newer; this is Node 18.19.0')]);
+  expect([old.status, old.stderr]).toEqual([1, expect.stringContaining('needs Node 26 or newer; this is Node 18.19.0')]);
 
   expect([bare.status, bare.stderr]).toEqual([1, expect.stringMatching(/index\.html.* missing in .*; install the package again/)]);
 

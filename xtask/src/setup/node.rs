@@ -8,8 +8,8 @@ use super::{Outcome, installing};
 use crate::sh;
 use anyhow::{Context, Result, anyhow};
 
-/// The oldest Node version that the packages support.
-const OLDEST: [u32; 2] = [20, 19];
+/// The oldest major version of Node that the project supports.
+const OLDEST: u32 = 26;
 
 pub fn for_release() -> Result<Outcome> {
     packages("xtask")
@@ -46,12 +46,10 @@ fn packages(folder: &str) -> Result<Outcome> {
 
 /// The version printed by `node --version`, or what to do if it is too old.
 fn usable(version: Option<&str>) -> Result<&str> {
-    let [major, minor] = OLDEST;
-    let install =
-        format!("Install Node {major}.{minor} or newer with npm from https://nodejs.org or your system's packages");
+    let install = format!("Install Node {OLDEST} or newer with npm from https://nodejs.org or your system's packages");
     let version = version.context(format!("there is no `node` on PATH. {install}"))?;
-    let numbers = version.trim_start_matches('v').split('.').map_while(|number| number.parse::<u32>().ok());
-    if numbers.ge(OLDEST) {
+    let major = version.trim_start_matches('v').split('.').next().and_then(|number| number.parse::<u32>().ok());
+    if major.is_some_and(|major| major >= OLDEST) {
         Ok(version)
     } else {
         Err(anyhow!("the `node` on PATH is {version}, which is too old. {install}"))
@@ -75,9 +73,9 @@ mod tests {
 
     #[test]
     fn a_missing_or_old_node_is_reported_with_instructions() {
-        assert_eq!(usable(Some("v20.20.2")).unwrap(), "v20.20.2");
-        for version in [None, Some("v18.19.0"), Some("v20.18.3"), Some("?")] {
-            assert!(usable(version).unwrap_err().to_string().contains("Install Node 20"), "{version:?}");
+        assert_eq!(usable(Some("v26.0.0")).unwrap(), "v26.0.0");
+        for version in [None, Some("v18.19.0"), Some("v24.14.0"), Some("?")] {
+            assert!(usable(version).unwrap_err().to_string().contains("Install Node 26"), "{version:?}");
         }
     }
 }
