@@ -5,6 +5,7 @@
 #![forbid(unsafe_code)]
 
 use anyhow::{Result, anyhow, bail};
+use same_features as _;
 use std::process::ExitCode;
 
 pub mod build;

@@ -2,6 +2,7 @@
 
 #![forbid(unsafe_code)]
 
+use same_features as _;
 use std::process::ExitCode;
 
 fn main() -> ExitCode {

@@ -91,6 +91,6 @@ fn a_message_survives_the_wire() {
         responses: vec![inner],
         ..Message::new(MessageKind::StorageAppend, 2)
     };
-    let bytes = postcard::to_allocvec(&message).expect("an encoding");
+    let bytes = postcard::to_vec(&message).expect("an encoding");
     assert_eq!(postcard::from_bytes::<Message>(&bytes), Ok(message));
 }

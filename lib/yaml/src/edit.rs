@@ -222,8 +222,8 @@ impl Merge<'_> {
             return Ok(Some(Change { range: start..end, text: self.manifest[old.end..end].to_owned() + &lines }));
         }
 
-        let value =
-            if parent.is_flow || new.is_block() { self.flow(new) } else { self.lines[new.start..new.end].to_owned() };
+        let needs_one_line = parent.is_flow || new.is_block() || self.is_scalar_of_several_lines(new);
+        let value = if needs_one_line { self.flow(new) } else { self.lines[new.start..new.end].to_owned() };
         let space = if old.start == old.end { " " } else { "" };
         Ok(Some(Change { range: old.start..old.end, text: space.to_owned() + &value }))
     }
@@ -269,11 +269,18 @@ impl Merge<'_> {
             Shape::List(items) => {
                 format!("[{}]", items.iter().map(|item| self.flow(item)).collect::<Vec<_>>().join(", "))
             }
-            Shape::Scalar { text, .. } if text.contains([',', '[', ']', '{', '}', '\n']) => {
+            Shape::Scalar { text, .. }
+                if text.contains([',', '[', ']', '{', '}', '\n']) || self.is_scalar_of_several_lines(node) =>
+            {
                 Value::from(text.as_str()).to_string()
             }
             Shape::Scalar { .. } | Shape::Alias => self.lines[node.start..node.end].to_owned(),
         }
+    }
+
+    /// Whether a new node is a scalar such as `|`, whose meaning depends on the indentation of its lines.
+    fn is_scalar_of_several_lines(&self, node: &Node) -> bool {
+        node.text().is_some() && self.lines[node.start..node.end].contains('\n')
     }
 
     fn flow_field(&self, field: &Field) -> String {
@@ -344,6 +351,8 @@ mod tests {
                 "a:\n  c: 1\nb: 2",
                 "spec:\n  a: # c\n    c: 1\n  b: 2\nz: 1\n",
             ),
+            ("spec:\n  a: |\n    text\n  b: 1\n", "spec", "a: x", "spec:\n  a: x\n  b: 1\n"),
+            ("spec:\n  a: x # c\n", "spec", "a: |\n  one\n  two\n", "spec:\n  a: \"one\\ntwo\\n\" # c\n"),
             ("env: []\n", "", "env:\n  - name: A\n    value: b", "env:\n- name: A\n  value: b\n"),
             (
                 "env:\n    -   name: A # c\n",

@@ -16,8 +16,6 @@ pub(crate) fn repaired(text: &str, problem: &str, line: usize, column: usize) ->
         // Inside of brackets, indentation has no meaning.
         let depth = before.lines().map(|line| line.len() - line.trim_start_matches([' ', '-']).len()).max()?;
         format!("{:1$}{own}", "", depth.min(256) + 1)
-    } else if problem.starts_with("':' must be followed") {
-        own.replacen(":\t", ": ", 1)
     } else if problem.starts_with("comments must be separated") {
         let (at, _) = own.char_indices().skip(column).find(|(_, letter)| *letter == '#')?;
         [&own[..at], " ", &own[at..]].concat()

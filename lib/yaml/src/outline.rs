@@ -108,7 +108,6 @@ impl<'a> Reader<'a> {
                 let length = match style {
                     // The parser reports a missing value with the place of a neighbor.
                     ScalarStyle::Plain if !source.starts_with(|c| text.starts_with(c)) => 0,
-                    ScalarStyle::SingleQuoted | ScalarStyle::DoubleQuoted => quoted_length(source)?,
                     _ => source.trim_end().len(),
                 };
                 let text = if length == 0 { String::new() } else { text.into_owned() };
@@ -154,19 +153,4 @@ impl<'a> Reader<'a> {
             }
         }
     }
-}
-
-/// The length of the quoted scalar with which a text begins. The parser's span also has the comment after it.
-fn quoted_length(source: &str) -> Option<usize> {
-    let mut letters = source.char_indices().peekable();
-    let (_, quote) = letters.next()?;
-
-    while let Some((at, letter)) = letters.next() {
-        if quote == '"' && letter == '\\' {
-            letters.next();
-        } else if letter == quote && letters.next_if(|(_, next)| quote == '\'' && *next == quote).is_none() {
-            return Some(at + letter.len_utf8());
-        }
-    }
-    None
 }

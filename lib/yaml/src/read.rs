@@ -62,6 +62,10 @@ fn split(text: &str) -> Vec<Result<&str, String>> {
 
 /// Parses a document. If the forms that only Go accepts are not its only problem, the first error counts.
 fn read(text: &str, found: &mut Vec<Value>) -> Result<(), String> {
+    if !text.chars().all(is_allowed) {
+        return Err("yaml: control characters are not allowed".to_owned());
+    }
+
     // The bytes that can be parsed again, which bounds the time for a long text with many such forms.
     let mut budget: usize = 16 << 20;
     let (mut text, mut first, before) = (Cow::Borrowed(text), None, found.len());
@@ -76,6 +80,11 @@ fn read(text: &str, found: &mut Vec<Value>) -> Result<(), String> {
         found.truncate(before);
         (text, first) = (Cow::Owned(next), Some(why));
     }
+}
+
+/// Whether a document can contain a character (`yaml_parser_update_buffer` in `go.yaml.in/yaml/v2`).
+fn is_allowed(letter: char) -> bool {
+    matches!(letter, '\t' | '\n' | '\r' | ' '..='~' | '\u{85}' | '\u{a0}'..='\u{fffd}' | '\u{10000}'..)
 }
 
 struct Reader<'a> {
@@ -314,6 +323,7 @@ mod tests {
             ("a: [1, 2\n", "line 1: did not find expected ',' or ']'"),
             ("a: \"b\nc: 2\n", "line 3: found unexpected end of stream"),
             ("a: *b\n", "unknown anchor 'b' referenced"),
+            ("a: 1\nb: \x1b[0m\n", "control characters are not allowed"),
         ] {
             assert_eq!(documents(text), Err(format!("yaml: {expected}")), "{text}");
         }

@@ -5,7 +5,9 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
-use syn::{Arm, Block, Expr, ExprMatch, ImplItemFn, ItemFn, Pat, PatIdent, ReturnType, Signature, TraitItemFn};
+use syn::{
+    Arm, Block, Expr, ExprMatch, ImplItemFn, ItemFn, Pat, PatGuard, PatIdent, ReturnType, Signature, TraitItemFn,
+};
 
 use crate::listing::Genre;
 
@@ -112,9 +114,12 @@ impl Visit<'_> for Sites {
         // An arm can only be skipped if another one covers its values.
         let is_covered = choice.arms.iter().any(catches_all);
         for arm in &choice.arms {
-            match &arm.guard {
-                Some((_, guard)) if !binds(guard) => self.add(Genre::MatchArmGuard, Form::Expression, guard),
-                None if is_covered && !catches_all(arm) => {
+            match &arm.pat {
+                Pat::Guard(PatGuard { guard, .. }) if !binds(guard) => {
+                    self.add(Genre::MatchArmGuard, Form::Expression, guard)
+                }
+                Pat::Guard(_) => {}
+                _ if is_covered && !catches_all(arm) => {
                     let Range { start, end } = arm.pat.span().byte_range();
                     self.found.push((
                         Genre::MatchArm,
@@ -148,8 +153,7 @@ fn binds(condition: &Expr) -> bool {
 fn catches_all(arm: &Arm) -> bool {
     let is_variable =
         |name: &PatIdent| name.subpat.is_none() && !name.ident.to_string().starts_with(char::is_uppercase);
-    arm.guard.is_none()
-        && (matches!(&arm.pat, Pat::Wild(_)) || matches!(&arm.pat, Pat::Ident(name) if is_variable(name)))
+    matches!(&arm.pat, Pat::Wild(_)) || matches!(&arm.pat, Pat::Ident(name) if is_variable(name))
 }
 
 /// Whether a return type contains `impl Trait`.

@@ -6,6 +6,7 @@
 
 use anyhow::{Result, anyhow, bail};
 use lexopt::{Parser, prelude::*};
+use same_features as _;
 use wasm_bindgen_cli_support::Bindgen;
 
 const USAGE: &str = "usage: xtask-bindgen [--keep-lld-exports] NAME MODULE FOLDER";

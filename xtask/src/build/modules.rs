@@ -58,7 +58,7 @@ pub fn folders(is_quick: bool) -> Vec<PathBuf> {
 /// # Errors
 /// With the compiler's messages.
 pub fn build_quickly(report: &(dyn Fn(Progress) + Sync)) -> Result<()> {
-    beside_bindgen(|| progress::follow(cargo_build(QUICK)?, report))?;
+    beside_bindgen(|| progress::follow(cargo_build(QUICK), report))?;
 
     for_each(|module| {
         let inputs = [module.linked(QUICK), bindgen_program(), sh::root().join(UNCUT_SCRIPT)];
@@ -74,7 +74,7 @@ pub fn build_quickly(report: &(dyn Fn(Progress) + Sync)) -> Result<()> {
 /// # Errors
 /// If a tool fails.
 pub fn build_for_release() -> Result<()> {
-    beside_bindgen(|| [FAST, SMALL].into_iter().try_for_each(|profile| Ok(cargo_build(profile)?.run()?)))?;
+    beside_bindgen(|| [FAST, SMALL].into_iter().try_for_each(|profile| Ok(cargo_build(profile).run()?)))?;
 
     Ok(sh::cargo().args(["run", "--locked", "--package", "xtask-ship"]).run()?)
 }
@@ -91,7 +91,7 @@ pub fn for_each(work: impl Fn(&Module) -> Result<()> + Sync) -> Result<()> {
 }
 
 /// One call of Cargo for all modules with this profile, so that it compiles shared crates once and links in parallel.
-fn cargo_build(profile: &str) -> Result<Cmd<'static>> {
+fn cargo_build(profile: &str) -> Cmd<'static> {
     let mut cargo = sh::cargo().args(["build", "--locked", "--profile", profile, "--target", TARGET]);
     for module in MODULES.iter().filter(|module| profile == QUICK || module.profile == profile) {
         cargo = cargo.args(["--package", module.package, "--bin", module.name]);

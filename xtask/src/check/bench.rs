@@ -187,7 +187,7 @@ fn build_for_browser(profile: &str) -> Result<PathBuf> {
         "-p",
         "kubarium-bench",
     ]);
-    modules::beside_bindgen(|| Ok(setup::for_browser(cargo, profile)?.run()?))?;
+    modules::beside_bindgen(|| Ok(setup::for_browser(cargo, profile).run()?))?;
     let module = sh::target_dir().join(TARGET).join(profile).join("kubarium_bench.wasm");
     let web = sh::target_dir().join("bench-web");
     modules::bindgen("kubarium_bench", &module, &web, modules::For::Browser)?;

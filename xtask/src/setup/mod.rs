@@ -65,9 +65,9 @@ const SMALL_FUNCTIONS: [&str; 7] = [
 ];
 
 /// Sets the environment variables that Cargo needs for a browser build with this profile.
-pub fn for_browser<'a>(cargo: Cmd<'a>, profile: &str) -> Result<Cmd<'a>> {
+pub fn for_browser<'a>(cargo: Cmd<'a>, profile: &str) -> Cmd<'a> {
     // Flags set for native programs would override these.
-    let cargo = cargo.envs(wasm_target::environment()?).env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
+    let cargo = cargo.env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
 
     // With this setting, Leptos handles all elements and components as a single type instead of generating drawing code
     // for each, which compiles much faster and saves a tenth of the download.
@@ -79,7 +79,7 @@ pub fn for_browser<'a>(cargo: Cmd<'a>, profile: &str) -> Result<Cmd<'a>> {
     if profile == modules::FAST {
         flags.extend(SMALL_FUNCTIONS.map(|option| format!(" -Cllvm-args=-{option}")));
     }
-    Ok(cargo.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags))
+    cargo.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags)
 }
 
 /// Installs what the checks of the code need in addition.

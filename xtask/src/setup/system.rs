@@ -70,7 +70,7 @@ fn is_root() -> bool {
 }
 
 /// A command that runs as root, with sudo if necessary. Only use it after [`install`] has got your consent.
-pub(super) fn as_root(program: &str) -> Cmd<'static> {
+fn as_root(program: &str) -> Cmd<'static> {
     if is_root() { sh::command(program) } else { sh::command("sudo").arg(program) }
 }
 

@@ -75,7 +75,7 @@ fn sync(view: &mut View, name: &str) -> Plan {
             // The others follow once this one exists.
             plan.then(kinds::ATTACHMENTS.create(
                 json!({ "kind": "VolumeAttachment", "apiVersion": "storage.k8s.io/v1",
-                "metadata": { "name": format!("csi-{digest:x}") },
+                "metadata": { "name": format!("csi-{}", base16ct::lower::encode_string(&digest)) },
                 "spec": { "attacher": driver, "nodeName": node, "source": { "persistentVolumeName": name } } }),
             ));
             break;

@@ -72,7 +72,7 @@ fn digest(wanted: &[Value], locked: &[Value]) -> String {
         Value::Object(fields.into_iter().filter_map(|field| Some((field, value(field)?))).collect())
     };
     let both: Value = [wanted, locked].into_iter().map(|all| all.iter().map(entry).collect::<Value>()).collect();
-    format!("sha256:{:x}", Sha256::digest(go_compat::go_json::compact_kept(&both)))
+    format!("sha256:{}", base16ct::lower::encode_string(&Sha256::digest(go_compat::go_json::compact_kept(&both))))
 }
 
 /// Downloads the dependencies of a chart to its directory `charts`, in the versions of `Chart.lock` if it `is_locked`.

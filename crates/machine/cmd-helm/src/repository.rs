@@ -328,7 +328,7 @@ pub async fn of(cli: &Cli, given: &str, name: &str, range: &str) -> Result<Vec<u
         })?;
         let version = chart::unpacked(&archive).and_then(|files| chart::Chart::of(files).ok());
         let title = version.map_or(String::new(), |chart| chart.text("version").to_owned());
-        let digest = format!("{:x}", Sha256::digest(&archive));
+        let digest = base16ct::lower::encode_string(&Sha256::digest(&archive));
         cli.process.eprint(format!("Pulled: {folder}/{chart}:{title}\nDigest: sha256:{digest}\n"));
         return Ok(archive);
     }

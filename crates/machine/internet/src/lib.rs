@@ -104,7 +104,7 @@ fn kubernetes(path: &str) -> Option<HttpResponse> {
         if !is_sum {
             return page(200, "application/octet-stream", image);
         }
-        let sum = format!("{:x}", Sha256::digest(&image));
+        let sum = base16ct::lower::encode_string(&Sha256::digest(&image));
         page(200, "text/plain", sum)
     })
 }

@@ -92,7 +92,7 @@ impl Tool {
         let program = Os::executable_image(self.name);
         Some(match content {
             Content::Program => program,
-            Content::Checksum => format!("{:x}\n", Sha256::digest(program)).into_bytes(),
+            Content::Checksum => format!("{}\n", base16ct::lower::encode_string(&Sha256::digest(program))).into_bytes(),
             Content::Archive(path) => shell::archive(&[Entry::new(*path, EXECUTABLE, program)]),
             Content::Package => package(self.name, release),
         })

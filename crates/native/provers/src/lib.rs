@@ -3,6 +3,9 @@
 
 #![forbid(unsafe_code)]
 
+// `Cargo.toml` names these only for their features.
+use {getrandom as _, once_cell as _, regex_syntax as _};
+
 pub mod answer;
 pub mod conformance;
 pub mod content;

@@ -141,7 +141,7 @@ fn compactions() {
     let revision = store.revision();
     report("compact, for each of 100,000 superseded versions", 100_000, || assert!(store.compact(revision).is_ok()));
     report("encode a store, for each of 100,000 versions", 100_000, || {
-        black_box(postcard::to_allocvec(&store).is_ok());
+        black_box(postcard::to_vec(&store).is_ok());
     });
     report("hash a store, for each of 100,000 versions", 100_000, || assert!(store.hash_kv(0).is_ok()));
 }

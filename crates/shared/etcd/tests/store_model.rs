@@ -133,7 +133,7 @@ fn check(seed: u64, keys: u64, steps: u32) {
         assert_eq!(all.map(|r| r.kvs), Ok(model.at(*revision)), "seed {seed}: copy at {revision}");
     }
     // A deserialized store returns the same results.
-    let bytes = postcard::to_allocvec(&store).expect("a store can be encoded");
+    let bytes = postcard::to_vec(&store).expect("a store can be encoded");
     let again: Store = postcard::from_bytes(&bytes).expect("what was encoded can be decoded");
     assert_eq!(again.hash_kv(0), store.hash_kv(0), "seed {seed}: hash after decoding");
     compare(&mut random, keys, &again, &model, &format!("seed {seed}, decoded"));

@@ -228,7 +228,7 @@ pub struct Candidate {
 /// # Errors
 /// Only if the message cannot be represented, which does not happen with plain data.
 pub fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, String> {
-    postcard::to_allocvec(message).map_err(|error| format!("the message could not be written: {error}"))
+    postcard::to_vec(message).map_err(|error| format!("the message could not be written: {error}"))
 }
 
 /// Decodes a message.

@@ -274,8 +274,7 @@ fn quoted(text: &Text, at: Place, around: bool, quote: char) -> Option<Object> {
     let chars: Vec<char> = text.line(at.line).chars().collect();
     let is_quote = |col: &usize| chars[*col] == quote && (*col == 0 || chars[*col - 1] != '\\');
     let quotes: Vec<usize> = (0..chars.len()).filter(is_quote).collect();
-    let pair = quotes.chunks_exact(2).find(|pair| pair[1] >= at.col)?;
-    let (mut from, mut to) = (pair[0], pair[1]);
+    let [mut from, mut to] = *quotes.as_chunks().0.iter().find(|[_, close]| *close >= at.col)?;
     if around {
         let blanks = chars[to + 1..].iter().take_while(|c| c.is_whitespace()).count();
         to += blanks;

@@ -24,7 +24,7 @@ impl Members {
         let ports = free_ports(2 * count).map_err(|error| format!("no free ports: {error}"))?;
         let mut members = Members { running: Vec::new(), folder, leader: SocketAddr::from(([127, 0, 0, 1], ports[0])) };
         let url = |port: u16| format!("http://127.0.0.1:{port}");
-        let pairs = || ports.chunks_exact(2).enumerate();
+        let pairs = || ports.as_chunks::<2>().0.iter().enumerate();
         let cluster: Vec<String> = pairs().map(|(n, pair)| format!("etcd-{n}={}", url(pair[1]))).collect();
         for (n, pair) in pairs() {
             let (client, peer) = (url(pair[0]), url(pair[1]));

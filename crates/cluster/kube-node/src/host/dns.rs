@@ -376,6 +376,6 @@ fn of_kind(answer: Answer, kind: QueryKind) -> Answer {
 
 /// The log message in which `reload` identifies a configuration.
 fn config_message(config: &Corefile) -> String {
-    let sum = format!("{:x}", Sha512::digest(config.text().as_bytes()));
+    let sum = base16ct::lower::encode_string(&Sha512::digest(config.text().as_bytes()));
     format!("[INFO] plugin/reload: Running configuration SHA512 = {sum}")
 }

@@ -259,7 +259,7 @@ pub(super) fn normalized(image: &str) -> String {
 /// A value in the format of a digest, which is the same for the same image.
 pub(super) fn image_id(image: &str) -> String {
     use sha2::Digest;
-    format!("sha256:{:x}", sha2::Sha256::digest(normalized(image)))
+    format!("sha256:{}", base16ct::lower::encode_string(&sha2::Sha256::digest(normalized(image))))
 }
 
 /// Whether one of the containers has started, which requires that all init containers are finished. Sidecars may have

@@ -134,7 +134,7 @@ impl Disks {
 /// The content of `/etc/machine-id`.
 pub fn machine_id(name: &str) -> String {
     use sha2::Digest;
-    let mut id = format!("{:x}", sha2::Sha256::digest(name.as_bytes()));
+    let mut id = base16ct::lower::encode_string(&sha2::Sha256::digest(name.as_bytes()));
     id.truncate(32);
     id
 }

@@ -15,9 +15,9 @@ const ALPHANUMERIC: &[u8] = b"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWX
 static CERTIFICATE: Type = Type::new("sprig.certificate", &[]);
 
 pub static ALL: &[Function] = &[
-    function("sha1sum", "s", |c| ok(format!("{:x}", Sha1::digest(c.bytes(0))))),
-    function("sha256sum", "s", |c| ok(format!("{:x}", Sha256::digest(c.bytes(0))))),
-    function("sha512sum", "s", |c| ok(format!("{:x}", Sha512::digest(c.bytes(0))))),
+    function("sha1sum", "s", |c| ok(base16ct::lower::encode_string(&Sha1::digest(c.bytes(0))))),
+    function("sha256sum", "s", |c| ok(base16ct::lower::encode_string(&Sha256::digest(c.bytes(0))))),
+    function("sha512sum", "s", |c| ok(base16ct::lower::encode_string(&Sha512::digest(c.bytes(0))))),
     function("adler32sum", "s", |c| {
         let add = |(low, high): (u32, u32), byte: &u8| {
             let low = (low + u32::from(*byte)) % 65_521;

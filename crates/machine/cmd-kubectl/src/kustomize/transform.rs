@@ -230,7 +230,7 @@ fn hash(object: &Value, name: &str) -> String {
         hashed["type"] = object["type"].clone();
     }
     let text = go_compat::go_json::compact(&hashed);
-    let hex = format!("{:x}", Sha256::digest(text.as_bytes()));
+    let hex = base16ct::lower::encode_string(&Sha256::digest(text.as_bytes()));
     // Replaces characters that could form words.
     let letter = |c: char| match c {
         '0' => 'g',

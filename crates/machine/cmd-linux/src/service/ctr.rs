@@ -188,7 +188,7 @@ async fn images(
     match (verb, names) {
         ("ls" | "list", _) => {
             let cells = |name: &String| {
-                let digest = format!("{:x}", Sha256::digest(name));
+                let digest = base16ct::lower::encode_string(&Sha256::digest(name));
                 let labels = if is_ours { "io.cri-containerd.image=managed" } else { "-" };
                 [name, KIND, &format!("sha256:{digest}"), "59.8 MiB", "linux/amd64", labels].map(str::to_owned).to_vec()
             };

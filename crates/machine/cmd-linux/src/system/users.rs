@@ -73,7 +73,7 @@ fn set_member(row: &mut Vec<String>, name: &str, is_member: bool) -> bool {
 
 /// A password in the format of yescrypt.
 fn hashed(name: &str, password: &str) -> String {
-    let digest = format!("{:x}", Sha256::digest(format!("{name}:{password}")));
+    let digest = base16ct::lower::encode_string(&Sha256::digest(format!("{name}:{password}")));
     format!("$y$j9T${}${}", &digest[..21], &digest[21..])
 }
 

@@ -21,7 +21,7 @@ pub struct NodeContainer {
 impl NodeContainer {
     /// Its id, with 64 digits.
     pub fn id(&self) -> String {
-        format!("{:x}", Sha256::digest(&self.name))
+        base16ct::lower::encode_string(&Sha256::digest(&self.name))
     }
 }
 

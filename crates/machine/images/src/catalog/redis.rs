@@ -218,7 +218,7 @@ impl Store {
         let Value::Hash(hash) = value else { return wrong_type() };
         match name {
             "HSET" => {
-                let pairs = rest.chunks_exact(2);
+                let pairs = rest.as_chunks::<2>().0.iter();
                 Reply::Integer(pairs.filter(|pair| hash.insert(pair[0].into(), pair[1].into()).is_none()).count() as i64)
             }
             "HGET" => Reply::Text(rest.first().and_then(|field| hash.get(*field).cloned())),

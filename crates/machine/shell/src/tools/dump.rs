@@ -61,11 +61,8 @@ fn unhex(data: &[u8], plain: bool) -> Vec<u8> {
         };
         digits.extend(body.chars().filter(char::is_ascii_hexdigit));
     }
-    digits
-        .as_bytes()
-        .chunks_exact(2)
-        .filter_map(|pair| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok())
-        .collect()
+    let (pairs, _) = digits.as_bytes().as_chunks::<2>();
+    pairs.iter().filter_map(|pair| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok()).collect()
 }
 
 pub fn od(process: Process) -> Running {

@@ -41,7 +41,7 @@ impl Group {
 }
 
 pub fn hash(parts: &[&[u8]]) -> String {
-    format!("{:X}", parts.iter().fold(Sha512::new(), Digest::chain_update).finalize())
+    base16ct::upper::encode_string(&parts.iter().fold(Sha512::new(), Digest::chain_update).finalize())
 }
 
 pub fn tagged(response: HttpResponse, hash: &str) -> HttpResponse {

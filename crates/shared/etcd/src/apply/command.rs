@@ -178,14 +178,14 @@ impl Command {
     /// Encodes the command.
     pub fn encode(&self) -> Vec<u8> {
         // Encoding to memory cannot fail: every type here has a known shape.
-        postcard::to_extend(self, Vec::new()).unwrap_or_default()
+        postcard::to_vec(self).unwrap_or_default()
     }
 
     /// Encodes the command to shared bytes, with `buffer` as a reusable scratch buffer.
     pub(crate) fn encode_by(&self, buffer: &mut Vec<u8>) -> raft::Bytes {
         /// Enough for most commands; a larger buffer is not kept.
         const KEPT: usize = 64 << 10;
-        *buffer = postcard::to_extend(self, core::mem::take(buffer)).unwrap_or_default();
+        postcard::to_extend(self, buffer).unwrap_or_default();
         let bytes = buffer.as_slice().into();
         buffer.clear();
         buffer.shrink_to(KEPT);

@@ -129,7 +129,7 @@ impl Snapshot {
     /// Encodes the snapshot in the format of `etcdctl snapshot save`.
     pub fn encode(&self) -> Vec<u8> {
         // Encoding to memory cannot fail: every type here has a known shape.
-        postcard::to_allocvec(self).unwrap_or_default()
+        postcard::to_vec(self).unwrap_or_default()
     }
 
     /// Decodes a snapshot; `None` if the bytes are invalid or damaged.

@@ -123,7 +123,7 @@ impl DataDir {
         }
         let is_downgrading = whole.wal.image().is_some_and(|image| image.members.is_downgrading);
         // Encoding to memory cannot fail.
-        let mut bytes = postcard::to_allocvec(&(&whole, &whole.wal.snapshots, is_downgrading)).unwrap_or_default();
+        let mut bytes = postcard::to_vec(&(&whole, &whole.wal.snapshots, is_downgrading)).unwrap_or_default();
         bytes.extend(self.has_old_members.then_some(1));
         let crc = crc32c(&bytes);
         bytes.extend_from_slice(&crc.to_le_bytes());
@@ -187,10 +187,7 @@ impl DataDir {
     pub fn snapshot_files(&self) -> Vec<(String, Vec<u8>)> {
         let members = self.wal.image().map(|image| &image.members);
         let file = |at: &EntryId| {
-            (
-                format!("{:016x}-{:016x}.snap", at.term, at.index),
-                postcard::to_allocvec(&(at, members)).unwrap_or_default(),
-            )
+            (format!("{:016x}-{:016x}.snap", at.term, at.index), postcard::to_vec(&(at, members)).unwrap_or_default())
         };
         self.wal.snapshots.iter().map(file).collect()
     }

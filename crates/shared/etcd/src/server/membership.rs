@@ -17,7 +17,7 @@ const READY_PERCENT: u64 = 90;
 impl MemberChange {
     pub(crate) fn encode(&self) -> Vec<u8> {
         // Encoding to memory cannot fail.
-        postcard::to_allocvec(self).unwrap_or_default()
+        postcard::to_vec(self).unwrap_or_default()
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Option<MemberChange> {

@@ -133,7 +133,7 @@ fn a_copy_survives_encoding_and_does_not_follow_the_original() {
         store.apply(&request);
     };
     put(&mut store, "/a/b", "1");
-    let copy: Store = postcard::from_bytes(&postcard::to_allocvec(&store).expect("encodes")).expect("decodes");
+    let copy: Store = postcard::from_bytes(&postcard::to_vec(&store).expect("encodes")).expect("decodes");
     let mut clone = store.clone();
     put(&mut store, "/a/b", "2");
     for mut other in [copy, std::mem::take(&mut clone)] {

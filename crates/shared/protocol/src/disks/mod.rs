@@ -204,5 +204,5 @@ impl Disks {
 
 fn encode(value: &impl Serialize) -> Vec<u8> {
     // Encoding to memory cannot fail: every type here has a known length.
-    postcard::to_allocvec(value).unwrap_or_default()
+    postcard::to_vec(value).unwrap_or_default()
 }

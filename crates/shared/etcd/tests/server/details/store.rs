@@ -173,11 +173,11 @@ fn a_snapshot_with_impossible_rows_is_refused() {
         let row = |(key, mod_revision, sub): &(&str, i64, u32)| {
             (KeyValue { key: (*key).into(), mod_revision: *mod_revision, version: 1, ..Default::default() }, *sub)
         };
-        let mut bytes = postcard::to_allocvec(&Store::default()).expect("it fits into memory");
+        let mut bytes = postcard::to_vec(&Store::default()).expect("it fits into memory");
         // An empty store begins with its revision and ends with an empty list of rows.
         bytes.pop();
-        bytes.splice(..1, postcard::to_allocvec(&3_i64).expect("it fits into memory"));
-        bytes.extend(postcard::to_allocvec(&rows.iter().map(row).collect::<Vec<_>>()).expect("it fits into memory"));
+        bytes.splice(..1, postcard::to_vec(&3_i64).expect("it fits into memory"));
+        bytes.extend(postcard::to_vec(&rows.iter().map(row).collect::<Vec<_>>()).expect("it fits into memory"));
         postcard::from_bytes::<Store>(&bytes).is_ok()
     };
     assert!(is_accepted(&[("a", 2, 0), ("b", 2, 1), ("a", 3, 0)]));
