@@ -240,8 +240,8 @@ export async function violations(page: Page, part?: string, coloured = part): Pr
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
     // Loading axe takes longer than most checks, so a page only loads it once.
     const axeSource = (await page.evaluate(() => 'axe' in window)) ? ';' : undefined;
-    // There are no frames, for which axe would open a separate page each time. Only violations are reported.
-    const axe = new AxeBuilder({ page, axeSource }).setLegacyMode().options({ resultTypes: ['violations'] });
+    // No check covers a frame, for which axe would open a separate page, and try to run a script in the preview's sandbox.
+    const axe = new AxeBuilder({ page, axeSource }).setLegacyMode().options({ iframes: false, resultTypes: ['violations'] });
     choose(within ? axe.include(within) : axe);
     const { violations } = await axe.analyze();
     // axe only knows Tab, but the arrow keys reach the tables of old output.
