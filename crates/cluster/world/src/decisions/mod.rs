@@ -292,6 +292,9 @@ impl<'a> Reader<'a> {
             return record?.last_known(actor, program, self.now);
         }
         match record.filter(|_| self.is_past) {
+            Some(record) if program == Program::KubeProxy && self.focused_revision().is_some() => {
+                record.rules_written_at(actor, self.sample_time())
+            }
             Some(record) => record.state_at(actor, program, self.sample_time()),
             None => ask(self.cluster, actor, Component::Program(program), self.cluster.sim.now().as_micros()),
         }

@@ -49,6 +49,12 @@ impl NodeRecord {
         self.snapshots.iter().rfind(|snapshot| snapshot.at <= time)?.state(actor, program)
     }
 
+    /// The rules that kube-proxy has written at a time. They may only be in the snapshot that follows up on a change.
+    pub fn rules_written_at(&self, actor: NodeId, time: u64) -> Option<Decisions> {
+        let next = self.snapshots.iter().find(|snapshot| (time..=time + FOLLOW_UP).contains(&snapshot.at));
+        self.state_at(actor, Program::KubeProxy, next.map_or(time, |snapshot| snapshot.at))
+    }
+
     /// The last state that was recorded up to a time.
     pub fn last_known(&self, actor: NodeId, program: Program, time: u64) -> Option<Decisions> {
         let earlier = self.snapshots.iter().rev().filter(|snapshot| snapshot.at <= time);

@@ -199,6 +199,24 @@ fn the_rules_of_a_paused_proxy_are_those_in_the_kernel() {
 }
 
 #[test]
+fn a_link_to_kube_proxy_shows_the_rule_that_it_has_added_with_a_delay() {
+    // kube-proxy updates its rules at most once a second, so the second pod can have to wait.
+    for tenths in 0..10 {
+        let mut page = cluster();
+        page.run(&format!("kubectl scale deployment web --replicas=4; sleep 0.{tenths}"));
+        page.run("kubectl scale deployment web --replicas=5; sleep 9");
+        let Decisions::Etcd(store) = look(&mut page, Component::Etcd, None) else { panic!() };
+        let update = store.table.chain.last().and_then(|write| write.next.first()).expect("kube-proxy has acted next");
+
+        let focus = Some(Focus { at: update.at, object: None, revision: Some(update.revision) });
+        let target = Target { focus, ..Target::new(Component::Program(Program::KubeProxy)) };
+        let Decisions::Proxy(rules) = open(&mut page, target) else { panic!() };
+        let port = rules.ports.iter().find(|port| port.service.name == "website").expect("the Service has rules");
+        assert_eq!(port.backends.len(), 5, "after a pause of 0.{tenths} s");
+    }
+}
+
+#[test]
 fn a_stream_is_recorded_as_forwarded() {
     let mut page = cluster();
     for (line, resource) in [("kubectl exec deploy/web -- true", "pods/exec"), ("kubectl logs deploy/web", "pods/log")]
