@@ -176,7 +176,7 @@ async function tour(browser) {
   await browser.type('kubectl scale deployment web --replicas=4\n');
   await until('a typed command is answered', says('deployment.apps/web scaled'));
   await until('a fourth pod runs', pods(4));
-  await browser.run(inPage.press, 'Follow kubectl scale deployment web --replicas=4');
+  await browser.run(inPage.press, 'Follow: kubectl scale deployment web --replicas=4');
   await until('the command is told as a story', () => browser.run(inPage.count, '^Step 1: kubectl asks the API server'));
   await browser.run(inPage.press, 'Close the player');
 

@@ -24,7 +24,7 @@ test('a command is replayed as a story, and the diagram shows each moment', { ta
   await site.run('kubectl create deployment api --image=nginx --replicas=2');
   const pods = page.getByRole('button', { name: /^pod default\/api-/ });
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
-  await page.getByRole('button', { name: 'Follow kubectl create deployment api' }).click();
+  await page.getByRole('button', { name: /^Follow (kubectl )?create deployment$/ }).click();
   const story = page.getByRole('region', { name: /^Follow kubectl create deployment api/ });
   await expect(story).toContainText('kubectl asks the API server to create the Deployment api');
   await story.getByRole('button', { name: 'Look inside' }).click();
@@ -99,7 +99,7 @@ test('a link leads to a step of a followed command, with the whole page for diag
   await site.ready(WORLD);
   await site.run('kubectl create deployment api --image=nginx --replicas=2');
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
-  await page.getByRole('button', { name: 'Follow kubectl create deployment api' }).click();
+  await page.getByRole('button', { name: /^Follow (kubectl )?create deployment$/ }).click();
   const caption = 'creates two pods';
   const story = page.getByRole('region', { name: /^Follow kubectl/ });
   for (let step = 0; step < 9 && !(await story.innerText()).includes(caption); step += 1) {

@@ -8,7 +8,7 @@ test('the cluster goes back by keys alone, stands still, and takes another turn'
   await site.ready();
   await site.outputOf('etcdctl put color red');
   await site.run('etcdctl put color blue');
-  await expect(button(page, 'Follow etcdctl put color blue')).toBeVisible();
+  await expect(page.getByRole('button', { name: /^Follow (etcdctl )?put color$/ })).toBeVisible();
   await page.keyboard.press('Shift+Tab');
   await tabTo(page, 'Moment', 'Shift+Tab');
   await page.keyboard.press('ArrowLeft');

@@ -213,7 +213,7 @@ pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, current: Op
                 .key(command.id)
                 .on_press(Action::Follow(command.id))
                 .with("role", "button")
-                .with("aria-label", &format!("Follow {}", command.text.trim()))
+                .with("aria-label", &format!("Follow {text}"))
                 .with("aria-current", if Some(command.id) == current { "true" } else { "false" })
                 .with("tabindex", if Some(command.id) == latest { "0" } else { "-1" })
                 .kid(el("title", "").text(&format!("Follow {}", command.text.trim())))
