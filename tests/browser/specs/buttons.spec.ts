@@ -1,6 +1,6 @@
 // A button means what it shows, whatever you have done before.
 import { player } from '../support/player';
-import { button, expect, test, violations } from '../support/site';
+import { button, expect, hold, test, violations } from '../support/site';
 import { expectTask, taskButton } from '../support/task';
 
 const SLOW = { timeout: 120_000 };
@@ -48,8 +48,11 @@ test('a line that you enter before a story appears runs in your own cluster', as
   await expect(page.getByText('You stop etcd').first()).toBeVisible(SLOW);
   await expect(page).toHaveURL(/story=etcd/);
 
+  // On a fast line, the story could appear before the line is typed.
+  const come = await hold(page, '**/kubarium-cluster-kubernetes_bg.wasm');
   await page.reload();
   await site.run('kubectl get configmap mine');
+  come();
   await expect(site.log).toContainText(/NAME +DATA +AGE\s*mine/, SLOW);
   await expect(page.getByText('This is now your cluster')).toHaveCount(0);
 });
