@@ -49,7 +49,7 @@ test('a line that you enter before a story appears runs in your own cluster', as
   await expect(page).toHaveURL(/story=etcd/);
 
   // On a fast line, the story could appear before the line is typed.
-  const come = await hold(page, '**/kubarium-cluster-kubernetes_bg.wasm');
+  const come = await hold(page, '**/kubarium-site_stories.wasm');
   await page.reload();
   await site.run('kubectl get configmap mine');
   come();
