@@ -366,7 +366,7 @@ test.describe('with a service worker', () => {
 
     await site.open('trials/architecture');
     await button(page, 'Start the trial').click();
-    await page.getByRole('link', { name: 'Task 1' }).click();
+    await page.getByRole('link', { name: 'Task 7' }).click();
     await site.answers();
     const task = await page.locator('.exam-task').innerText();
     await site.outputOf('echo kept > ~/mine');
@@ -388,7 +388,10 @@ test.describe('with a service worker', () => {
     for (const [index, path] of lessons.entries()) {
       await open(path);
       expect(await site.outputOf('cat ~/mine'), path).toEqual([`work-${100 + index}`]);
-      await expect(page.locator(`#${doneSteps.get(path)}`), path).toHaveAttribute('data-state', 'done');
+      const step = page.locator(`#${doneSteps.get(path)}`);
+      // The first step of this note is gone, and only its address remains (content/moved.txt).
+      if (path === 'notes/kube-apiserver') await expect(step).toBeAttached();
+      else await expect(step, path).toHaveAttribute('data-state', 'done');
     }
     expect(await site.outputOf('tail -n 1 ~/diner.yaml')).toEqual(['# my 42']);
 
