@@ -5,7 +5,7 @@
 #![forbid(unsafe_code)]
 
 use anyhow::{Result, anyhow, bail};
-use same_features as _;
+use same_features as _; // Only for the features of its dependencies.
 use std::process::ExitCode;
 
 pub mod build;

@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use same_features as _;
+use same_features as _; // Only for the features of its dependencies.
 use std::process::ExitCode;
 
 fn main() -> ExitCode {

@@ -6,7 +6,7 @@
 
 use anyhow::{Result, anyhow, bail};
 use lexopt::{Parser, prelude::*};
-use same_features as _;
+use same_features as _; // Only for the features of its dependencies.
 use wasm_bindgen_cli_support::Bindgen;
 
 const USAGE: &str = "usage: xtask-bindgen [--keep-lld-exports] NAME MODULE FOLDER";
