@@ -1,7 +1,7 @@
 //! The near end of the border: a proxy for a machine in a wasm module of its own.
 
 use crate::disks::{CaptureRequest, CaptureResponse, RestoreStep};
-use crate::question::{Answer, Ask, Question, Tell, What};
+use crate::question::{Answer, Ask, Question, Refusal, Tell, What};
 use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Job, Machine, Maker, Network, SessionId, Setup, Turn};
 use protocol::files::{FileEntry, FileNews, FileOrigin};
@@ -39,12 +39,19 @@ struct Remote {
     state: RefCell<State>,
 }
 
+/// How a machine comes to exist at the other end.
+enum Origin {
+    New(Box<Setup>),
+    /// The parent has the fork among its queued changes, so it has to live until the other end exists.
+    Fork(Rc<Remote>),
+}
+
 #[derive(Default)]
 struct State {
+    /// `None` once the machine exists at the other end.
+    origin: Option<Origin>,
     /// Changes that are queued for the other end, with their times.
     queued: Vec<(u64, What)>,
-    /// Whether the other end has answered.
-    connected: bool,
     /// The current world time, and the time last sent to the other end.
     now: u64,
     sent_now: u64,
@@ -59,14 +66,15 @@ impl MachineClient {
     /// Creates machines at the other end of the channel.
     pub fn maker(channel: Box<dyn Channel>) -> Maker {
         let connection = Rc::new(Connection { channel, last: Cell::new(0) });
-        Rc::new(move |setup: &Setup| Box::new(Self::begin(&connection, What::Make(setup.clone()), State::default())))
+        Rc::new(move |setup: &Setup| {
+            let state = State { origin: Some(Origin::New(Box::new(setup.clone()))), ..State::default() };
+            Box::new(Self::begin(&connection, connection.next_id(), state))
+        })
     }
 
-    /// Creates a proxy. The first question, which creates the machine, is not sent yet.
-    fn begin(connection: &Rc<Connection>, first: What, state: State) -> Self {
-        let queued = vec![(state.now, first)];
-        let state = RefCell::new(State { queued, may_have_work: true, ..state });
-        Self(Rc::new(Remote { id: connection.next_id(), connection: connection.clone(), state }))
+    fn begin(connection: &Rc<Connection>, id: u32, state: State) -> Self {
+        let state = RefCell::new(State { may_have_work: true, ..state });
+        Self(Rc::new(Remote { id, connection: connection.clone(), state }))
     }
 }
 
@@ -75,14 +83,27 @@ impl Connection {
         self.last.set(self.last.get() + 1);
         self.last.get()
     }
+
+    /// Frees something at the other end. It ignores the answer, because a destructor must not panic.
+    fn release(&self, machine: u32, what: What) {
+        if let Ok(question) = protocol::encode(&Question { machine, what }) {
+            self.channel.ask(&question);
+        }
+    }
 }
 
 impl Remote {
-    /// Sends a question directly.
+    /// Sends a question directly; `None` until the other end exists.
+    ///
+    /// # Panics
+    /// If the other end refuses it. A made-up answer would leave the world waiting for a machine that never runs.
     fn send(&self, what: What) -> Option<Answer> {
         let question = protocol::encode(&Question { machine: self.id, what }).ok()?;
         let answer = self.connection.channel.ask(&question)?;
-        Some(protocol::decode(&answer).unwrap_or(Answer::Nothing))
+        match protocol::decode(&answer).unwrap_or(Err(Refusal::Unreadable)) {
+            Ok(answer) => Some(answer),
+            Err(refusal) => panic!("the machine's module refuses a question: {refusal:?}"),
+        }
     }
 
     /// Sends the current time to the other end, before any question that depends on it.
@@ -98,29 +119,38 @@ impl Remote {
 
     /// Whether the other end exists and has received all queued changes.
     fn try_connect(&self) -> bool {
-        if self.state.borrow().connected && self.state.borrow().queued.is_empty() {
+        if self.state.borrow().origin.is_none() {
             return true;
         }
         if self.connection.channel.ask(&[]).is_none() {
             return false;
         }
-        let queued = {
-            let mut state = self.state.borrow_mut();
-            state.connected = true;
-            std::mem::take(&mut state.queued)
-        };
+
+        let origin = self.state.borrow_mut().origin.take();
+        match origin {
+            Some(Origin::New(setup)) => _ = self.send(What::Make(*setup)),
+            Some(Origin::Fork(parent)) => _ = parent.try_connect(),
+            None => {}
+        }
+
+        let queued = std::mem::take(&mut self.state.borrow_mut().queued);
         let until = self.state.borrow().now;
-        let mut made = false;
         for (at, what) in queued {
-            // The first question creates the machine.
-            if made {
-                self.catch_up(at);
-            }
+            self.catch_up(at);
             self.send(what);
-            made = true;
         }
         self.catch_up(until);
         true
+    }
+
+    /// Takes back a fork that nobody has used. If this machine has connected in the meantime, the fork exists.
+    fn cancel_fork(&self, id: u32) {
+        let mut state = self.state.borrow_mut();
+        if state.origin.is_some() {
+            state.queued.retain(|(_, what)| !matches!(what, What::Fork { id: queued } if *queued == id));
+        } else {
+            self.connection.release(id, What::Drop);
+        }
     }
 
     /// Runs the machine through the time it has missed, up to `until`.
@@ -373,7 +403,7 @@ impl Machine for MachineClient {
 
     fn capture_disks(&self, request: Packed<CaptureRequest>) -> Option<CaptureResponse> {
         match self.0.ask(Ask::CaptureDisks(request))? {
-            Answer::Disks(response) => Some(response),
+            Answer::Disks(response) => response,
             _ => None,
         }
     }
@@ -403,17 +433,23 @@ impl Machine for MachineClient {
     }
 
     fn fork(&self) -> Box<dyn Machine> {
-        self.0.try_connect();
-        let state = self.0.state.borrow();
-        let (now, sent_now, next_timer) = (state.now, state.sent_now, None);
-        let begun = State { now, sent_now, next_timer, ..State::default() };
-        Box::new(Self::begin(&self.0.connection, What::Fork { from: self.0.id }, begun))
+        // The fork is a change of its parent, so it is of this moment, whatever becomes of the parent later.
+        let id = self.0.connection.next_id();
+        let exists = self.0.change(What::Fork { id }).is_some();
+
+        let now = self.0.state.borrow().now;
+        let origin = if exists { None } else { Some(Origin::Fork(self.0.clone())) };
+        Box::new(Self::begin(&self.0.connection, id, State { origin, now, sent_now: now, ..State::default() }))
     }
 }
 
 impl Drop for Remote {
     fn drop(&mut self) {
-        self.send(What::Drop);
+        match self.state.get_mut().origin.take() {
+            None => self.connection.release(self.id, What::Drop),
+            Some(Origin::New(_)) => {}
+            Some(Origin::Fork(parent)) => parent.cancel_fork(self.id),
+        }
     }
 }
 
@@ -462,6 +498,10 @@ impl Job for RemoteJob {
 
 impl Drop for RemoteJob {
     fn drop(&mut self) {
-        self.machine.send(What::Tell(Tell::DropJob { job: self.id }));
+        if self.machine.try_connect() {
+            self.machine.connection.release(self.machine.id, What::Tell(Tell::DropJob { job: self.id }));
+        } else {
+            self.machine.tell(Tell::DropJob { job: self.id });
+        }
     }
 }

@@ -17,13 +17,21 @@ pub(crate) struct Question {
     pub what: What,
 }
 
+/// Why the other end cannot answer a question. Each is a bug of the end that asks.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Refusal {
+    Unreadable,
+    NoMachine(u32),
+    NoJob(u32),
+}
+
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum What {
     /// Creates the machine with this id.
     Make(Setup),
-    /// Creates the machine with this id as a fork of another one.
+    /// Forks this machine, and gives the fork another id.
     Fork {
-        from: u32,
+        id: u32,
     },
     /// Drops the machine with its jobs.
     Drop,
@@ -82,7 +90,7 @@ pub(crate) enum Ask {
     RestoreDisks(Packed<RestoreStep>),
 }
 
-/// The result of a call. A call to a machine or job that does not exist returns `Nothing`.
+/// The result of a call.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Answer {
     Nothing,
@@ -107,5 +115,5 @@ pub(crate) enum Answer {
     Effects(Option<Vec<Effect>>),
     LastFailure(Option<FailedLine>),
     Advice(Advice),
-    Disks(CaptureResponse),
+    Disks(Option<CaptureResponse>),
 }

@@ -1,6 +1,6 @@
 //! The far end of the border, where the machines are. It answers the questions of [`MachineClient`](crate::MachineClient).
 
-use crate::question::{Answer, Ask, Question, Tell, What};
+use crate::question::{Answer, Ask, Question, Refusal, Tell, What};
 use crate::{Job, Machine, Maker};
 use sorted::SortedMap;
 
@@ -28,28 +28,35 @@ impl MachineServer {
         Self { maker, machines: SortedMap::new() }
     }
 
-    /// Answers a question. Invalid bytes, and questions about machines or jobs that do not exist, get an empty answer.
+    /// Answers a question, or says why it cannot.
     pub fn answer(&mut self, question: &[u8]) -> Vec<u8> {
-        let answer = protocol::decode::<Question>(question).ok().and_then(|question| self.perform(question));
-        protocol::encode(&answer.unwrap_or(Answer::Nothing)).unwrap_or_default()
+        let answer = match protocol::decode::<Question>(question) {
+            Ok(question) => self.perform(question),
+            Err(_) => Err(Refusal::Unreadable),
+        };
+        protocol::encode(&answer).unwrap_or_default()
     }
 
-    fn perform(&mut self, Question { machine: id, what }: Question) -> Option<Answer> {
+    fn perform(&mut self, Question { machine: id, what }: Question) -> Result<Answer, Refusal> {
         match what {
             What::Make(setup) => {
                 self.machines.insert(id, Hosted::new((self.maker)(&setup)));
             }
-            What::Fork { from } => {
-                let fork = self.machines.get(&from)?.machine.fork();
-                self.machines.insert(id, Hosted::new(fork));
+            What::Fork { id: fork_id } => {
+                let fork = self.find(id)?.machine.fork();
+                self.machines.insert(fork_id, Hosted::new(fork));
             }
             What::Drop => {
-                self.machines.remove(&id);
+                self.machines.remove(&id).ok_or(Refusal::NoMachine(id))?;
             }
-            What::Tell(what) => self.machines.get_mut(&id)?.take(what),
-            What::Ask(what) => return self.machines.get_mut(&id)?.reply(what),
+            What::Tell(what) => self.find(id)?.take(what),
+            What::Ask(what) => return self.find(id)?.reply(what),
         }
-        None
+        Ok(Answer::Nothing)
+    }
+
+    fn find(&mut self, id: u32) -> Result<&mut Hosted, Refusal> {
+        self.machines.get_mut(&id).ok_or(Refusal::NoMachine(id))
     }
 }
 
@@ -85,9 +92,10 @@ impl Hosted {
         }
     }
 
-    fn reply(&mut self, what: Ask) -> Option<Answer> {
+    fn reply(&mut self, what: Ask) -> Result<Answer, Refusal> {
         let Self { machine, jobs } = self;
-        Some(match what {
+        let find = |job: u32| jobs.get(&job).ok_or(Refusal::NoJob(job));
+        Ok(match what {
             Ask::Run { now, polls } => Answer::Turn(machine.run(now, polls)),
             Ask::Output { limit } => Answer::Output(machine.output(limit as usize)),
             Ask::UnreportedCpu { container, now } => Answer::Cpu(machine.unreported_cpu(&container, now)),
@@ -102,7 +110,7 @@ impl Hosted {
             Ask::LineRecords(known) => Answer::LineRecords(machine.line_records(&known)),
             Ask::LastFailure => Answer::LastFailure(machine.last_failure()),
             Ask::Advise(inquiry) => Answer::Advice(machine.advise(&inquiry)),
-            Ask::CaptureDisks(request) => Answer::Disks(machine.capture_disks(request)?),
+            Ask::CaptureDisks(request) => Answer::Disks(machine.capture_disks(request)),
             Ask::RestoreDisks(step) => Answer::Is(machine.restore_disks(step)),
             Ask::Paths => Answer::Paths(machine.paths()),
             Ask::List(folder) => Answer::Entries(machine.list(&folder)),
@@ -110,11 +118,11 @@ impl Hosted {
             Ask::FileNews => Answer::FileNews(machine.take_file_news()),
             Ask::LogIn => Answer::Session(machine.log_in()),
             Ask::Copy(session) => Answer::Session(machine.copy(session)),
-            Ask::Stdout { job } => Answer::Content(Some(jobs.get(&job)?.stdout())),
-            Ask::Stderr { job } => Answer::Content(Some(jobs.get(&job)?.stderr())),
-            Ask::HasExited { job } => Answer::Is(jobs.get(&job)?.has_exited()),
-            Ask::IsBusy { job } => Answer::Is(jobs.get(&job)?.is_busy()),
-            Ask::Code { job } => Answer::Code(jobs.get(&job)?.code()),
+            Ask::Stdout { job } => Answer::Content(Some(find(job)?.stdout())),
+            Ask::Stderr { job } => Answer::Content(Some(find(job)?.stderr())),
+            Ask::HasExited { job } => Answer::Is(find(job)?.has_exited()),
+            Ask::IsBusy { job } => Answer::Is(find(job)?.is_busy()),
+            Ask::Code { job } => Answer::Code(find(job)?.code()),
         })
     }
 }

@@ -142,6 +142,50 @@ fn a_machine_that_loads_late_does_not_change_the_cluster() {
     assert_eq!(late, same);
 }
 
+/// The setup that a new world gives its machine.
+fn setup_of_machine() -> machine_api::Setup {
+    let seen = Rc::new(RefCell::new(None));
+    let record = seen.clone();
+    let machines: Maker = Rc::new(move |setup: &machine_api::Setup| {
+        record.replace(Some(setup.clone()));
+        machine::maker()(setup)
+    });
+    world::World::new(7, &world::WorldSetup::of_session(&fresh()), &machines);
+    seen.take().expect("a world has a machine")
+}
+
+#[test]
+fn a_fork_is_of_its_moment_and_outlives_its_parent() {
+    for is_here_at_first in [true, false] {
+        let here = Rc::new(Cell::new(is_here_at_first));
+        let mut parent = elsewhere(&here)(&setup_of_machine());
+
+        parent.write("/root/a", b"before");
+        let fork = parent.fork().fork();
+        drop(parent.fork());
+        parent.write("/root/a", b"after");
+        drop(parent);
+
+        here.set(true);
+        assert_eq!(fork.read("/root/a"), Some(b"before".to_vec()), "{is_here_at_first}");
+    }
+}
+
+#[test]
+#[should_panic = "NoMachine(1)"]
+fn a_question_to_a_missing_machine_is_an_error() {
+    /// A module that starts anew for each question.
+    struct Forgetful;
+
+    impl Channel for Forgetful {
+        fn ask(&self, question: &[u8]) -> Option<Vec<u8>> {
+            Some(MachineServer::new(machine::maker()).answer(question))
+        }
+    }
+
+    world::World::new(7, &world::WorldSetup::of_session(&fresh()), &MachineClient::maker(Box::new(Forgetful)));
+}
+
 #[test]
 fn inputs_wait_until_the_machine_has_loaded() {
     let here = Rc::new(Cell::new(false));
