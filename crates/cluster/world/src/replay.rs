@@ -67,6 +67,8 @@ pub(crate) struct Replay {
     is_exact: bool,
     /// The stored ends of the commands in each terminal, since it was last opened.
     ends: [Vec<Ended>; TERMINALS_MAX as usize],
+    /// The stored ends that equal an earlier one, and that the replay has not passed yet.
+    repeats: Vec<Ended>,
     pub printed: Scrollback,
 }
 
@@ -103,6 +105,7 @@ impl Replay {
         Self {
             is_exact: false,
             ends: std::array::from_fn(ends_in),
+            repeats: repeats(&stored.ended),
             preparation,
             has_kubelet,
             has_diverged: stored.version < SESSION_VERSION,
@@ -180,6 +183,7 @@ impl Replay {
                 if !world.advance(self.check_at.max(self.until()), in_time) || !may_continue(world, None) {
                     return false;
                 }
+                self.drop_repeats(world, world.now() + 1);
                 if !self.is_exact && self.lacks_end(world) {
                     self.has_diverged = true;
                     self.check_at = world.now() + STRIDE;
@@ -195,6 +199,7 @@ impl Replay {
             if !world.advance(self.check_at.max(at + self.delay), in_time) || !may_continue(world, inputs) {
                 return false;
             }
+            self.drop_repeats(world, world.now());
             if self.has_diverged && self.misses_message(world) {
                 self.check_at = world.now() + BLINK;
                 continue;
@@ -206,6 +211,28 @@ impl Replay {
             self.delay = world.now() - at;
             if let Some(next) = self.stored.log.pop() {
                 self.apply_input(world, next);
+            }
+        }
+    }
+
+    /// Removes the second copies of the ends before a time. Release 0.11 and earlier stored the end of a command again when its
+    /// background job first sent a message. Two commands can also end alike, and only this world tells those apart.
+    fn drop_repeats(&mut self, world: &World, before: u64) {
+        let passed: Vec<Ended> = self.repeats.extract_if(.., |repeat| repeat.at < before).collect();
+        if passed.is_empty() || self.is_exact {
+            return;
+        }
+
+        let commands = world.commands();
+        for repeat in passed {
+            let is_alike =
+                |end: Ended| (end.terminal, end.at) == (repeat.terminal, repeat.at) && end.has_result_of(&repeat);
+            let here = commands.iter().filter(|command| command.stored_end().is_some_and(is_alike)).count();
+            let stored = self.stored.ended.iter().filter(|end| is_alike(**end)).count();
+
+            if 0 < here && here < stored {
+                remove_last(&mut self.stored.ended, repeat);
+                remove_last(&mut self.ends[repeat.terminal.0 as usize], repeat);
             }
         }
     }
@@ -359,7 +386,7 @@ impl Replay {
         for prompt in world.prompts() {
             let of = |ended: &&Ended| ended.terminal == prompt.terminal;
             let pairs = self.stored.ended.iter().filter(of).zip(self.recorded.ended.iter().filter(of));
-            for (then, here) in pairs.filter(|(then, here)| (then.code, then.digest) != (here.code, here.digest)) {
+            for (then, here) in pairs.filter(|(then, here)| !then.has_result_of(here)) {
                 let same = |command: &&CommandView| end_of(command, prompt.terminal) == Some(*here);
                 // `why` only comments on the world, so a better explanation is not another result.
                 let is_result = |command: &&CommandView| !is_plain_why(&command.text) || then.code != here.code;
@@ -367,6 +394,19 @@ impl Replay {
             }
         }
         (self.has_diverged || !differ.is_empty()).then(|| (self.recorded.clone(), differ))
+    }
+}
+
+/// The ends that equal an earlier one.
+fn repeats(ends: &[Ended]) -> Vec<Ended> {
+    let mut in_order = ends.to_vec();
+    in_order.sort_by_key(|end| (end.at, end.terminal.0, end.code, end.digest));
+    in_order.array_windows().filter(|[earlier, later]| earlier == later).map(|[_, later]| *later).collect()
+}
+
+fn remove_last(ends: &mut Vec<Ended>, unwanted: Ended) {
+    if let Some(position) = ends.iter().rposition(|end| *end == unwanted) {
+        ends.remove(position);
     }
 }
 

@@ -123,7 +123,8 @@ impl ConsoleTerminal {
     /// Updates the list of commands from the shell.
     pub fn list_finished(&mut self) {
         for ended in self.terminal.take_finished() {
-            let state = CommandState::Ended { code: ended.code, at: ended.ended, digest: ended.digest };
+            let digest = ended.digest.unwrap_or(protocol::Ended::UNKNOWN_OUTPUT);
+            let state = CommandState::Ended { code: ended.code, at: ended.ended, digest };
             self.commands.push_back(self.describe(ended.run, state));
             if self.commands.len() > COMMANDS_MAX {
                 self.commands.pop_front();

@@ -86,6 +86,17 @@ pub struct Ended {
     pub digest: u32,
 }
 
+impl Ended {
+    /// The digest of a command whose output is mixed with that of a background job.
+    pub const UNKNOWN_OUTPUT: u32 = u32::MAX;
+
+    /// Whether two runs of a command have had the same result, as far as that is known.
+    pub fn has_result_of(&self, other: &Self) -> bool {
+        let is_output_known = self.digest != Self::UNKNOWN_OUTPUT && other.digest != Self::UNKNOWN_OUTPUT;
+        self.code == other.code && (self.digest == other.digest || !is_output_known)
+    }
+}
+
 /// A generated name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MadeUp {

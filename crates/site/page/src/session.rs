@@ -138,6 +138,10 @@ pub struct Record {
     course: Arc<Course>,
     /// The world time when it was opened.
     opened_at: u64,
+    /// The number of inputs that it had then.
+    opened_inputs: usize,
+    /// The ids of the commands whose ends it knows. A frame also has a command when something else about it has changed.
+    ended_commands: Vec<u64>,
     full: bool,
 }
 
@@ -149,7 +153,8 @@ impl Record {
 
     /// The same for a session from the store.
     pub fn continuing(course: Arc<Course>) -> Self {
-        Self { opened_at: course.session.now, course, full: false }
+        let (opened_at, opened_inputs) = (course.session.now, course.session.log.len());
+        Self { course, opened_at, opened_inputs, ended_commands: Vec::new(), full: false }
     }
 
     /// Its current state, which later inputs do not change.
@@ -201,8 +206,14 @@ impl Record {
     /// Records that a command has ended. Commands that had ended when the session was opened are already recorded.
     pub fn end(&mut self, command: &CommandView) {
         let Some(ended) = command.stored_end() else { return };
+        let Err(position) = self.ended_commands.binary_search(&command.id) else { return };
+        self.ended_commands.insert(position, command.id);
+
+        // While the clock is paused, a new command ends at the very time of the opening.
+        let has_new_input = self.course.session.log.len() > self.opened_inputs;
+        let is_new = ended.at > self.opened_at || ended.at == self.opened_at && has_new_input;
         let room = !self.full && self.course.session.ended.len() < SESSION_LIMITS.inputs;
-        if room && ended.at > self.opened_at {
+        if room && is_new {
             let course = Arc::make_mut(&mut self.course);
             course.session.ended.push(ended);
             course.bytes += 20;

@@ -131,6 +131,31 @@ fn the_last_command_is_compared_even_if_it_takes_longer() {
 }
 
 #[test]
+fn a_session_with_a_background_job_opens_as_release_0_11_has_stored_it() {
+    let mut page = Page::open(Session::fresh(1, Setup::Etcd { members: 1 }));
+    page.wait(1_000_000);
+    // The first two commands end alike, at the same time.
+    for line in ["a=1\nb=2", "etcdctl watch k &", "etcdctl put k v; sleep 1", "echo last"] {
+        page.run(line);
+        page.wait(1_000_000);
+    }
+    let mut session = page.session.clone();
+    assert_eq!(session.ended.len(), 5);
+    assert_eq!(session.ended[3].digest, protocol::Ended::UNKNOWN_OUTPUT);
+
+    // That release counted the output of the watch for the next command, and stored the end of its line twice.
+    session.ended[3].digest = 12_345;
+    session.ended.insert(3, session.ended[2]);
+    let reopened = Page::open(session.clone());
+    assert_eq!((reopened.session.now, &reopened.session.log), (session.now, &session.log));
+    assert_eq!(reopened.differ, []);
+
+    session.ended[5].digest ^= 1;
+    let differing: Vec<String> = Page::open(session).differ.into_iter().map(|command| command.text).collect();
+    assert_eq!(differing, ["echo last"]);
+}
+
+#[test]
 fn a_line_after_exit_starts_a_new_shell_except_in_old_sessions() {
     let mut page = Page::open(Session::fresh(1, Setup::Etcd { members: 1 }));
     page.run("etcdctl put a before");

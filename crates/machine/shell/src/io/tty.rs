@@ -88,6 +88,8 @@ struct Digest {
     line: u32,
     word: u32,
     has_digit: bool,
+    /// Whether a background job of another command has printed, too.
+    is_mixed: bool,
 }
 
 impl Digest {
@@ -419,11 +421,19 @@ impl Tty {
         .await
     }
 
-    /// The digest of the output since the last call.
-    pub fn take_digest(&self) -> u32 {
+    /// The digest of the output since the last call; `None` if a background job of another command has printed some of it.
+    pub fn take_digest(&self) -> Option<u32> {
         let mut digest = std::mem::take(&mut self.0.output.borrow_mut().digest);
         digest.add(b'\n');
-        digest.all
+        (!digest.is_mixed).then_some(digest.all)
+    }
+
+    /// Like [`Self::write`], for a process that belongs to the command with this id.
+    pub fn write_for(&self, command: u64, stream: Stream, data: &[u8]) {
+        if !self.0.is_remote && self.foreground().running.iter().all(|running| running.command != command) {
+            self.0.output.borrow_mut().digest.is_mixed = true;
+        }
+        self.write(stream, data);
     }
 
     pub fn write(&self, stream: Stream, data: &[u8]) {

@@ -89,12 +89,19 @@ impl Writer {
             // There is no way to report the error.
             Sink::Memory(capture) => drop(capture.append(data)),
             Sink::File(file) => drop(file.write(data)),
-            Sink::Tty(tty, stream) => tty.write(*stream, data),
+            Sink::Tty(tty, stream) => self.print(tty, *stream, data),
             Sink::Pipe(pipe) => {
                 if !pipe.put(data) {
                     self.signal_owner();
                 }
             }
+        }
+    }
+
+    fn print(&self, tty: &Tty, stream: Stream, data: &[u8]) {
+        match self.owner.as_ref().and_then(|(_, process)| process.upgrade()) {
+            Some(process) => tty.write_for(process.command.get(), stream, data),
+            None => tty.write(stream, data),
         }
     }
 
@@ -125,7 +132,7 @@ impl Writer {
             Sink::Memory(capture) => capture.append(data),
             Sink::File(file) => file.write(data),
             Sink::Tty(tty, stream) => {
-                tty.write(*stream, data);
+                self.print(tty, *stream, data);
                 Ok(())
             }
             Sink::Pipe(pipe) => match pipe.write_all(data).await {

@@ -21,7 +21,7 @@ pub(crate) enum Cue {
         command: u64,
         code: i32,
         at: u64,
-        digest: u32,
+        digest: Option<u32>,
     },
 }
 
@@ -53,7 +53,7 @@ impl Foreground {
     }
 
     /// Ends a command, and with it those of the shells that it ran.
-    pub fn end(&mut self, command: u64, code: i32, at: u64, digest: u32) {
+    pub fn end(&mut self, command: u64, code: i32, at: u64, digest: Option<u32>) {
         let Some(depth) = self.running.iter().position(|running| running.command == command) else { return };
         self.prompt = None;
 

@@ -36,8 +36,9 @@ pub struct Finished {
     /// In virtual microseconds.
     pub ended: u64,
     /// A hash of the output lines, without duplicates and without words that contain digits, such as ages, addresses
-    /// and generated names. The output of a nested shell counts for the outermost command.
-    pub digest: u32,
+    /// and generated names. The output of a nested shell counts for the outermost command. `None` if a background job
+    /// of another command has printed meanwhile.
+    pub digest: Option<u32>,
 }
 
 /// A running command.

@@ -266,7 +266,7 @@ impl Console {
         self.shell.process.record.command.set(command);
         let started = kernel.now.get();
         // The output of a nested shell belongs to the command that started it.
-        let digest = || if self.is_nested { 0 } else { self.tty.take_digest() };
+        let digest = || if self.is_nested { None } else { self.tty.take_digest() };
         digest();
         self.tty.cue(Cue::Started(Running { command, text: text.clone(), started, number, container: None }));
         let line = self.record(&text, Stage::Running);
