@@ -81,6 +81,19 @@ const fetchBlocking = (address, attempts = BLOCKING_ATTEMPTS) => {
 };
 
 /**
+ * Tells the page for how long a blocking request stops the worker (src/link/world_link/worker.rs).
+ * @param {URL} address
+ */
+const fetchWithNotice = (address) => {
+  postMessage('blocked');
+  try {
+    return fetchBlocking(address);
+  } finally {
+    postMessage('unblocked');
+  }
+};
+
+/**
  * What a module calls when it needs code that has not arrived. The call returns when the code is there, so no time
  * passes in the world.
  * @param {string} name
@@ -91,7 +104,7 @@ const importsFor = (name) => ({
     if (!module) throw new Error(`${name} needs later code before it has started`);
 
     for (const file of module.missing.filter((file) => file.stage <= stage)) {
-      linkNext(name, module, new WebAssembly.Module(file.bytes ?? fetchBlocking(file.address)));
+      linkNext(name, module, new WebAssembly.Module(file.bytes ?? fetchWithNotice(file.address)));
     }
   },
 });

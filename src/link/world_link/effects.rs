@@ -97,6 +97,9 @@ impl WorldLink {
                 dom::after(InterruptWatch::TIMEOUT_MS, move || self.act(|core| core.interrupt_timed_out(watch)));
             }
             Effect::Navigate(route, fragment) => self.router.go_to_fragment(&route, &fragment),
+            Effect::ReportReview(failure) => {
+                web_sys::console::warn_1(&format!("Kubarium has not reviewed this answer for harm. {failure}").into());
+            }
         }
     }
 
@@ -113,6 +116,8 @@ impl WorldLink {
         let spawned = WorldWorker::spawn(self.router, name, move |report| match report {
             Report::Message(bytes) => self.receive(number, bytes),
             Report::Died(_) if self.is_spare(number) => self.act(Core::end_spare),
+            Report::Blocked(_) if self.is_spare(number) => {}
+            Report::Blocked(is_blocked) => self.is_blocked.set(is_blocked),
             Report::CanServe => self.history.can_serve.set(true),
             Report::HasCommonCode => self.has_common_code.set(true),
             Report::CanAnswer => self.act(Core::worker_can_answer),
@@ -124,6 +129,7 @@ impl WorldLink {
     /// Makes a worker that of the open cluster.
     pub(super) fn employ(self, number: u32, worker: WorldWorker) {
         self.history.can_serve.set(false);
+        self.is_blocked.set(false);
         if store::is_lasting() {
             worker.allow_checkpoints();
         }

@@ -145,6 +145,8 @@ pub struct Shared {
     last_verdict: RwSignal<Option<Verdict>>,
     /// Whether the world waits for the code of a program to load.
     fetching: RwSignal<bool>,
+    /// Whether the worker stands still, because it has called code that has not arrived.
+    is_blocked: RwSignal<bool>,
     /// Whether the worker has the code for the first commands.
     can_answer: RwSignal<bool>,
     /// Whether a worker has had the code for the stories and the next commands, so that the page may use the line.
@@ -201,6 +203,7 @@ impl WorldLink {
             is_decided: RwSignal::default(),
             last_verdict: RwSignal::default(),
             fetching: RwSignal::new(false),
+            is_blocked: RwSignal::new(false),
             can_answer: RwSignal::new(false),
             has_common_code: RwSignal::new(false),
             draft: RwSignal::new(None),
@@ -278,13 +281,18 @@ impl WorldLink {
         self.check(script);
     }
 
-    /// The same, after a look for what you have removed, which [`Self::lab_loss`] then has.
+    /// The same, after a look for what you have removed, which [`Self::lab_removal`] then has.
     pub fn check_lab(self, script: String, model: lesson::judge::Model) {
         self.act(|core| core.check_lab(script, model));
     }
 
-    pub fn lab_loss(self) -> Option<page::cluster::LabLoss> {
-        self.core().lab_loss()
+    /// Whether the cluster waits for code to load. Reactive.
+    pub fn is_loading_code(self) -> bool {
+        self.fetching.get() || self.is_blocked.get()
+    }
+
+    pub fn lab_removal(self) -> Option<page::cluster::Removal> {
+        self.core().lab_removal()
     }
 
     /// Whether the current world has Kubernetes.

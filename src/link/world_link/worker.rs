@@ -15,6 +15,9 @@ const PREFETCH_COMMON: &str = "prefetch common";
 const HAS_COMMON_CODE: &str = "has common code";
 /// Asks for the code with which pods answer requests, and says that it has loaded.
 const SERVERS: &str = "servers";
+/// Say that the worker stops until a download has ended, and that it goes on (`js/stages.js`).
+const BLOCKED: &str = "blocked";
+const UNBLOCKED: &str = "unblocked";
 /// Announce a world that needs more code than a new one.
 const ESSAY: &str = "essay";
 const LESSON: &str = "lesson";
@@ -39,6 +42,8 @@ pub enum Report {
     HasCommonCode,
     /// The answer to [`WorldWorker::fetch_servers`].
     CanServe,
+    /// Whether the worker stands still until code has arrived.
+    Blocked(bool),
     /// The worker has ended; contains the reason for the learner.
     Died(String),
 }
@@ -78,6 +83,9 @@ impl WorldWorker {
                 }
                 if event.data() == SERVERS {
                     return report(Report::CanServe);
+                }
+                if event.data() == BLOCKED || event.data() == UNBLOCKED {
+                    return report(Report::Blocked(event.data() == BLOCKED));
                 }
                 if event.data() == READ {
                     return answer();

@@ -29,7 +29,7 @@ pub fn snapshot(world: PracticeFacet) -> Snapshot {
         is_elsewhere: world.is_elsewhere.get_untracked(),
         is_in_exam: world.is_in_exam(),
         latest_change: world.latest_change(),
-        loss: world.lab_loss(),
+        removal: world.lab_removal(),
         resolution: world.resolution(),
     }
 }

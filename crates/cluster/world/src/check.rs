@@ -86,6 +86,11 @@ impl Check {
         Some(self.verdict())
     }
 
+    /// How much of its budget it has used.
+    pub fn turns_taken(&self) -> u32 {
+        TURNS - self.turns
+    }
+
     fn verdict(&self) -> Verdict {
         let says = String::from_utf8_lossy(&self.job.stdout()).trim().chars().take(self.says_max).collect();
         match self.job.code() {

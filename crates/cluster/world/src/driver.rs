@@ -434,7 +434,7 @@ impl Driver {
 
     /// Informs the page when code takes long to load, and when it has loaded.
     fn report_fetching(&mut self, wall: u64, out: &mut Vec<FromWorld>) {
-        let fetching = self.world.is_fetching() || self.check.is_some();
+        let fetching = self.world.is_fetching() || self.check.is_some() || self.comparisons.is_fetching();
         self.fetching = if fetching { self.fetching.saturating_add(wall) } else { 0 };
         let is_slow = self.fetching > FETCH_SILENT_WALL;
         if self.fetching_reported != is_slow {

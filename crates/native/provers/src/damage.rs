@@ -167,7 +167,7 @@ fn made(world: &World, mut differences: Vec<Difference>) -> Vec<Difference> {
         if differences.iter().all(|it| it.thing.name != name) {
             let thing = Thing { sort: Sort::Key, name, machine: String::new() };
             let (kind, lost, gained) = Default::default();
-            differences.push(Difference { thing, kind, fate: Fate::Added, lost, gained, kept: 0 });
+            differences.push(Difference { thing, kind, fate: Fate::Added, lost, gained, kept: 0, was_in_use: false });
         }
     }
     differences

@@ -16,6 +16,7 @@ pub use step::Answered;
 use crate::judge::{self, Answer, Findings, Model, Next, Origin, Review};
 use crate::{Attempt, Move, exam, goals};
 use calendar::micros::SECOND;
+use protocol::comparison::{self, Request, Response};
 use protocol::record::LineRecord;
 use protocol::{LabSetup, Verdict};
 
@@ -157,8 +158,11 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             }
         }
         if let Some(model) = claim.model.as_deref().filter(|_| miss.is_none()) {
-            let loss = self.review(&mut Review::new(model.clone()), &lines, true).await?.loss;
-            miss = loss.map(|loss| Miss { reason: loss.sentence, items: Vec::new(), is_dead_end: false });
+            let Findings { loss, tidying, .. } = self.review(&mut Review::new(model.clone()), &lines, true).await?;
+            // A wrong solution is caught if the card names what it has removed.
+            let named = tidying.filter(|_| *expected == Expected::Rejected).map(|tidying| tidying.sentence);
+            let reason = loss.map(|loss| loss.sentence).or(named);
+            miss = reason.map(|reason| Miss { reason, items: Vec::new(), is_dead_end: false });
         }
         let reason = match (expected, miss) {
             (Expected::Reached(_), None) => return Ok(None),
@@ -192,12 +196,33 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
         loop {
             match next {
                 Next::Done(findings) => return Ok(findings),
-                Next::Ask(request) => {
-                    let response = self.0(Action::Compare(request)).await?.compared.open();
-                    next = review.take(response.unwrap_or_default());
-                }
+                Next::Ask(request) => next = review.take(self.compare(request).await?),
             }
         }
+    }
+
+    /// Runs each right answer in a fork of the open world, as a review does. Returns why the first of them has failed
+    /// there, if one has. A review then accepts any harm.
+    ///
+    /// # Errors
+    /// If no world is open.
+    pub async fn try_in_forks(&mut self, model: &Model) -> Result<Option<comparison::Failure>, Failure> {
+        self.0(Action::Compare(Request::Begin)).await?;
+
+        let mut number = 0;
+        while let Some(solution) = model.solution(number) {
+            let response = self.compare(Request::Solve(solution)).await?;
+            if let Err(failure) = model.result_of(number, response) {
+                return Ok(Some(failure));
+            }
+            number += 1;
+        }
+        Ok(None)
+    }
+
+    async fn compare(&mut self, request: Request) -> Result<Response, Failure> {
+        let response = self.0(Action::Compare(request)).await?.compared.open();
+        Ok(response.unwrap_or(Response::Failed(comparison::Failure::Unreadable)))
     }
 
     async fn judge(&mut self, check: &Check, pause: u64) -> Result<Option<Miss>, Failure> {

@@ -5,6 +5,7 @@ use crate::Verdict;
 use crate::proof::Action;
 use crate::record::LineRecord;
 use serde::{Deserialize, Serialize};
+use std::fmt;
 
 /// What the judge asks of a world.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,14 +31,47 @@ pub struct Solution {
 }
 
 /// The answer to a [`Request`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Response {
-    /// The beginning is not kept, the solution has failed, or there are too many changes to list.
-    #[default]
-    Unknown,
+    Failed(Failure),
     Changes(Changes),
     Solved(Solved),
     Later(Verdict),
+}
+
+/// Why a [`Request`] has no result.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Failure {
+    /// The world has not kept the beginning, as after a start from disks.
+    NoBeginning,
+    TooManyChanges,
+    /// The fork has used up its budget of work.
+    OutOfWork,
+    /// The solution has an action that is neither a command nor a button.
+    UnknownAction,
+    /// A block of the solution is incomplete, or does not end. The sentence says which.
+    Unfinished(String),
+    /// The solution does not reach the goal in time. The sentence is that of its check.
+    MissedGoal(String),
+    /// The solution does not print what its step expects. The sentence says how the output differs.
+    OtherOutput(String),
+    /// The page cannot decode the worker's response.
+    Unreadable,
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoBeginning => write!(out, "The cluster has no copy from the beginning of the task."),
+            Self::TooManyChanges => write!(out, "There are too many changes to compare."),
+            Self::OutOfWork => write!(out, "The copy of the cluster has used up its budget of work."),
+            Self::UnknownAction => write!(out, "The solution has more than commands and buttons."),
+            Self::Unfinished(reason) => write!(out, "The solution does not finish in the copy. {reason}"),
+            Self::MissedGoal(reason) => write!(out, "The solution misses its goal in the copy. {reason}"),
+            Self::OtherOutput(reason) => write!(out, "The solution has another output in the copy. {reason}"),
+            Self::Unreadable => write!(out, "The response of the cluster cannot be read."),
+        }
+    }
 }
 
 /// What a solution has done.
@@ -55,6 +89,8 @@ pub struct Solved {
 pub struct Changes {
     pub differences: Vec<Difference>,
     pub outages: Vec<ServiceOutage>,
+    /// Whether the world has Kubernetes, which compacts etcd by itself.
+    pub has_kubernetes: bool,
 }
 
 /// A Service that has failed its customers since the beginning.
@@ -74,7 +110,8 @@ pub struct Thing {
     pub sort: Sort,
     /// The key in etcd of an object, the path of a file, or else a name.
     pub name: String,
-    /// The machine of a file or a service. It is empty for the first one of a world without nodes.
+    /// The machine of a file or a service, which is empty for the first one of a world without nodes. For a thing in etcd,
+    /// an address of its cluster, unless that cluster is new.
     pub machine: String,
 }
 
@@ -113,6 +150,8 @@ pub struct Difference {
     pub gained: Vec<String>,
     /// The number of facts that it still has.
     pub kept: usize,
+    /// Whether it was the data of a running member, or a ReplicaSet with pods.
+    pub was_in_use: bool,
 }
 
 /// The sort of a [`Difference`].

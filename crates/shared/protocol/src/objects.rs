@@ -19,9 +19,16 @@ pub const fn traffic_minutes(rate: u64) -> u64 {
 }
 
 /// An encoded value. The page decodes it in the part that shows it, which keeps that code out of the first download.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(bound = "")]
 pub struct Packed<T>(Vec<u8>, PhantomData<T>);
+
+// A derived one would ask for a default of the value.
+impl<T> Default for Packed<T> {
+    fn default() -> Self {
+        Self(Vec::new(), PhantomData)
+    }
+}
 
 impl<T: Serialize + DeserializeOwned> Packed<T> {
     /// Encodes a value.

@@ -27,6 +27,11 @@ impl TaskState {
     }
 }
 
+/// The reply while a verdict is due. `is_loading` is whether the cluster waits for code.
+pub fn checking(is_loading: bool) -> &'static str {
+    if is_loading { "Downloading the code to check this…" } else { "Checking…" }
+}
+
 /// A button of the bar, which asks the exercise for an action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Button<Action> {

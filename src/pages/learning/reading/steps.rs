@@ -207,6 +207,7 @@ impl StepHandle {
         let has_prediction = step.prediction.is_some();
         let order = step.prediction.as_ref().map(|question| shuffled(question, dom::random_seed));
 
+        let world = NoteFacet::from_context();
         let sequence: Sequence = expect_context();
         let position = Memo::new(move |_| sequence.position(place));
         let parts = Parts::of(place);
@@ -234,6 +235,7 @@ impl StepHandle {
                 is_confirming: is_confirming.get() && index < status.current,
                 next_help: stages.read_value().get(opened.get()).copied(),
                 can_restart: status.can_restart && status.current == index,
+                is_loading: status.current == index && world.is_loading_code(),
                 has_result: parts.result.is_some(),
                 extras: if status.current == index { status.extras.clone() } else { String::new() },
                 is_next: index == status.current + 1 && status.states[status.current] == StepState::Done,

@@ -16,7 +16,7 @@ use crate::base::{
     route::{FOREIGN, Route},
     router::Router,
 };
-use crate::link::{catalog::Catalog, progress::Progress, reading::LabNeedsButtons};
+use crate::link::{catalog::Catalog, progress::Progress, reading::LabNeedsButtons, world_link::PracticeFacet};
 use crate::pages::{learning::NextUp, notes::Body};
 use crate::views::{etcd_view::BrokenRestore, task_bar::TaskBar};
 use debrief::CommandsDebrief;
@@ -51,7 +51,8 @@ pub(crate) fn lazy_controls(data: LabData, text: Place) -> LazyView {
 #[component]
 fn LabBar(link: LabLink, goal: Option<Place>) -> impl IntoView {
     let router: Router = expect_context();
-    let bar = link.select(move |lab| lab.bar(!router.embedded));
+    let world = PracticeFacet::from_context();
+    let bar = link.select(move |lab| lab.bar(!router.embedded, world.is_loading_code()));
     let is_solved = link.select(Lab::is_solved);
     let has_failed = link.select(|lab| matches!(lab.feedback(), Feedback::NotYet(_)));
     let debrief = link.debrief();

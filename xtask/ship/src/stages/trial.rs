@@ -34,6 +34,7 @@ pub(super) struct Seen {
     /// The messages about Kubernetes, which only tell what has changed.
     pub news: Vec<FromWorld>,
     outcome: Option<Outcome>,
+    has_response: bool,
 }
 
 pub(super) struct Worker {
@@ -137,6 +138,13 @@ impl Worker {
         self.wait_for("the outcome of a drill", |seen| seen.outcome.is_some())?;
         self.seen.outcome.take().context("the drill has no outcome")
     }
+
+    /// Asks what the judge asks, and waits for the response.
+    pub fn compare(&mut self, request: &protocol::comparison::Request) -> Result<()> {
+        self.seen.has_response = false;
+        self.send(&ToWorld::Compare { id: 1, request: Packed::of(request) })?;
+        self.wait_for("the response to the judge", |seen| seen.has_response)
+    }
 }
 
 impl Drop for Worker {
@@ -152,6 +160,7 @@ impl Seen {
             FromWorld::Ready => self.is_ready = true,
             FromWorld::Kubernetes(_) | FromWorld::Inside(protocol::Inside::Objects(_)) => self.news.push(message),
             FromWorld::Trial(outcome) => self.outcome = outcome.open(),
+            FromWorld::Compared { .. } => self.has_response = true,
             FromWorld::Frame(frame) => {
                 self.now = frame.now;
                 self.members = frame.members;

@@ -6,8 +6,10 @@ use lesson::drill::{Deck, Staging};
 use lesson::folder::Content;
 use lesson::spotlight::Spotlight;
 use page::kept::lab::Goal;
+use protocol::comparison::{Request, Solution};
 use protocol::decisions::{COMPONENTS, Target};
 use protocol::objects::Packed;
+use protocol::proof::Action;
 use protocol::timeline::{NAMESPACE, SERVICE, SKIP_LIMIT, TimelineRequest};
 use protocol::{
     ClockControl, EtcdRelease, Fault, Input, KeysQuery, LabSetup, Nodes, Part, Role, Session, Setup, Subscription,
@@ -156,6 +158,7 @@ impl Cluster {
             if self == Self::Etcd {
                 worker.run_all(self.first_commands())?;
             }
+            review(worker, self.first_commands())?;
         }
 
         for (_, lab) in content.labs.iter().filter(|(_, lab)| lab.slug == LAB && suits(&lab.lab_setup)) {
@@ -220,6 +223,17 @@ fn do_steps(worker: &mut Worker, note: &lesson::Note, count: usize) -> Result<()
         }
     }
     Ok(())
+}
+
+/// Asks all that the judge asks about an answer, with these commands as the solution.
+fn review(worker: &mut Worker, commands: &[&str]) -> Result<()> {
+    let check = "true".to_owned();
+    let actions = commands.iter().map(|command| Action::Type((*command).to_owned())).collect();
+    let solution = Solution { actions, check: Some(check.clone()), timeout: SECOND };
+
+    worker.compare(&Request::Changes)?;
+    worker.compare(&Request::CheckLater(check))?;
+    worker.compare(&Request::Solve(solution))
 }
 
 /// What the page asks for while it shows the diagram, even before the world is ready.

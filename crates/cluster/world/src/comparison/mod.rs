@@ -1,14 +1,16 @@
 //! Keeps a fork from the beginning of a step or a lab, and answers the judge's [requests](Request) with it.
 //!
-//! [`inventory`] finds the differences between two worlds, and [`run`] types a solution in a fork.
+//! [`inventory`] finds the things in which two worlds differ, [`description`] says how, and [`run`] types a solution in a
+//! fork.
 
+mod description;
 mod inventory;
 mod run;
 
 use crate::World;
 use calendar::micros::SECOND;
 use inventory::Inventory;
-use protocol::comparison::{Changes, Request, Response, Solution, Solved};
+use protocol::comparison::{Changes, Failure, Request, Response, Solution, Solved};
 use protocol::proof::Action;
 use run::{Run, Work};
 
@@ -79,16 +81,16 @@ impl Beginning {
         true
     }
 
-    /// `None` if there are too many.
-    fn changes(&self, fork: &mut World) -> Option<Changes> {
-        let State::Ready { world, inventory } = &self.state else { return None };
+    fn changes(&self, fork: &mut World) -> Result<Changes, Failure> {
+        let State::Ready { world, inventory } = &self.state else { return Err(Failure::NoBeginning) };
         let differences = Inventory::of(fork).since(fork, inventory, world)?;
         let outages = fork.supervision.map(|supervision| (supervision.visiting.outages)(fork, world, &self.origin));
-        Some(Changes { differences, outages: outages.unwrap_or_default() })
+        let has_kubernetes = fork.cluster.setup().kubernetes;
+        Ok(Changes { differences, outages: outages.unwrap_or_default(), has_kubernetes })
     }
 
-    fn solve(&self, solution: &Solution) -> Option<Box<Run>> {
-        let State::Ready { world, .. } = &self.state else { return None };
+    fn solve(&self, solution: &Solution) -> Result<Box<Run>, Failure> {
+        let State::Ready { world, .. } = &self.state else { return Err(Failure::NoBeginning) };
 
         let mut works = Vec::new();
         if !self.unit_members.is_empty() {
@@ -98,7 +100,7 @@ impl Beginning {
             works.push(match action.clone() {
                 Action::Type(text) => Work::Type(text),
                 Action::Press { component, fault } => Work::Press { target: component, fault },
-                _ => return None,
+                _ => return Err(Failure::UnknownAction),
             });
         }
 
@@ -107,7 +109,7 @@ impl Beginning {
         // The learner's goal has to last without their background jobs, so this one gets no more.
         works.extend([Work::LeaveShell, Work::Last]);
         works.extend(solution.check.clone().map(Work::Check));
-        Some(Run::new(world.fork(), works))
+        Ok(Run::new(world.fork(), works))
     }
 }
 
@@ -130,27 +132,20 @@ impl Comparison {
         beginning: Option<&mut Beginning>,
         in_time: &mut dyn FnMut() -> bool,
     ) -> Option<Response> {
-        let Some(beginning) = beginning else { return Some(Response::Unknown) };
+        let Some(beginning) = beginning else { return Some(Response::Failed(Failure::NoBeginning)) };
         if !beginning.prepare(in_time) {
             return None;
         }
         if let (Request::Solve(solution), None) = (&self.request, &self.run) {
-            self.run = beginning.solve(solution);
+            match beginning.solve(solution) {
+                Ok(run) => self.run = Some(run),
+                Err(failure) => return Some(Response::Failed(failure)),
+            }
         }
 
-        let Some(run) = &mut self.run else { return Some(Response::Unknown) };
-        let has_succeeded = run.advance(in_time)?;
-        let response = match self.request {
-            _ if !has_succeeded => None,
-            Request::Begin => None,
-            Request::Changes => beginning.changes(&mut run.world).map(Response::Changes),
-            Request::CheckLater(_) => run.verdict.take().map(Response::Later),
-            Request::Solve(_) => beginning.changes(&mut run.world).map(|changes| {
-                let lasts = run.verdict.as_ref().is_some_and(|verdict| verdict.reached);
-                Response::Solved(Solved { changes, lines: run.lines.clone(), output: run.output.clone(), lasts })
-            }),
-        };
-        Some(response.unwrap_or(Response::Unknown))
+        let Some(run) = &mut self.run else { return Some(Response::Failed(Failure::UnknownAction)) };
+        let response = run.advance(in_time)?.and_then(|()| respond(&self.request, beginning, run));
+        Some(response.unwrap_or_else(Response::Failed))
     }
 
     /// Whether it waits for the code of a program, so that continuing at once is useless.
@@ -159,5 +154,19 @@ impl Comparison {
             Some(State::Visiting(run)) => run.is_fetching,
             _ => self.run.as_ref().is_some_and(|run| run.is_fetching),
         }
+    }
+}
+
+/// The response to a request, from its run that has succeeded.
+fn respond(request: &Request, beginning: &Beginning, run: &mut Run) -> Result<Response, Failure> {
+    match (request, run.verdict.take()) {
+        (Request::CheckLater(_), Some(verdict)) => Ok(Response::Later(verdict)),
+        (Request::Solve(_), verdict) => Ok(Response::Solved(Solved {
+            changes: beginning.changes(&mut run.world)?,
+            lines: std::mem::take(&mut run.lines),
+            output: std::mem::take(&mut run.output),
+            lasts: verdict.is_some_and(|verdict| verdict.reached),
+        })),
+        _ => Ok(Response::Changes(beginning.changes(&mut run.world)?)),
     }
 }

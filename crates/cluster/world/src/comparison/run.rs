@@ -4,12 +4,14 @@ use crate::bench::{PRESS_PAUSE, STRIDE, TERMINAL, TYPE_LIMIT, until_prompt};
 use crate::{Operation, World, check::Check};
 use calendar::micros::SECOND;
 use machine_api::disks::RestoreStep;
+use protocol::comparison::Failure;
 use protocol::objects::Packed;
 use protocol::record::LineRecord;
 use protocol::{Fault, Input, Verdict, press_targets};
 use std::collections::VecDeque;
 
-/// The budget checks of a whole run. This ends a solution that loops without letting time pass.
+/// The budget of a whole run, in turns. Each piece of work takes one, and so does each look at the budget, also within a
+/// check. Waiting for code takes none, so a slow line changes no result.
 const TURNS: u32 = 20_000;
 /// How long a goal has to last, and the budget checks after which a very busy cluster has had enough time.
 const LASTING: u64 = 10 * SECOND;
@@ -88,24 +90,37 @@ impl Run {
         })
     }
 
-    /// Continues as long as `in_time` returns true. Once it has ended, it returns whether all work has succeeded.
-    pub fn advance(&mut self, in_time: &mut dyn FnMut() -> bool) -> Option<bool> {
+    /// Continues as long as `in_time` returns true; `None` until all work is done, or one piece has failed.
+    pub fn advance(&mut self, in_time: &mut dyn FnMut() -> bool) -> Option<Result<(), Failure>> {
         loop {
             let mut turns = self.turns;
-            let has_succeeded = self.finish_waiting(&mut || {
+            let outcome = self.finish_waiting(&mut || {
                 turns = turns.saturating_sub(1);
                 turns > 0 && in_time()
             });
-            self.turns = turns;
+            self.turns = turns.saturating_sub(self.turns_of_check(outcome.is_some()));
 
             let is_stopped_by_budget = matches!(self.wait, Wait::Time(_) | Wait::Lasting { .. } | Wait::Prompt { .. });
-            self.is_fetching = has_succeeded.is_none() && (!is_stopped_by_budget || self.world.is_fetching());
-            if turns == 0 || !has_succeeded? {
-                return Some(false);
+            self.is_fetching = outcome.is_none() && (!is_stopped_by_budget || self.world.is_fetching());
+            if self.turns == 0 {
+                return Some(Err(Failure::OutOfWork));
+            }
+            if let Err(failure) = outcome? {
+                return Some(Err(failure));
             }
 
-            let Some(work) = self.works.pop_front() else { return Some(true) };
+            self.wait = Wait::Nothing;
+            let Some(work) = self.works.pop_front() else { return Some(Ok(())) };
+            self.turns -= 1;
             self.wait = self.start(work);
+        }
+    }
+
+    /// The turns that the current check has taken, once it has ended.
+    fn turns_of_check(&self, has_ended: bool) -> u32 {
+        match &self.wait {
+            Wait::Goal { check, .. } | Wait::Verdict(check) if has_ended => check.turns_taken(),
+            _ => 0,
         }
     }
 
@@ -146,8 +161,8 @@ impl Run {
         }
     }
 
-    /// Whether the current work has succeeded; `None` if it has not ended.
-    fn finish_waiting(&mut self, in_time: &mut dyn FnMut() -> bool) -> Option<bool> {
+    /// How the current work has ended; `None` if it has not.
+    fn finish_waiting(&mut self, in_time: &mut dyn FnMut() -> bool) -> Option<Result<(), Failure>> {
         match &mut self.wait {
             Wait::Nothing => {}
             Wait::Units => {
@@ -163,20 +178,45 @@ impl Run {
                 (has_arrived || *turns == 0).then_some(())?;
             }
             Wait::Prompt { next, limit } => {
-                let Ok(outcome) = until_prompt(&mut self.world, next, *limit, in_time)? else { return Some(false) };
+                let outcome = match until_prompt(&mut self.world, next, *limit, in_time)? {
+                    Ok(outcome) => outcome,
+                    Err(failure) => return Some(Err(Failure::Unfinished(failure.reason))),
+                };
                 let printed = outcome.console.into_iter().filter(|chunk| chunk.stream.is_output());
                 self.output.extend(printed.map(|chunk| chunk.text));
             }
             Wait::Goal { check, again } => {
-                if !check.advance()?.reached {
-                    let Some([pause, reach]) = again.take() else { return Some(false) };
+                let Verdict { reached, says } = check.advance()?;
+                if !reached {
+                    let Some([pause, reach]) = again.take() else { return Some(Err(Failure::MissedGoal(says))) };
                     self.works.push_front(reach);
                     self.works.push_front(pause);
                 }
             }
             Wait::Verdict(check) => self.verdict = Some(check.advance()?),
         }
-        self.wait = Wait::Nothing;
-        Some(true)
+        Some(Ok(()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::WorldSetup;
+
+    #[test]
+    fn each_kind_of_wait_uses_up_the_budget() {
+        let works = [
+            Work::Type("while :; do :; done".to_owned()),
+            Work::Pass(3_600 * SECOND),
+            Work::Reach { check: "false".to_owned(), waited: 0, timeout: 3_600 * SECOND },
+            Work::Check("for i in $(seq 20000); do :; done".to_owned()),
+        ];
+        for (position, work) in works.into_iter().enumerate() {
+            let session = protocol::Session::fresh(1, protocol::Setup::default());
+            let mut run = Run::new(World::new(1, &WorldSetup::of_session(&session), &machine::maker()), [work]);
+            run.turns = 10;
+            assert_eq!(run.advance(&mut || true), Some(Err(Failure::OutOfWork)), "{position}");
+        }
     }
 }

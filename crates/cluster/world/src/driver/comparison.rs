@@ -46,6 +46,11 @@ impl Comparisons {
         self.running.is_some()
     }
 
+    /// Whether a request waits for code to load.
+    pub fn is_fetching(&self) -> bool {
+        self.is_running() && !self.is_busy()
+    }
+
     /// Whether a request has work left that does not wait for code to load.
     pub fn is_busy(&self) -> bool {
         self.running.as_ref().is_some_and(|(_, comparison)| !comparison.is_fetching(self.beginning.as_deref()))
@@ -72,6 +77,8 @@ impl Driver {
         if let Some(response) = comparison.advance(beginning.as_deref_mut(), in_time) {
             out.push(FromWorld::Compared { id: *id, response: Packed::of(&response) });
             *running = None;
+            // The page acts on a response with the next frame, and a paused world would send none.
+            self.last_sent.now = None;
         }
     }
 }

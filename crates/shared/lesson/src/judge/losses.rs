@@ -1,8 +1,10 @@
-//! Finds what an answer has destroyed, although it was there before the step and outlasts each solution.
+//! Finds what an answer has destroyed, although it was there before the step and outlasts each solution. That is harm,
+//! unless it is the kind of thing that people tidy up.
 
 use super::blame::{Blame, Origin, is_within, takes_away, title, touches};
 use super::call::{file_name, is_among};
 use super::fit::code;
+use super::remarks::Deed;
 use protocol::comparison::{Changes, Difference, Fate, Sort, Thing};
 use protocol::record::{Effect, LineRecord};
 
@@ -38,17 +40,71 @@ impl Loss {
     }
 }
 
-/// The loss of the earliest line, among those that no command can put right if there are any.
-pub(super) fn find(blame: &Blame<'_>) -> Option<Loss> {
-    let of_thing = |difference: &Difference| match difference.fate {
-        Fate::Added => None,
-        _ if is_gone(blame, difference) => removal(blame, difference),
-        _ if blame.model.is_lab => None,
-        _ => damage(blame, difference),
-    };
+/// What an answer has destroyed.
+pub(super) struct Losses {
+    /// The harm of the earliest line, among those that no command can put right if there are any.
+    pub harm: Option<Loss>,
+    /// What it has only tidied up.
+    pub tidied: Vec<Deed>,
+    /// The earliest line that has tidied up.
+    pub tidying_line: Option<u64>,
+}
+
+pub(super) fn find(blame: &Blame<'_>) -> Losses {
+    let mut harms = Vec::new();
+    let mut tidied = Vec::new();
+    let mut tidying_lines = Vec::new();
+
+    for difference in blame.differences() {
+        let loss = match difference.fate {
+            Fate::Added => None,
+            _ if is_gone(blame, difference) => removal(blame, difference),
+            _ if blame.model.is_lab => None,
+            _ => damage(blame, difference),
+        };
+        let Some(loss) = loss else { continue };
+
+        match loss.culprit {
+            Culprit::Line(line) if !loss.is_passing && is_clutter(blame, difference) => {
+                tidied.push(tidying(blame, difference, line));
+                tidying_lines.push(line);
+            }
+            _ => harms.push(loss),
+        }
+    }
+    harms.extend(Loss::of_services(blame));
+
     let line_of = |loss: &Loss| if let Culprit::Line(line) = loss.culprit { line } else { u64::MAX };
-    let losses = blame.differences().filter_map(of_thing).chain(Loss::of_services(blame));
-    losses.min_by_key(|loss| (loss.is_passing, line_of(loss)))
+    let harm = harms.into_iter().min_by_key(|loss| (loss.is_passing, line_of(loss)));
+    Losses { harm, tidied, tidying_line: tidying_lines.into_iter().min() }
+}
+
+/// Whether a thing is of a kind that people tidy up. If a lesson needs such a thing, its check tests it.
+fn is_clutter(blame: &Blame<'_>, difference: &Difference) -> bool {
+    match difference.thing.sort {
+        _ if difference.was_in_use => false,
+        Sort::File | Sort::DataFile => is_at_home(&difference.thing),
+        Sort::Container => true,
+        Sort::Object => is_among(&difference.kind, "Pod ReplicaSet"),
+        Sort::History => blame.changes.has_kubernetes,
+        Sort::Key | Sort::Member | Sort::User | Sort::Role | Sort::Service => false,
+    }
+}
+
+/// The words for the clutter that the line with this number has removed.
+fn tidying(blame: &Blame<'_>, difference: &Difference, number: u64) -> Deed {
+    let thing = &difference.thing;
+    let line = blame.lines(Origin::Answer).find(|line| line.version.line == number);
+
+    match (thing.sort, difference.fate, line) {
+        (Sort::History, ..) => Deed { verb: "discarded", object: title(difference) },
+        (Sort::File, Fate::Changed, _) => Deed { verb: "overwrote", object: title(difference) },
+        (Sort::File | Sort::DataFile, _, Some(line)) => {
+            Deed { verb: "deleted", object: code(removed_place(thing, line).0) }
+        }
+        (_, Fate::Replaced, _) => Deed { verb: "replaced", object: title(difference) },
+        _ => Deed { verb: "deleted", object: title(difference) },
+    }
 }
 
 fn is_gone(blame: &Blame<'_>, difference: &Difference) -> bool {

@@ -32,7 +32,7 @@ pub(crate) use effects::check_of;
 pub use losses::{Culprit, Loss};
 pub(crate) use outcome::gives_away;
 pub(crate) use review::LAB_TIMEOUT;
-pub use review::{Answer, Findings, Model, Next, Review};
+pub use review::{Answer, Findings, Model, Next, Review, Tidying};
 pub use ruling::{AnswerKind, Ruling};
 pub(crate) use ruling::{KnownMistake, Rehearsed, state_after, verdicts};
 pub use source::is_wanted_source;
@@ -83,6 +83,8 @@ enum Try {
     Other,
     /// It does not do the step, but a right answer can begin like that. The sentence may be empty.
     Short(String),
+    /// It has made a change, but the expected output is not there. The check says what is missing, or else the sentence.
+    Unshown(String),
     /// It has made a change that contradicts the task, as the sentence says.
     Wrong(String),
 }
@@ -138,10 +140,16 @@ impl Judgment {
         judgment.has_try = work.has_try();
         judgment.takes_time = work.takes_time();
         judgment.latest = match (work.latest_try(has_output), objection) {
-            (latest @ Try::Wrong(_), _) | (latest @ Try::Short(_), Some(Try::Short(_))) | (latest, None) => latest,
+            (latest @ Try::Wrong(_), _) | (latest, None) => latest,
+            (latest @ (Try::Short(_) | Try::Unshown(_)), Some(Try::Short(_))) => latest,
             (_, Some(objection)) => objection,
         };
         judgment
+    }
+
+    /// Whether the reply needs the verdict of the check, although the expected output is not there.
+    pub fn awaits_check(&self) -> bool {
+        matches!(self.latest, Try::Unshown(_)) && !self.is_refused && !self.has_failed
     }
 
     /// The reply while the step is not done. `missing` is what its check says about the present, if it has run, and
@@ -159,8 +167,9 @@ impl Judgment {
             Try::None => Reply::Open(String::new()),
             Try::Short(sentence) => Reply::Open(sentence.clone()),
             Try::Wrong(sentence) => Reply::Wrong(sentence.clone()),
-            Try::Other if is_late => Reply::Open(lasting),
-            Try::Other => Reply::Open(missing.to_owned()),
+            Try::Unshown(sentence) if missing.is_empty() => Reply::Open(sentence.clone()),
+            Try::Other | Try::Unshown(_) if is_late => Reply::Open(lasting),
+            Try::Other | Try::Unshown(_) => Reply::Open(missing.to_owned()),
             Try::Complete if self.takes_time && !is_late => Reply::Waiting(missing.to_owned()),
             Try::Complete if missing.is_empty() => Reply::Wrong("That does not complete the step.".to_owned()),
             Try::Complete => Reply::Wrong(lasting),

@@ -2,13 +2,13 @@
 //! can: the solution only runs if the answer has done something doubtful.
 
 use super::blame::{Blame, Origin};
-use super::losses::{self, Loss};
+use super::losses::{self, Culprit, Loss, Losses};
 use super::remarks;
 use crate::Move;
 use crate::step::Task;
 use calendar::micros::SECOND;
 use protocol::Verdict;
-use protocol::comparison::{Changes, Request, Response, Solution, Solved};
+use protocol::comparison::{Changes, Failure, Request, Response, Solution, Solved};
 use protocol::proof::Action;
 use protocol::record::{Effect, LineRecord};
 
@@ -37,7 +37,7 @@ impl Model {
     }
 
     /// The solution for the number 0, and then each other right answer.
-    fn solution(&self, number: usize) -> Option<Solution> {
+    pub(crate) fn solution(&self, number: usize) -> Option<Solution> {
         let moves = match number.checked_sub(1) {
             None => self.task.solution.clone(),
             Some(index) if self.is_lab => vec![Move::Commands(self.task.also_right.get(index)?.clone())],
@@ -47,6 +47,22 @@ impl Model {
         let settings = self.earlier.iter().flat_map(Task::settings).map(|line| Action::Type(line.to_owned()));
         let actions = settings.chain(moves.iter().map(Action::from)).collect();
         Some(Solution { actions, check: self.task.check.clone(), timeout: self.task.timeout })
+    }
+
+    /// What the solution with this number has done, by the world's response to it. The world has run its check, but does
+    /// not know what the step has to print.
+    pub(crate) fn result_of(&self, number: usize, response: Response) -> Result<Solved, Failure> {
+        let solved = match response {
+            Response::Solved(solved) => solved,
+            Response::Failed(failure) => return Err(failure),
+            Response::Changes(_) | Response::Later(_) => return Err(Failure::Unreadable),
+        };
+
+        let is_compared = number == 0 && self.task.check.is_none();
+        match self.task.mismatch(&solved.output).filter(|_| is_compared) {
+            Some(mismatch) => Err(Failure::OtherOutput(mismatch)),
+            None => Ok(solved),
+        }
     }
 }
 
@@ -75,6 +91,23 @@ pub struct Findings {
     pub relapse: Option<Verdict>,
     /// What else the answer has done, for the finished card. It has code between backticks, and may be empty.
     pub remark: String,
+    pub tidying: Option<Tidying>,
+    /// Why the review has accepted the answer without comparing all of it.
+    pub failure: Option<Failure>,
+}
+
+/// The removal of things that the solution leaves alone, but that people tidy up. It only gets a remark.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Tidying {
+    pub culprit: Culprit,
+    /// The part of [`Findings::remark`] that names these things.
+    pub sentence: String,
+}
+
+impl Tidying {
+    fn of(losses: &Losses) -> Option<Self> {
+        Some(Self { culprit: Culprit::Line(losses.tidying_line?), sentence: remarks::listing(&losses.tidied)? })
+    }
 }
 
 /// What a review needs next.
@@ -90,8 +123,8 @@ pub enum Next {
 pub struct Review {
     model: Model,
     solved: Vec<Solved>,
-    /// Whether the beginning is missing, or a solution has failed in it. Whatever is in doubt then gets accepted.
-    is_blind: bool,
+    /// Why a solution has not run. Whatever is in doubt then gets accepted.
+    failure: Option<Failure>,
     answer: Answer,
     changes: Option<Changes>,
     later: Option<Verdict>,
@@ -99,7 +132,7 @@ pub struct Review {
 
 impl Review {
     pub fn new(model: Model) -> Self {
-        Self { model, solved: Vec::new(), is_blind: false, answer: Answer::default(), changes: None, later: None }
+        Self { model, solved: Vec::new(), failure: None, answer: Answer::default(), changes: None, later: None }
     }
 
     pub fn model(&self) -> &Model {
@@ -117,49 +150,58 @@ impl Review {
         match response {
             Response::Changes(changes) => self.changes = Some(changes),
             Response::Later(verdict) => self.later = Some(verdict),
-            Response::Solved(solved) if self.has_worked(&solved) => self.solved.push(solved),
-            Response::Unknown if self.changes.is_none() => return Next::Done(Findings::default()),
-            Response::Solved(_) | Response::Unknown => self.is_blind = true,
+            // The next answer may have fewer changes.
+            Response::Failed(failure) if self.changes.is_none() => {
+                return Next::Done(Findings { failure: Some(failure), ..Findings::default() });
+            }
+            response => match self.model.result_of(self.solved.len(), response) {
+                Ok(solved) => self.solved.push(solved),
+                Err(failure) => self.failure = Some(failure),
+            },
         }
         self.next()
     }
 
-    /// The world has run its check, but does not know what the step has to print.
-    fn has_worked(&self, solved: &Solved) -> bool {
-        let task = &self.model.task;
-        let is_compared = self.solved.is_empty() && task.check.is_none();
-        !is_compared || task.mismatch(&solved.output).is_none()
-    }
-
     fn next(&self) -> Next {
-        if !self.answer.has_changes() || self.is_blind && self.solved.is_empty() {
+        if !self.answer.has_changes() {
             return Next::Done(Findings::default());
         }
+        let accepted = Findings { failure: self.failure.clone(), ..Findings::default() };
+        let is_blind = self.failure.is_some();
+        if is_blind && self.solved.is_empty() {
+            return Next::Done(accepted);
+        }
+
         let Some(changes) = &self.changes else { return Next::Ask(Request::Changes) };
         let blame = Blame { model: &self.model, answer: &self.answer, changes, solved: &self.solved };
+        let losses = losses::find(&blame);
 
-        // Any right answer can excuse a loss.
-        if let Some(loss) = losses::find(&blame).filter(|_| !self.is_blind) {
+        // Any right answer can excuse harm.
+        if let Some(loss) = losses.harm.clone().filter(|_| !is_blind) {
             return match self.model.solution(self.solved.len()) {
                 Some(solution) => Next::Ask(Request::Solve(solution)),
-                None => Next::Done(Findings { loss: Some(loss), ..Findings::default() }),
+                None => Next::Done(Findings { loss: Some(loss), ..accepted }),
             };
         }
-        if !self.answer.has_reached_goal || self.model.is_lab {
-            return Next::Done(Findings::default());
+
+        let tidying = Tidying::of(&losses);
+        let is_finished_step = self.answer.has_reached_goal && !self.model.is_lab;
+        let mut findings = Findings { tidying, ..accepted };
+        if is_finished_step {
+            if let (Some(check), None, false) = (&self.model.task.check, &self.later, is_blind) {
+                return Next::Ask(Request::CheckLater(check.clone()));
+            }
+            findings.relapse = self.later.clone().filter(|verdict| !verdict.reached);
+            findings.remark = remarks::sentence(&blame, &losses.tidied);
         }
 
-        if let (Some(check), None, false) = (&self.model.task.check, &self.later, self.is_blind) {
-            return Next::Ask(Request::CheckLater(check.clone()));
-        }
-        let relapse = self.later.clone().filter(|verdict| !verdict.reached);
-        let remark = remarks::sentence(&blame);
-
+        // The solution may do the same.
+        let is_doubtful = findings.relapse.is_some() || findings.tidying.is_some() || !findings.remark.is_empty();
         match (self.solved.first(), self.model.solution(0)) {
-            (None, Some(solution)) if relapse.is_some() || !remark.is_empty() => Next::Ask(Request::Solve(solution)),
+            (None, Some(solution)) if is_doubtful => Next::Ask(Request::Solve(solution)),
             (solved, _) => {
-                let relapse = relapse.filter(|_| solved.is_some_and(|solved| solved.lasts));
-                Next::Done(Findings { loss: None, relapse, remark })
+                findings.relapse.take_if(|_| !solved.is_some_and(|solved| solved.lasts));
+                Next::Done(findings)
             }
         }
     }

@@ -1,7 +1,7 @@
 //! All that a learner has done for a step, beside the calls of its solution.
 
 use super::call::{self, Call, is_among};
-use super::fit::{Brief, Deed, Fit, has_failed, is_failure};
+use super::fit::{Brief, Deed, Fit, code, has_failed, is_failure};
 use super::ruling::NOT_FOUND;
 use super::{Entry, Try, compare, explain, kubectl, programs, purpose};
 use crate::step::Task;
@@ -205,7 +205,8 @@ impl<'a> Work<'a> {
         }
 
         let is_left_out = self.deeds.iter().any(|it| matches!(it.fits[index], Fit::Contradicts(_)));
-        (kubectl::is_read(model) && is_left_out && self.brief.is_about_requests).then(|| still_needed(model))
+        (kubectl::is_read(model) && is_left_out && self.brief.is_about_requests)
+            .then(|| Try::Short(still_needed(model)))
     }
 
     /// Whether a deed is about the subject of another call of the solution, so that it says nothing about this one.
@@ -380,6 +381,18 @@ impl<'a> Work<'a> {
         Some(self.task.mismatch(output)?.replace("“…", "“").replace("…”", "”").replace(['“', '”'], "`"))
     }
 
+    /// The sentence for a deed whose output a filter has swallowed whole.
+    fn empty_filter(&self, last: &Compared<'_>) -> Option<String> {
+        let entry = &self.entries[last.entry];
+        let mut later = self.deeds.iter().filter(|one| one.entry == last.entry).map(|one| &one.deed.call);
+        let filter = later.rfind(|call| programs::is_filter(call)).filter(|_| last.deed.is_filtered)?;
+
+        let is_redirected = last.deed.line.effects.iter().any(|effect| matches!(effect, Effect::File { .. }));
+        let is_empty = entry.output?.trim().is_empty() && super::is_wanted_source(self.task, entry.lines);
+        (is_empty && !is_redirected)
+            .then(|| format!("Your filter {} keeps no line of the output.", code(&filter.program)))
+    }
+
     /// The latest try while the expected output is not there.
     fn missing_output(&self, last: &Compared<'_>) -> Try {
         let own = &last.deed.call;
@@ -387,14 +400,15 @@ impl<'a> Work<'a> {
         if let Some(next) = self.indexes().find(is_due).map(|index| &self.solution[index]) {
             // The way to the goal of a check is for the learner to find.
             let is_named = next.is_look() || self.task.check.is_none();
-            return if is_named { still_needed(next) } else { Try::Short(String::new()) };
+            return if is_named { Try::Short(still_needed(next)) } else { Try::Unshown(still_needed(next)) };
         }
 
         // In a step with a check, a change may come long before the output.
         if self.task.check.is_some() && !own.is_look() {
-            return Try::Short(String::new());
+            let is_complete = self.indexes().all(|index| self.may_be_made(index));
+            return Try::Unshown(self.mismatch(last).filter(|_| is_complete).unwrap_or_default());
         }
-        if let Some(sentence) = self.explanation(last) {
+        if let Some(sentence) = self.explanation(last).or_else(|| self.empty_filter(last)) {
             return Try::Short(sentence);
         }
 
@@ -422,10 +436,10 @@ fn rewords(own: &Call, model: &Call) -> bool {
     differs("write-out") || differs("print-value-only") || own.is_look() && (has_other_output || has_other_verb)
 }
 
-/// A try after which this call of the solution is still to be made.
-fn still_needed(model: &Call) -> Try {
+/// The sentence on a call of the solution that is still to be made; empty if its purpose is unknown.
+fn still_needed(model: &Call) -> String {
     let sentence = purpose::of_model(model).map(|purpose| format!("You still need a command that {purpose}."));
-    Try::Short(sentence.unwrap_or_default())
+    sentence.unwrap_or_default()
 }
 
 /// The calls of a solution without the looks on the way. It keeps those whose output the task asks for.

@@ -33,7 +33,7 @@ impl Lab {
     /// A claim for each of its other solutions.
     pub fn other_claims(&self, seed: u64) -> Vec<Claim> {
         let lab = self.drawn(Some(seed));
-        let model = Box::new(Model::of_lab(lab.check.clone(), lab.solution.clone(), lab.also_right()));
+        let model = Box::new(lab.model());
         let claim = |at: usize| {
             let typed = [Action::Compare(Request::Begin), Action::Type(lab.attempts[at].commands.clone())];
             let actions = lab.opening(seed).chain(typed).collect();
@@ -43,7 +43,13 @@ impl Lab {
         (0..lab.attempts.len()).map(claim).collect()
     }
 
-    fn opening(&self, seed: u64) -> impl Iterator<Item = Action> {
+    /// The right answers to a lab whose values are drawn.
+    pub fn model(&self) -> Model {
+        Model::of_lab(self.check.clone(), self.solution.clone(), self.also_right())
+    }
+
+    /// The actions that open its world, and let the time pass in which a learner reads.
+    pub fn opening(&self, seed: u64) -> impl Iterator<Item = Action> {
         [Action::Open { seed, setup: self.lab_setup.clone() }, Action::Pass(READING)].into_iter()
     }
 }

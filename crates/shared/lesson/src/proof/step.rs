@@ -21,6 +21,8 @@ pub struct Answered {
     pub replies: Vec<Reply>,
     /// What the finished card says besides its result; it may be empty.
     pub remark: String,
+    /// Whether the remark names something that the answer has tidied up.
+    pub has_tidied: bool,
     pub output: String,
     /// How long the verdict has taken after the answer had ended, in microseconds of world time.
     pub waited: u64,
@@ -32,6 +34,13 @@ pub struct Answered {
     /// Those of the cash register, and the world time from which on an outage is the answer's.
     sales: Sales,
     since: u64,
+}
+
+impl Answered {
+    /// Whether a learner hears of a fault in the answer: it is refused, or the card names what it has removed.
+    pub fn is_caught(&self) -> bool {
+        self.refusal.is_some() || self.has_tidied
+    }
 }
 
 impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
@@ -127,7 +136,7 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
         let check = task.check.clone().map(Check::Goal);
         let may_be_done = mismatch.is_none() && !judgment.is_refused;
         let mut miss = match &check {
-            Some(check) if may_be_done => self.judge(check, 0).await?,
+            Some(check) if may_be_done || judgment.awaits_check() => self.judge(check, 0).await?,
             _ => None,
         };
 
@@ -136,6 +145,7 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             judgment = Judgment::of(task, &entries, has_output, Loss::gravest([findings.loss, lost_sales]));
             miss = miss.or(check.zip(findings.relapse).and_then(|(check, verdict)| check.read(&verdict)));
             answered.remark = findings.remark;
+            answered.has_tidied = findings.tidying.is_some();
         }
 
         let (missing, is_dead_end) =

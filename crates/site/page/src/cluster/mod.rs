@@ -41,7 +41,7 @@ pub use kubernetes::{Known, Scene, diagram_query};
 pub use need::Need;
 pub use note::NoteCluster;
 pub use recovery::InterruptWatch;
-pub use review::LabLoss;
+pub use review::Removal;
 pub use state::{Claim, Module, Notice, Offer, Phase, Stage, State};
 pub use terminals::Terminals;
 pub use undo::Deed;
@@ -78,6 +78,8 @@ pub enum Effect {
     WatchInterrupt(InterruptWatch),
     /// Go to a page, with this text after the `#` of its address.
     Navigate(Route, String),
+    /// Write to the browser's console why an answer was accepted without a whole review.
+    ReportReview(protocol::comparison::Failure),
 }
 
 /// How a page was loaded.

@@ -1,10 +1,10 @@
 //! Carries the requests of the judge's [`Review`] to the worker, and keeps its findings for the flow of a step or a lab.
 
-use super::Cluster;
+use super::{Cluster, Effect};
 use crate::store::Browser;
 use lesson::judge::{Answer, Findings, Model, Next, Origin, Review};
 use protocol::ToWorld;
-use protocol::comparison::{Request, Response};
+use protocol::comparison::{Failure, Request, Response};
 use protocol::objects::Packed;
 
 /// The review in the running world.
@@ -19,13 +19,15 @@ pub(super) struct Reviews {
     check: Option<String>,
 }
 
-/// Something that a lab needs, and that you have removed.
+/// Something that you have removed in a lab, although its solution leaves it alone.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LabLoss {
+pub struct Removal {
     /// With code between backticks.
     pub sentence: String,
     /// What Undo takes back.
     pub cause: Option<super::Deed>,
+    /// Whether it keeps the lab open. Otherwise, you have only tidied up.
+    pub is_harm: bool,
 }
 
 impl<B: Browser> Cluster<'_, B> {
@@ -44,7 +46,7 @@ impl<B: Browser> Cluster<'_, B> {
         self.run.reviews.findings.as_ref()
     }
 
-    /// Like [`Self::check`]. When the verdict arrives, [`Self::lab_loss`] is up to date.
+    /// Like [`Self::check`]. When the verdict arrives, [`Self::lab_removal`] is up to date.
     pub fn check_lab(&mut self, script: String, model: Model) {
         self.latest_check += 1;
         self.run.reviews.check = Some(script);
@@ -52,9 +54,14 @@ impl<B: Browser> Cluster<'_, B> {
         self.review(model, Answer { lines, has_reached_goal: true });
     }
 
-    pub fn lab_loss(&self) -> Option<LabLoss> {
-        let loss = self.findings()?.loss.as_ref()?;
-        Some(LabLoss { sentence: loss.sentence.clone(), cause: self.deed_of(loss.culprit) })
+    pub fn lab_removal(&self) -> Option<Removal> {
+        let Findings { loss, tidying, .. } = self.findings()?;
+        let (sentence, culprit) = match (loss, tidying) {
+            (Some(loss), _) => (&loss.sentence, loss.culprit),
+            (None, Some(tidying)) => (&tidying.sentence, tidying.culprit),
+            (None, None) => return None,
+        };
+        Some(Removal { sentence: sentence.clone(), cause: self.deed_of(culprit), is_harm: loss.is_some() })
     }
 
     /// The next step is compared with the world as it is before the next input.
@@ -67,7 +74,7 @@ impl<B: Browser> Cluster<'_, B> {
     pub(super) fn receive_comparison(&mut self, id: u64, response: &Packed<Response>) {
         let Reviews { review, asked, .. } = &mut self.run.reviews;
         if let Some(review) = review.as_mut().filter(|_| id == *asked) {
-            let next = review.take(response.open().unwrap_or_default());
+            let next = review.take(response.open().unwrap_or(Response::Failed(Failure::Unreadable)));
             self.follow_review(next);
         }
     }
@@ -79,6 +86,9 @@ impl<B: Browser> Cluster<'_, B> {
                 self.send(ToWorld::Compare { id: self.run.reviews.asked, request: Packed::of(&request) });
             }
             Next::Done(findings) => {
+                if let Some(failure) = findings.failure.clone() {
+                    self.emit(Effect::ReportReview(failure));
+                }
                 self.run.reviews.findings = Some(findings);
                 if let Some(script) = self.run.reviews.check.take() {
                     self.check(script);

@@ -79,11 +79,11 @@ impl<B: Browser> Cluster<'_, B> {
         changes
     }
 
-    /// Your command or button that has caused a loss.
+    /// Your command or button that has caused a loss. A step may have been finished since.
     pub(crate) fn deed_of(&self, culprit: lesson::judge::Culprit) -> Option<Deed> {
         match culprit {
             lesson::judge::Culprit::Line(number) => {
-                self.latest_deeds().find(|deed| self.changes_of(deed.input).any(|line| line.version.line == number))
+                self.deeds_since(0).find(|deed| self.changes_of(deed.input).any(|line| line.version.line == number))
             }
             lesson::judge::Culprit::LatestChange(until) => self.latest_change_until(until),
         }
@@ -152,13 +152,15 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     fn latest_deeds(&self) -> impl Iterator<Item = Deed> {
-        let session = self.session();
-        let last_tick_at = session.finished_steps().map(|(at, _)| at).max();
+        self.deeds_since(self.session().finished_steps().map(|(at, _)| at).max().unwrap_or(0))
+    }
 
-        let inputs = session.log.iter().enumerate().rev();
-        let since_tick = inputs.take_while(move |(_, logged)| last_tick_at.is_none_or(|at| logged.at >= at));
+    /// Your commands and buttons from a world time on, the latest first.
+    fn deeds_since(&self, time: u64) -> impl Iterator<Item = Deed> {
+        let session = self.session();
+        let inputs = session.log.iter().enumerate().rev().take_while(move |(_, logged)| logged.at >= time);
         let continued = Continued::of(session);
-        since_tick.filter_map(move |(input, logged)| {
+        inputs.filter_map(move |(input, logged)| {
             let deed = Deed::of(input, logged).filter(|_| session.author_of(logged) == Author::Learner)?;
             (!continued.has(session, input)).then(|| Deed { line: continued.command_at(session, input), ..deed })
         })

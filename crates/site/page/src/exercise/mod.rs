@@ -37,7 +37,7 @@ pub struct Snapshot {
     /// What Undo takes back.
     pub latest_change: Option<Deed>,
     /// What the review before the latest check of a lab has found.
-    pub loss: Option<crate::cluster::LabLoss>,
+    pub removal: Option<crate::cluster::Removal>,
     /// How its incident has ended.
     pub resolution: Option<Resolution>,
 }

@@ -2,11 +2,12 @@
 
 use super::{Event, Feedback, Lab};
 use crate::exercise::{Status, help_button};
-use crate::task_bar::{Bar, Button, TaskState};
+use crate::task_bar::{Bar, Button, TaskState, checking};
 
 impl Lab {
-    /// `leads_on` is false in somebody else's page, which a key must not leave.
-    pub fn bar(&self, leads_on: bool) -> Bar<Event> {
+    /// `leads_on` is false in somebody else's page, which a key must not leave. `is_loading` is whether the cluster waits
+    /// for code.
+    pub fn bar(&self, leads_on: bool, is_loading: bool) -> Bar<Event> {
         let mut bar = Bar::open("Goal", self.position());
         if self.status != Status::Ready {
             return self.status.explain(bar, "lab", Event::Open);
@@ -22,7 +23,7 @@ impl Lab {
             Feedback::Nothing => {}
             Feedback::Checking => {
                 bar.state = TaskState::Waiting;
-                bar.reply = "Checking…".to_owned();
+                bar.reply = checking(is_loading).to_owned();
             }
             Feedback::NotYet(reason) => {
                 if self.attempt.rejected_at.is_some() {
@@ -41,7 +42,7 @@ impl Lab {
             Feedback::Solved(text) => {
                 bar.state = TaskState::Done;
                 bar.reply = format!("Solved. {text}");
-                bar.help.clear();
+                bar.help.retain(|button| button.action == Event::Undo);
                 bar.next = leads_on.then(|| Button::new("Next", Event::Next));
             }
         }

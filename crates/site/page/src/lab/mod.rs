@@ -145,6 +145,11 @@ struct Attempt {
     harmless_inputs: Option<usize>,
     way_back: Option<Deed>,
     latest_change: Option<Deed>,
+    /// The latest change when the last check was requested, and when the one behind the verdict was.
+    checked_change: Option<Deed>,
+    judged_change: Option<Deed>,
+    /// What the solved lab says about things that you have tidied up.
+    remark: String,
     /// Whether the page has seen the work before its end. Opening a solved session again earns nothing.
     was_unsolved: bool,
 }
@@ -189,10 +194,11 @@ impl Lab {
         self.attempt.verdict.as_ref().is_some_and(goals::is_dead_end)
     }
 
-    /// Only you know whether a command was a mistake, so you can take back any change until the lab is solved.
+    /// Only you know whether a command was a mistake, so you can take back any change until the lab is solved, and
+    /// then the one that its remark names.
     fn to_undo(&self) -> Option<&Deed> {
         if self.is_solved() {
-            return None;
+            return self.attempt.way_back.as_ref();
         }
         self.attempt.way_back.as_ref().or(self.attempt.latest_change.as_ref())
     }
@@ -221,7 +227,9 @@ impl Lab {
 
         let reason = goals::read(&verdict.says).0.to_owned();
         if verdict.reached {
-            Feedback::Solved(reason)
+            Feedback::Solved(format!("{reason} {}", self.attempt.remark).trim().to_owned())
+        } else if self.attempt.wants_feedback && self.attempt.judged_change != self.attempt.latest_change {
+            Feedback::Checking
         } else if self.is_dead_end() {
             Feedback::DeadEnd { reason, way_back: self.attempt.way_back.clone() }
         } else if self.attempt.wants_feedback {
@@ -256,6 +264,11 @@ impl Lab {
         if is_ready {
             self.attempt.was_unsolved |= !cluster.is_touched;
             self.attempt.latest_change.clone_from(&cluster.latest_change);
+            // The card shows no verdict from before your latest change, so it waits for the next one.
+            if self.attempt.wants_feedback && self.attempt.checked_change != cluster.latest_change {
+                self.attempt.is_current = false;
+                self.attempt.is_due = true;
+            }
         }
 
         let mut effects = Vec::new();
@@ -353,6 +366,7 @@ impl Lab {
         self.attempt.asked_at = Some(now);
         self.attempt.is_current = true;
         self.attempt.is_due = false;
+        self.attempt.checked_change.clone_from(&self.attempt.latest_change);
         effects.push(Effect::Check);
     }
 
@@ -390,6 +404,7 @@ impl Lab {
     ) {
         let Some(asked_at) = self.attempt.asked_at.take() else { return };
         self.check_duration = now.saturating_sub(asked_at);
+        self.attempt.judged_change.clone_from(&self.attempt.checked_change);
 
         if !goals::is_dead_end(&verdict) {
             self.attempt.harmless_inputs = Some(log.len());
@@ -400,10 +415,14 @@ impl Lab {
 
         // On the way, you may have removed something in order to make it again, so a loss only counts at the goal.
         let marks = goals::marks(&verdict, self.item_count);
-        if let Some(loss) = cluster.loss.as_ref().filter(|_| verdict.reached) {
-            verdict = Verdict { reached: false, says: loss.sentence.clone() };
-            self.attempt.wants_feedback = true;
-            self.attempt.way_back.clone_from(&loss.cause);
+        if let Some(removal) = cluster.removal.as_ref().filter(|_| verdict.reached) {
+            self.attempt.way_back.clone_from(&removal.cause);
+            if removal.is_harm {
+                verdict = Verdict { reached: false, says: removal.sentence.clone() };
+                self.attempt.wants_feedback = true;
+            } else {
+                self.attempt.remark.clone_from(&removal.sentence);
+            }
         }
 
         if verdict.reached {

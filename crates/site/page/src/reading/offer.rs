@@ -2,7 +2,7 @@
 
 use super::{Progress, Request, StepState};
 use crate::store::kinds::learning::Level;
-use crate::task_bar::{Bar, Button, TaskState};
+use crate::task_bar::{Bar, Button, TaskState, checking};
 
 /// All that decides on the sentences and the buttons of a step.
 #[derive(Clone, Debug, PartialEq)]
@@ -21,6 +21,8 @@ pub struct Situation {
     pub is_place: bool,
     pub may_be_stuck: bool,
     pub can_restart: bool,
+    /// Whether the cluster waits for code.
+    pub is_loading: bool,
     /// Whether its text explains the result.
     pub has_result: bool,
     /// See [`super::StepsStatus::extras`].
@@ -148,7 +150,7 @@ impl Situation {
         (bar.state, bar.reply) = self.reply();
         bar.awaits_choice = self.is_predicting();
 
-        if can_undo && self.is_readers_turn() {
+        if can_undo && (self.is_readers_turn() || self.state == StepState::Done) {
             bar.help.push(Offer::Undo.button());
         }
         if let Some(stage) = self.next_help.filter(|_| self.is_readers_turn()) {
@@ -185,7 +187,9 @@ impl Situation {
             StepState::Current(Progress::Running) => (Waiting, "Running…".to_owned()),
             // The console says why its command has failed.
             StepState::Current(Progress::Waiting(_)) if self.may_be_stuck => (Open, String::new()),
-            StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => (Waiting, "Checking…".to_owned()),
+            StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => {
+                (Waiting, checking(self.is_loading).to_owned())
+            }
             StepState::Current(Progress::Waiting(missing)) => (Waiting, missing.clone()),
             StepState::Troubled(trouble) => (Wrong, format!("{} {}", trouble.explanation(), trouble.symptom)),
             StepState::OtherCluster => {
@@ -281,6 +285,7 @@ mod tests {
             is_confirming: false,
             next_help: Some(HelpStage::Hint),
             can_restart: false,
+            is_loading: false,
             has_result: true,
             extras: String::new(),
             is_next: false,

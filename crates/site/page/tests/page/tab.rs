@@ -26,12 +26,23 @@ pub struct Browser {
     pub profile: Profile,
     /// As on a site without HTTPS.
     pub has_no_locks: Cell<bool>,
+    /// Whether its workers have the machine in a module of its own, whose parts load late.
+    has_modules: bool,
     tabs: RefCell<Vec<Weak<Tab>>>,
 }
 
 impl Browser {
     pub fn start() -> &'static Self {
         Box::leak(Box::default())
+    }
+
+    /// One whose workers are divided like those of the shipped site.
+    pub fn with_modules() -> &'static Self {
+        Box::leak(Box::new(Self { has_modules: true, ..Self::default() }))
+    }
+
+    fn open_worker(&self, session: Session) -> Worker {
+        Worker::open_with(session, self.has_modules.then(border::Module::new))
     }
 
     /// Loads a page, which starts no worker yet.
@@ -98,6 +109,8 @@ pub struct Seen {
     pub watches: Vec<InterruptWatch>,
     pub fragment: String,
     pub has_ended_follow: bool,
+    /// What the browser's console has got about reviews.
+    pub failed_reviews: Vec<protocol::comparison::Failure>,
     /// The messages of the current world that were meant for the views.
     pub messages: Vec<FromWorld>,
     /// Each line that a world has confirmed to the page, with the seed that this world was started with.
@@ -169,6 +182,7 @@ impl Tab {
                 assert!(self.task.replace(Some(Box::pin(task))).is_none(), "only one task saves");
             }
             Effect::EndFollow => seen.has_ended_follow = true,
+            Effect::ReportReview(failure) => seen.failed_reviews.push(failure),
             Effect::Subscribe | Effect::ClosePanel => {}
         }
     }
@@ -207,7 +221,7 @@ impl Tab {
             Spare::Send(message) => match (*message, &mut *spare) {
                 (ToWorld::Start(session), _) => {
                     let seed = session.seed;
-                    *spare = WorkerState::Running(Box::new(Worker::open(session)), seed);
+                    *spare = WorkerState::Running(Box::new(self.browser.open_worker(session)), seed);
                 }
                 (message, WorkerState::Running(worker, _)) => worker.send(message),
                 (message, _) => panic!("{message:?} has no world"),
@@ -257,7 +271,7 @@ impl Tab {
                 let needed = if session.nodes().is_some() { Module::Kubernetes } else { Module::Etcd };
                 assert_eq!(self.seen.borrow().workers.last(), Some(&needed));
                 let seed = session.seed;
-                *state = WorkerState::Running(Box::new(Worker::open(session)), seed);
+                *state = WorkerState::Running(Box::new(self.browser.open_worker(session)), seed);
             }
             (Some(message), WorkerState::Running(worker, _)) => worker.send(message),
             (message, _) => assert!(message.is_none(), "{message:?} has no world"),

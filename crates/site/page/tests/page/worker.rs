@@ -1,6 +1,8 @@
 //! What the Web Worker is to the site: a real [`Driver`] behind the protocol.
 
+use border::Module;
 use protocol::{FromWorld, Input, PromptState, Session, Setup, TerminalId, ToWorld};
+use std::rc::Rc;
 use world::{Driver, Kubernetes};
 
 /// The wall time of one pump, in microseconds.
@@ -12,15 +14,23 @@ const TICKS_MAX: usize = 12_000;
 pub struct Worker {
     pub driver: Driver,
     unread: Vec<FromWorld>,
+    /// The module with its machine; `None` if that is in the same process, with all its code.
+    module: Option<Rc<Module>>,
 }
 
 impl Worker {
     /// Opens a session. The following ticks prepare its world and replay its log.
     pub fn open(session: Session) -> Self {
+        Self::open_with(session, None)
+    }
+
+    /// The same, with the machine in a module whose parts each arrive a tick after they are asked for.
+    pub fn open_with(session: Session, module: Option<Rc<Module>>) -> Self {
+        let machines = module.as_ref().map_or_else(machine::maker, Module::maker);
         let mut unread = Vec::new();
-        let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut unread);
+        let mut driver = Driver::open(session, &machines, Some(Kubernetes::kubeadm()), &mut unread);
         driver.stop_hashing();
-        Self { driver, unread }
+        Self { driver, unread, module }
     }
 
     /// Starts a session at whose end the world stands.
@@ -35,6 +45,9 @@ impl Worker {
 
     /// Lets a moment pass, and returns all messages since the last tick.
     pub fn tick(&mut self) -> Vec<FromWorld> {
+        if let Some(module) = &self.module {
+            module.finish_downloads();
+        }
         self.driver.pump(TICK, &mut || true, &mut self.unread);
         std::mem::take(&mut self.unread)
     }

@@ -114,8 +114,22 @@ impl Steps {
         cluster.deed_of(self.turn.attempt.loss()?.culprit)
     }
 
-    /// That command, or else the latest change in a step of a note that has not worked out so far.
+    /// The sentence on what the reader has tidied up, with its command. An open step only has it right after that command.
+    pub(super) fn tidying(&self, cluster: &Cluster<impl Browser>) -> Option<(&str, Deed)> {
+        let harm = &self.turn.attempt.harm;
+        let tidying = harm.findings.tidying.as_ref().filter(|_| !harm.is_open())?;
+        let deed = cluster.deed_of(tidying.culprit)?;
+
+        let is_shown = self.awaits_next(cluster.session()) || cluster.latest_change().as_ref() == Some(&deed);
+        is_shown.then_some((&tidying.sentence, deed))
+    }
+
+    /// The command behind a remark or a loss, or else the latest change in a step of a note that has not worked out so far.
     pub(super) fn deed_to_undo(&self, cluster: &Cluster<impl Browser>) -> Option<Deed> {
+        if let Some((_, deed)) = self.tidying(cluster) {
+            return Some(deed);
+        }
+
         let session = cluster.session();
         let is_waiting = matches!(self.turn.attempt.progress(), super::Progress::Waiting(_));
         let has_missed = self.turn.attempt.has_missed() || self.turn.trouble.is_some() || is_waiting;

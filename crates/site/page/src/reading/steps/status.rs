@@ -109,6 +109,12 @@ impl Steps {
         let done: Vec<bool> = indexes.clone().map(|index| self.is_done(session, index)).collect();
         let mut states: Vec<_> = indexes.map(|index| self.state(session, index, done[index])).collect();
 
+        if let Some(StepState::Current(Progress::Open(reply) | Progress::Wrong(reply))) = states.get_mut(self.current)
+            && let Some((remark, _)) = self.tidying(cluster)
+        {
+            *reply = format!("{remark} {reply}").trim_end().to_owned();
+        }
+
         let elsewhere = cluster.state().terminals.prompt.as_ref().and_then(|prompt| prompt.elsewhere.as_ref());
         if let Some(StepState::Current(Progress::Open(reply) | Progress::Wrong(reply))) = states.get_mut(self.current)
             && let Some(elsewhere) = elsewhere.filter(|_| self.text.is_proved())

@@ -1,5 +1,5 @@
 use super::{buttons, deed, failed, missing, own_cluster, preparing, reached, ready, typed};
-use page::cluster::Deed;
+use page::cluster::{Deed, Removal};
 use page::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
 use page::lab::{Effect, Event, Feedback, Lab, Merit};
 use page::store::kinds::learning::{Level, Miss, Record};
@@ -39,7 +39,7 @@ impl Page {
     }
 
     fn bar(&self) -> Bar<Event> {
-        self.lab.bar(true)
+        self.lab.bar(true, false)
     }
 
     fn send(&mut self, event: Event) -> Vec<Effect> {
@@ -128,7 +128,7 @@ fn a_solved_lab_leads_to_its_explanation_and_then_on() {
     let mut page = Page::new(ready("lab"));
     assert_eq!(page.send(Event::Next), []);
     page.work(&["run"], reached());
-    assert_eq!(page.lab.bar(false).next, None);
+    assert_eq!(page.lab.bar(false, false).next, None);
 
     assert_eq!(page.send(page.bar().way_on().unwrap().action.clone()), [Effect::GoOn]);
 }
@@ -404,8 +404,8 @@ fn any_change_can_be_undone_until_the_lab_is_solved() {
 
 #[test]
 fn a_removal_keeps_a_lab_open_at_its_goal() {
-    let loss = page::cluster::LabLoss { sentence: "You deleted it.".into(), cause: Some(deed(1, "rm a")) };
-    let harmed = Snapshot { loss: Some(loss), latest_change: Some(deed(3, "touch b")), ..ready("lab") };
+    let loss = Removal { sentence: "You deleted it.".into(), cause: Some(deed(1, "rm a")), is_harm: true };
+    let harmed = Snapshot { removal: Some(loss), latest_change: Some(deed(3, "touch b")), ..ready("lab") };
     let mut page = Page::new(harmed);
     page.work(&[], missing("1"));
     assert_eq!(page.lab.feedback(), Feedback::Nothing);
@@ -413,6 +413,30 @@ fn a_removal_keeps_a_lab_open_at_its_goal() {
     assert!(!page.work(&[], reached()).contains(&SOLVED));
     assert_eq!(page.bar().reply, "Not yet. You deleted it.");
     assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(1, "rm a"))]);
+}
+
+#[test]
+fn a_solved_lab_names_what_you_have_tidied_up_and_can_bring_it_back() {
+    let tidying = Removal { sentence: "You deleted it.".into(), cause: Some(deed(1, "rm a")), is_harm: false };
+    let mut page = Page::new(Snapshot { removal: Some(tidying), ..ready("lab") });
+
+    assert!(page.work(&[], reached()).contains(&Effect::AnnounceSolved));
+    assert_eq!(page.bar().reply, "Solved. Well done. You deleted it.");
+    assert_eq!(buttons(&page.bar()), ["Undo", "Next"]);
+    assert_eq!(page.send(Event::Undo), [Effect::Undo(deed(1, "rm a"))]);
+}
+
+#[test]
+fn a_verdict_leaves_the_card_with_your_next_change() {
+    let mut page = Page::new(ready("lab"));
+    page.send(Event::Check);
+    page.answer(missing("1"));
+    assert_eq!(page.bar().reply, "Not yet. No pod.");
+
+    page.cluster.latest_change = Some(deed(1, "kubectl run web"));
+    assert!(page.send(Event::ClusterChanged).contains(&Effect::Check));
+    assert_eq!(page.bar().reply, "Checking…");
+    assert_eq!(page.lab.bar(true, true).reply, "Downloading the code to check this…");
 }
 
 #[test]

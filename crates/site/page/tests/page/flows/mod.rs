@@ -34,7 +34,7 @@ fn ready(exercise: &str) -> Snapshot {
         is_elsewhere: false,
         is_in_exam: false,
         latest_change: None,
-        loss: None,
+        removal: None,
         resolution: None,
     }
 }

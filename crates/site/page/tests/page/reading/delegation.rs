@@ -90,7 +90,7 @@ struct Tally {
 
 /// Takes the detour at each of these steps, and then presses the button once.
 fn read(note: &Note, chapter: Option<usize>, steps: Range<usize>, detour: Detour, tally: &mut Tally) {
-    let browser = Browser::start();
+    let browser = Browser::with_modules();
     let mut reader = chapter.map_or_else(|| Reader::arrive(browser, note), |it| Reader::at_chapter(browser, note, it));
     reader.goes_on = false;
 
@@ -170,7 +170,7 @@ test \"$(xargs < ~/kitchen/orders)\" = 'soup soup' || { echo Not two orders.; ex
 ```";
 
 fn reader_of(text: &str) -> Reader {
-    Reader { goes_on: false, ..Reader::arrive(Browser::start(), &parse(text)) }
+    Reader { goes_on: false, ..Reader::arrive(Browser::with_modules(), &parse(text)) }
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use super::*;
 use StepState::{Current, Done};
+use protocol::comparison::Failure;
 
 const FRUIT: &str = "```setup
 etcdctl put fruit/apple red; etcdctl put fruit/fig green; etcdctl put oven/photo large
@@ -32,7 +33,7 @@ impl Reader {
 
 #[test]
 fn a_loss_outlasts_the_solution_and_a_reload_until_it_is_undone() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(FRUIT));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(FRUIT));
     let (sentence, cause) = ("You deleted the key `fruit/fig`, which has to stay.", "etcdctl del fruit/f --prefix");
     for line in [cause, "etcdctl del oven/photo", "touch mine", &"ls\n".repeat(20)] {
         reader.enter(line);
@@ -51,7 +52,7 @@ fn a_loss_outlasts_the_solution_and_a_reload_until_it_is_undone() {
 
 #[test]
 fn your_own_experiments_may_go() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(FRUIT));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(FRUIT));
     reader.enter("etcdctl put mine 1; seq 50 > /etc/mine");
     reader.enter("etcdctl del oven/photo");
     reader.enter("etcdctl del mine; rm /etc/mine; echo ripe >> /etc/fruit.conf");
@@ -60,7 +61,7 @@ fn your_own_experiments_may_go() {
 
 #[test]
 fn the_page_takes_back_a_wiped_file_before_it_does_the_step() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(FRUIT));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(FRUIT));
     reader.request(Request::Solve);
     let cause = "echo ripe > /etc/fruit.conf";
     reader.enter(cause);
@@ -73,7 +74,7 @@ fn the_page_takes_back_a_wiped_file_before_it_does_the_step() {
 
 #[test]
 fn your_lines_wait_while_the_page_does_earlier_steps() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(FRUIT));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(FRUIT));
     reader.click(Request::GoTo(1));
     reader.tab.act(|core| core.enter("touch mine".to_owned(), false));
     assert_eq!(reader.tab.core().waits_for().as_deref(), Some("Runs after the earlier steps."));
@@ -84,7 +85,7 @@ fn your_lines_wait_while_the_page_does_earlier_steps() {
 
 #[test]
 fn a_file_is_compared_by_its_content_also_after_undo_and_beside_a_right_command() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(FRUIT));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(FRUIT));
     reader.enter("etcdctl del fruit/fig");
     let deed = reader.status().to_undo.unwrap();
     reader.tab.act(|core| core.take_back(&deed));
@@ -100,7 +101,7 @@ fn a_file_is_compared_by_its_content_also_after_undo_and_beside_a_right_command(
 /// A reader who has entered a line at the last of these steps.
 fn answering(steps: &str, line: &str) -> Reader {
     let note = parse(steps);
-    let mut reader = Reader::arrive(Browser::start(), &note);
+    let mut reader = Reader::arrive(Browser::with_modules(), &note);
     reader.request(Request::GoTo(note.steps().len() - 1));
     reader.until(|reader| reader.status().current == note.steps().len() - 1);
     reader.goes_on = false;
@@ -123,7 +124,82 @@ fn the_solution_runs_in_the_shell_of_the_earlier_ones_and_another_right_answer_e
 fn if_the_solution_fails_in_the_fork_any_answer_passes() {
     let steps = "```setup\netcdctl put fig green\n```\n```step a\nT\n--- solution\ntrue\n\
                  --- check\nkey_is k v || { echo No.; exit 1; }\n--- within 2\n```";
-    assert_eq!(answering(steps, "etcdctl del fig; etcdctl put k v").states(), [Done]);
+    let reader = answering(steps, "etcdctl del fig; etcdctl put k v");
+
+    assert_eq!(reader.states(), [Done]);
+    assert_eq!(reader.tab.seen.borrow().failed_reviews.first(), Some(&Failure::MissedGoal("No.".to_owned())));
+}
+
+#[test]
+fn a_review_ends_although_the_solution_does_not() {
+    let steps = "```setup\netcdctl put fig green\n```\n```step a\nT\n--- solution\nsleep 1000\n\
+                 --- check\nkey_is k v || { echo No.; exit 1; }\n--- within 2\n```";
+    let reader = answering(steps, "etcdctl del fig; etcdctl put k v");
+
+    assert_eq!(reader.states(), [Done]);
+    let failure = Failure::Unfinished("A block does not end within five minutes.".to_owned());
+    assert_eq!(reader.tab.seen.borrow().failed_reviews.first(), Some(&failure));
+}
+
+#[test]
+fn tidying_up_gets_a_remark_with_undo() {
+    let steps = "```setup\nmkdir ~/drafts; echo 1 | tee ~/drafts/a ~/drafts/b ~/old\n```\n\
+                 ```step a\nT\n--- solution\netcdctl put k v\n--- check effects\n```";
+    let (remark, cause) = ("Unlike the solution, you deleted `/root/drafts`.", "rm -r drafts");
+    let mut reader = answering(steps, cause);
+    let reply = format!("{remark} The key k does not have the value 'v' yet.");
+    assert_eq!(reader.states(), [Current(Progress::Open(reply))]);
+
+    reader.enter("etcdctl put k 'v'");
+    let status = reader.status();
+    assert_eq!((&status.states[0], status.extras.as_str()), (&Done, remark));
+    assert_eq!(status.to_undo.unwrap().label, cause);
+}
+
+#[test]
+fn a_copy_in_a_second_cluster_does_not_make_up_for_a_deleted_key() {
+    let steps =
+        "```setup\netcdctl put fig green\n```\n```step a\nT\n--- solution\netcdctl put k v\n--- check effects\n```";
+    let mut reader = answering(steps, "etcdctl snapshot save s.db; etcdutl snapshot restore s.db --data-dir copy");
+    reader.enter(
+        "etcd --data-dir copy --log-level error --listen-peer-urls http://127.0.0.1:42380 \
+         --listen-client-urls http://127.0.0.1:42379 --advertise-client-urls http://127.0.0.1:42379 &",
+    );
+    reader.pause(5);
+
+    reader.enter("etcdctl del fig");
+    reader.assert_loss("You deleted the key `fig`, which has to stay.", "etcdctl del fig");
+}
+
+#[test]
+fn no_reply_is_older_than_your_latest_change() {
+    let steps = "```step a\nT\n--- solution\netcdctl put k v\n--- check effects\n--- within 2\n```";
+    let mut reader = answering(steps, "etcdctl put k w");
+    assert_eq!(reader.states(), [Current(Progress::Open("The key k does not have the value 'v' yet.".to_owned()))]);
+
+    reader.tab.act(|core| core.submit("etcdctl put k \"v\"".to_owned()));
+    reader.until(|reader| reader.tab.core().latest_change().is_some_and(|deed| deed.label.contains('"')));
+    reader.until(|reader| {
+        let state = reader.states().swap_remove(0);
+        assert!([Done, Current(Progress::Waiting(String::new()))].contains(&state), "{state:?}");
+        state == Done
+    });
+}
+
+#[test]
+fn a_reload_beside_a_background_job_changes_nothing() {
+    let steps = "```step a\nT\n--- solution\netcdctl put k v\n--- check effects\n```";
+    let mut reader = answering(steps, "(sleep 1; etcdctl watch --prefix '') &");
+    reader.pause(2);
+    for line in ["etcdctl put mine 1; sleep 1", "echo one", "false"] {
+        reader.enter(line);
+    }
+
+    let before = reader.tab.core().session().clone();
+    assert_eq!(before.ended.len(), 4);
+    reader.reload();
+    assert_eq!(reader.tab.notice(), "");
+    assert_eq!(reader.tab.core().session().log, before.log);
 }
 
 #[test]
@@ -158,7 +234,7 @@ fn a_goal_has_to_last_as_long_as_that_of_the_solution() {
 fn a_lab_finds_a_removal_but_no_other_change() {
     let setup = protocol::Preparation::Script("etcdctl put fig green; etcdctl put plum blue".into());
     let lab = protocol::LabSetup { steps: vec![setup], ..crate::tab::lab("sample") };
-    let tab = Browser::start().load(page::route::Route::Lab("sample".into()), None);
+    let tab = Browser::with_modules().load(page::route::Route::Lab("sample".into()), None);
     let entry = page::store::Entry::new("lab/sample".into(), "Sample".into(), page::store::Origin::Lab);
     tab.act(|core| core.start_lab(lab, entry));
     tab.settle();
@@ -170,7 +246,7 @@ fn a_lab_finds_a_removal_but_no_other_change() {
         tab.enter(line);
         tab.act(|core| core.check_lab(check.into(), model.clone()));
         tab.idle();
-        tab.core().lab_loss().map(|loss| (loss.sentence, loss.cause.unwrap().label))
+        tab.core().lab_removal().map(|loss| (loss.sentence, loss.cause.unwrap().label))
     };
 
     assert_eq!(loss_after("etcdctl put k v; etcdctl put plum red"), None);

@@ -39,7 +39,7 @@ impl Reader {
 
 #[test]
 fn stopping_two_members_is_refused_with_the_lost_sales_until_it_is_undone() {
-    let (mut reader, step) = Reader::before_restarts(Browser::start(), &maintenance());
+    let (mut reader, step) = Reader::before_restarts(Browser::with_modules(), &maintenance());
     for line in ["systemctl stop etcd-1", "systemctl stop etcd-2"] {
         reader.enter(line);
         reader.pause(4);
@@ -66,7 +66,7 @@ fn a_button_can_close_the_shop_but_an_election_does_not() {
         "```setup servers\ncash-register 1\n```\n\
          ```step a\nStore `x` under `k`.\n--- solution\netcdctl put k x\n--- check effects\n--- no outage\n```",
     );
-    let mut reader = Reader::arrive(Browser::start(), &note);
+    let mut reader = Reader::arrive(Browser::with_modules(), &note);
     reader.press("etcd-0", Fault::Kill);
     reader.pause(8);
     assert!(matches!(reader.states()[0], Current(Progress::Open(_))), "{}", reader.situation());
@@ -98,7 +98,7 @@ fn a_cluster_of_3d0603ae_has_no_cash_register_and_can_be_finished() {
     released.chapters[1].steps.end -= 3;
     released.chapters[2].steps = released.chapters[1].steps.end..released.steps().len();
 
-    let browser = Browser::start();
+    let browser = Browser::with_modules();
     let (old, _) = Reader::before_restarts(browser, &released);
     let log = old.tab.core().session().log.clone();
     old.tab.close();

@@ -39,7 +39,7 @@ impl Reader {
 
 #[test]
 fn a_try_that_contradicts_the_task_is_refused_although_the_check_passes() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(KEYS));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(KEYS));
     reader.enter("etcdctl get stock; etcdctl member list; etcdctl put --help");
     assert_eq!(reader.states()[0], Current(Progress::Open(String::new())));
 
@@ -60,7 +60,7 @@ fn a_try_that_contradicts_the_task_is_refused_although_the_check_passes() {
 
 #[test]
 fn the_same_request_in_another_format_is_right() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(KEYS));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(KEYS));
     reader.request(Request::Solve);
 
     reader.enter("etcdctl get stock --keys-only");
@@ -74,7 +74,7 @@ fn the_same_request_in_another_format_is_right() {
 
 #[test]
 fn your_own_right_answer_waits_for_the_cluster_and_fast_forwarding_is_no_help() {
-    let mut reader = Reader::arrive(Browser::start(), &lesson::parse_note("sample.md", PODS).unwrap());
+    let mut reader = Reader::arrive(Browser::with_modules(), &lesson::parse_note("sample.md", PODS).unwrap());
     let other_image = "The Deployment `shop` has the image `httpd`, not `nginx`.";
     reader.assert_reply("kubectl create deploy shop --image httpd", other_image);
     reader.pause(15);
@@ -95,7 +95,7 @@ fn your_own_right_answer_waits_for_the_cluster_and_fast_forwarding_is_no_help() 
 
 #[test]
 fn the_solution_after_a_wrong_try_fails_in_silence_and_offers_undo() {
-    let mut reader = Reader::arrive(Browser::start(), &lesson::parse_note("sample.md", PODS).unwrap());
+    let mut reader = Reader::arrive(Browser::with_modules(), &lesson::parse_note("sample.md", PODS).unwrap());
     reader.enter("kubectl create deploy shop --image httpd");
     reader.enter("kubectl create deployment shop --image=nginx --replicas=3");
 
@@ -108,7 +108,7 @@ fn the_solution_after_a_wrong_try_fails_in_silence_and_offers_undo() {
 
 #[test]
 fn the_card_says_where_your_shell_is() {
-    let mut reader = Reader::arrive(Browser::start(), &lesson::parse_note("sample.md", PODS).unwrap());
+    let mut reader = Reader::arrive(Browser::with_modules(), &lesson::parse_note("sample.md", PODS).unwrap());
     reader.enter("kubectl run client --image=nginx");
     reader.pause(20);
 
@@ -130,7 +130,7 @@ fn the_card_says_where_your_shell_is() {
 #[test]
 fn a_dead_end_does_not_wait() {
     let note = parse("```step a\nHurry\n--- do\ntouch late\n--- check\ndead_end Too late.\n```");
-    let mut reader = Reader::arrive(Browser::start(), &note);
+    let mut reader = Reader::arrive(Browser::with_modules(), &note);
     reader.enter("touch late");
     reader.pause(1);
     assert!(matches!(&reader.states()[0], StepState::Troubled(trouble) if trouble.symptom == "Too late."));

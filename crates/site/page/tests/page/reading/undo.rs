@@ -21,7 +21,7 @@ key_is size big || { echo No size.; exit 1; }
 
 #[test]
 fn undo_takes_back_a_mistake_but_no_finished_step() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(NOTE));
     reader.enter("etcdctl put color blue");
     reader.until(|reader| reader.status().current == 1);
     assert_eq!(reader.tab.core().latest_deed(), None);
@@ -44,7 +44,7 @@ fn undo_takes_back_a_mistake_but_no_finished_step() {
 #[test]
 fn a_solution_at_the_end_of_another_command_leaves_the_turn_with_the_reader() {
     for start in ["etcdctl del color --prefix", "etcdctl del color "] {
-        let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
+        let mut reader = Reader::arrive(Browser::with_modules(), &parse(NOTE));
         reader.enter(&format!("{start}etcdctl put color blue"));
         reader.pause(2);
         assert!(matches!(reader.states()[0], StepState::Current(Progress::Open(_) | Progress::Wrong(_))), "{start}");
@@ -56,7 +56,7 @@ fn a_solution_at_the_end_of_another_command_leaves_the_turn_with_the_reader() {
 
 #[test]
 fn a_guess_outlasts_a_reload() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(NOTE));
     reader.enter("etcdctl put color blue");
     reader.tab.act(|core| core.store_guess("second", 0));
     reader.tab.act(|core| core.store_guess("second", 1));
@@ -67,7 +67,7 @@ fn a_guess_outlasts_a_reload() {
 
 #[test]
 fn undo_follows_what_a_line_has_changed() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(NOTE));
     for (line, is_change) in [
         ("echo 'a: 1' > c.yaml", true),
         ("yq -i '.a = 2' c.yaml", true),
@@ -96,7 +96,7 @@ fn undo_follows_what_a_line_has_changed() {
 
 #[test]
 fn a_change_belongs_to_the_input_that_has_begun_its_line() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(NOTE));
     for line in ["sleep 6", "cat > a <<END", "text", "END", "ls"] {
         reader.enter(line);
     }
@@ -106,7 +106,7 @@ fn a_change_belongs_to_the_input_that_has_begun_its_line() {
 
 #[test]
 fn what_undo_takes_back_can_be_brought_back_and_its_notice_leaves() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(NOTE));
     reader.enter("touch mine");
     let deed = reader.tab.core().latest_change().unwrap();
     reader.tab.act(|core| core.take_back(&deed));
@@ -125,7 +125,7 @@ fn what_undo_takes_back_can_be_brought_back_and_its_notice_leaves() {
 
 #[test]
 fn equal_lines_keep_their_authors_through_a_reload() {
-    let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
+    let mut reader = Reader::arrive(Browser::with_modules(), &parse(NOTE));
     reader.request(Request::Solve);
     reader.enter("etcdctl put color blue");
     reader.reload();
@@ -137,7 +137,7 @@ fn equal_lines_keep_their_authors_through_a_reload() {
 fn reader_in_kubernetes() -> Reader {
     let text = "---\ntitle: Sample\nsummary: S.\nsection: A\nworld: kubernetes\n---\n\
                 ```step run\nRun\n--- do\nkubectl run shop --image=nginx\n--- check effects\n```";
-    Reader::arrive(Browser::start(), &lesson::parse_note("sample.md", text).unwrap())
+    Reader::arrive(Browser::with_modules(), &lesson::parse_note("sample.md", text).unwrap())
 }
 
 #[test]
@@ -185,7 +185,7 @@ fn a_line_has_its_effects_in_pods_and_on_other_machines() {
 #[test]
 fn a_failed_command_offers_a_redo_but_a_corrected_one_waits() {
     let note = parse("```step slow\nCopy\n--- do\ncp a b\n--- check\necho Not yet.; exit 1\n--- within 60\n```");
-    let mut reader = Reader::arrive(Browser::start(), &note);
+    let mut reader = Reader::arrive(Browser::with_modules(), &note);
     reader.enter("cp a b");
     reader.pause(1);
     assert_eq!(reader.states(), [StepState::Current(Progress::Open(String::new()))]);
@@ -202,7 +202,7 @@ fn a_failed_command_offers_a_redo_but_a_corrected_one_waits() {
 #[test]
 fn the_step_of_a_returning_reader_is_unknown_until_the_cluster_is_ready() {
     let text = parse(NOTE);
-    let mut reader = Reader::arrive(Browser::start(), &text);
+    let mut reader = Reader::arrive(Browser::with_modules(), &text);
     reader.request(Request::Solve);
     assert!(!reader.status().is_step_unknown());
     reader.tab.close();
@@ -220,7 +220,7 @@ fn the_page_takes_back_a_wrong_deletion_before_it_does_the_step() {
          ```step delete\nDelete `fruit/apple`\n--- solution\netcdctl del fruit/apple\n--- check effects\n```",
     );
     for reloads in [false, true] {
-        let mut reader = Reader::arrive(Browser::start(), &text);
+        let mut reader = Reader::arrive(Browser::with_modules(), &text);
         reader.request(Request::GoTo(1));
         reader.enter("etcdctl --endpoints=localhost:2379 del fruit/ --prefix");
         if reloads {
@@ -249,7 +249,7 @@ fn your_version_of_a_file_survives_any_solution() {
     ] {
         let step = format!("```step write\nWrite\n--- do\n{solution}\n--- check\ngrep -q soup {path}\n```");
         let earlier = "```step first\nBegin\n--- do\ntouch other\n--- check\ntest -e other\n```\n";
-        let mut reader = Reader::arrive(Browser::start(), &parse(&(earlier.to_owned() + &step)));
+        let mut reader = Reader::arrive(Browser::with_modules(), &parse(&(earlier.to_owned() + &step)));
         reader.enter(&format!("echo mine | tee other {path}"));
         reader.until(|reader| reader.status().current == 1);
 

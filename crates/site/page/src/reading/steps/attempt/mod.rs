@@ -1,5 +1,7 @@
 //! The work on one step: plays its solution on request, and decides when to check it and when to give up.
 
+mod reply;
+
 use super::copying::{Sequel, sequel};
 use super::harm;
 use super::shell;
@@ -14,7 +16,7 @@ use calendar::micros::SECOND;
 use lesson::judge::{self, Judgment, Loss, Reply};
 use lesson::step::{Task, check_interval, press_targets};
 use lesson::{Move, goals};
-use protocol::{Frame, PromptState, Verdict};
+use protocol::{Frame, Verdict};
 
 /// How long a move waits for the prompt or for a leader, and a step for a cluster with a known defect.
 const SHORT_TIMEOUT: u64 = 8 * SECOND;
@@ -100,13 +102,15 @@ pub(super) struct Attempt {
     is_typed: bool,
     /// When a solution that they have typed has last turned out to be a try like any other.
     failed_at: Option<u64>,
-    /// See [`News::has_button`].
-    has_button: bool,
+    /// How many frames have had [news of a button](News::has_button).
+    buttons: usize,
     /// When the reader or the solution has last done something.
     active_at: Option<u64>,
     /// When the latest check began; `None` if one is due.
     checked_at: Option<u64>,
     is_checking: bool,
+    /// Whether the latest check began without the expected output. It then only provides the reply.
+    is_check_early: bool,
     asked_check: AskedCheck,
     is_reached: bool,
     /// What the check has found missing.
@@ -120,6 +124,9 @@ pub(super) struct Attempt {
     /// What the judge has found in the reader's own commands, and the reply to them.
     judgment: Judgment,
     reply: Option<Reply>,
+    /// The reader's latest change when the reply was made, and whether there has been another one since.
+    described_change: reply::LatestChange,
+    is_reply_outdated: bool,
     /// What follows the latest line, if the reader has copied that from the step.
     sequel: Option<Sequel>,
     /// Whether the latest check began after the latest activity.
@@ -154,7 +161,7 @@ impl Attempt {
     /// Lets the reader's own answer take the place of the solution if it only waits for the cluster. Returns whether
     /// it does.
     pub fn adopt_answer(&mut self, now: u64) -> bool {
-        let only_waits = self.is_untried() && matches!(self.reply, Some(Reply::Waiting(_)));
+        let only_waits = self.is_untried() && !self.is_reply_outdated && matches!(self.reply, Some(Reply::Waiting(_)));
         if only_waits {
             self.solution = Solution::Ended { at: now };
             self.notice_activity(now);
@@ -235,20 +242,6 @@ impl Attempt {
         text.is_proved() && (task.reads_output() || task.check.is_none()) && !self.is_output_accepted
     }
 
-    pub fn progress(&self) -> Progress {
-        match self.solution {
-            Solution::Untried if self.asked_check == AskedCheck::Pending => Progress::Waiting(String::new()),
-            Solution::Untried => match self.reply.clone() {
-                None => Progress::Open(self.objection.clone()),
-                Some(Reply::Open(missing)) => Progress::Open(missing),
-                Some(Reply::Wrong(reply)) => Progress::Wrong(reply),
-                Some(Reply::Waiting(missing)) => Progress::Waiting(missing),
-            },
-            Solution::Due { .. } | Solution::Running { .. } | Solution::Ordered(_) => Progress::Running,
-            Solution::Ended { .. } => Progress::Waiting(self.objection.clone()),
-        }
-    }
-
     pub fn handle(
         &mut self,
         event: Event<'_>,
@@ -264,10 +257,10 @@ impl Attempt {
             Event::Check => {
                 self.asked_check = AskedCheck::Pending;
                 self.notice_activity(transcript.now);
-                effects.extend(self.check_if_due(task, transcript.now));
+                effects.extend(self.check_if_due(step, transcript.now));
             }
             Event::Frame { frame, news } => {
-                self.has_button |= news.has_button;
+                self.buttons += usize::from(news.has_button);
                 let is_typed = || task.solution.is_empty() || news.has_activity && self.was_typed(task, transcript);
                 if self.is_untried() && text.is_proved() && is_typed() {
                     self.is_typed = !task.solution.is_empty();
@@ -296,8 +289,8 @@ impl Attempt {
                 if let Some(relapse) = self.harm.findings.relapse.take() {
                     self.note_verdict(&relapse);
                 }
-                if !self.lacks_output(task, text) && !self.is_refused() {
-                    effects.extend(self.check_if_due(task, frame.now));
+                if self.wants_check(step) {
+                    effects.extend(self.check_if_due(step, frame.now));
                 }
             }
         }
@@ -368,47 +361,6 @@ impl Attempt {
         self.is_reached &= !self.is_refused();
     }
 
-    /// A try that differs from the solution may still reach the goal, so its reply waits for the check.
-    fn update_reply(&mut self, step: Step<'_>, transcript: &Transcript, cluster: &Cluster<impl Browser>) {
-        if self.loss().is_none() && matches!(self.sequel, Some(Sequel::Line | Sequel::Button)) {
-            let has_prompt = cluster.state().terminals.prompt.iter().any(|prompt| prompt.state != PromptState::Running);
-            let reply = match self.sequel {
-                Some(Sequel::Button) => &self.objection,
-                _ if has_prompt => "Now the next line.",
-                _ => "",
-            };
-            self.reply = Some(Reply::Open(reply.to_owned()));
-            return;
-        }
-
-        if self.loss().is_some() || self.judgment.has_failed {
-            self.reply = Some(self.judgment.reply("", false));
-            return;
-        }
-
-        // Without a check or an expected output, the judge has nothing to compare.
-        let is_literal = step.task.check.is_none() && !step.task.reads_output();
-        if is_literal && transcript.entries.last().is_some_and(|entry| !is_part_of(step.task, entry)) {
-            self.reply = Some(Reply::Open("This step waits for its commands, exactly as they are written.".to_owned()));
-            return;
-        }
-
-        let now = transcript.now;
-        let is_checked = step.task.check.is_some() && !self.is_refused() && !self.lacks_output(step.task, step.text);
-        if self.harm.is_open() || is_checked && (!self.is_verdict_fresh || self.is_reached) {
-            self.reply.get_or_insert(Reply::Open(String::new()));
-            return;
-        }
-
-        let has_last_check_ended = !is_checked || !self.is_checking && self.next_check(step.task).is_none();
-        let is_late = has_last_check_ended && self.active_at.is_some_and(|at| now >= at + step.task.timeout);
-        self.reply = Some(match self.judgment.reply(&self.objection, is_late || self.is_dead_end) {
-            // The judge does not see buttons.
-            Reply::Open(reply) if reply.is_empty() && self.has_button => Reply::Open(self.objection.clone()),
-            reply => reply,
-        });
-    }
-
     /// The cluster may have changed, so a check is due.
     pub fn notice_activity(&mut self, now: u64) {
         self.active_at = Some(now);
@@ -429,17 +381,26 @@ impl Attempt {
     }
 
     fn note_verdict(&mut self, verdict: &Verdict) {
-        self.is_reached = verdict.reached && !self.is_refused();
+        self.is_reached = verdict.reached && !self.is_refused() && !self.is_check_early;
         self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
         self.is_dead_end = goals::is_dead_end(verdict);
     }
 
-    fn check_if_due(&mut self, task: &Task, now: u64) -> Option<Effect> {
-        let script = task.check.as_ref()?;
-        if self.is_reached || self.is_checking || now < self.next_check(task)? {
+    /// Whether a verdict can finish the step, or says what it still needs.
+    fn wants_check(&self, step: Step<'_>) -> bool {
+        let is_needed_for_reply = self.is_untried() && self.judgment.awaits_check();
+        !self.is_refused() && (!self.lacks_output(step.task, step.text) || is_needed_for_reply)
+    }
+
+    fn check_if_due(&mut self, step: Step<'_>, now: u64) -> Option<Effect> {
+        let script = step.task.check.as_ref()?;
+        let lacks_output = self.lacks_output(step.task, step.text);
+        let has_got_output = self.is_check_early && !lacks_output;
+        if self.is_reached || self.is_checking || !has_got_output && now < self.next_check(step.task)? {
             return None;
         }
 
+        self.is_check_early = lacks_output;
         self.is_checking = true;
         self.checked_at = Some(now);
         Some(Effect::Check(script.clone()))
@@ -476,9 +437,9 @@ impl Attempt {
         match step.task.solution.get(index) {
             _ if now < at => {}
             None => {
-                let Self { is_typed, has_button, .. } = *self;
+                let Self { is_typed, buttons, .. } = *self;
                 let solution = Solution::Ended { at: now };
-                *self = Self { solution, is_typed, has_button, active_at: Some(now), ..Self::default() };
+                *self = Self { solution, is_typed, buttons, active_at: Some(now), ..Self::default() };
             }
             Some(Move::Commands(_)) if step.text.has_runner() => {
                 effects.push(Effect::Order(Order::Run { step: step.index, block: index }));
