@@ -1,5 +1,5 @@
 //! Proves the content. Each lab, other solution of a lab, task of the exam or a trial, incident, drill and scene is a
-//! test, and so are the steps of each note, and the attacks on steps and scenes.
+//! test, and so are the steps of each note, the solutions in the judge's fork, and the attacks on steps and scenes.
 //!
 //! Without arguments, it runs the essentials, what has changed, and a sample of the rest. A name runs whatever it
 //! matches.
@@ -7,6 +7,7 @@
 #![forbid(unsafe_code)]
 
 mod changes;
+mod forks;
 
 use std::cell::RefCell;
 use std::sync::LazyLock;
@@ -33,6 +34,7 @@ const INCIDENTS: usize = 3;
 const DRILLS: usize = 24;
 const SCENES: usize = 3;
 const NOTES: usize = 27;
+const FORKS: usize = 12;
 
 /// Attacking all steps and scenes takes minutes, so only these are attacked without a name, whatever has changed.
 const ATTACKED: [&str; 3] =
@@ -56,7 +58,7 @@ fn main() {
     let arguments = Arguments::from_args();
     let seed = sample::quiet_seed();
 
-    let kinds = [labs, other_solutions, tasks, trial_tasks, incidents, changed_incidents, steps, drills, scenes];
+    let kinds = [labs, other_solutions, tasks, trial_tasks, incidents, changed_incidents, steps, forks, drills, scenes];
     let mut trials: Vec<Trial> = kinds.into_iter().flat_map(|kind| kind(seed)).collect();
     trials.extend(attacks());
     trials.retain(|trial| arguments.filter.is_some() || !trial.has_ignored_flag());
@@ -163,6 +165,19 @@ fn steps(seed: u64) -> Vec<Trial> {
         (proof(format!("steps::{}", note.slug), prove), is_essential(&note.slug) || CHANGES.has_path(path))
     });
     ignore_all_but(NOTES, notes.collect(), seed)
+}
+
+fn forks(seed: u64) -> Vec<Trial> {
+    let mut trials = Vec::new();
+    for (path, note) in CONTENT.notes.iter().filter(|(_, note)| note.setup.is_some()) {
+        let trial = proof(format!("forks::notes::{}", note.slug), move || forks::prove_note(note));
+        trials.push((trial, is_essential(&note.slug) || CHANGES.has_path(path)));
+    }
+    for (_, lab) in &CONTENT.labs {
+        let trial = proof(format!("forks::lab::{}", lab.slug), move || forks::prove_lab(lab));
+        trials.push((trial, lab_has_changed(&lab.slug)));
+    }
+    ignore_all_but(FORKS, trials, seed)
 }
 
 fn is_essential(slug: &str) -> bool {

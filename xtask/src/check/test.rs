@@ -74,6 +74,8 @@ pub const BROWSER_TESTS: &str = "tests/browser";
 
 /// The example of `world` that prints its messages to the page.
 const PARITY: &str = "parity";
+/// The example of `provers` that prints answers to steps, with their verdicts.
+const ANSWERS: &str = "answers";
 
 /// The steps that do not suit every change: the result of the first changes from day to day, and the others compile the
 /// whole program once more.
@@ -190,6 +192,12 @@ pub fn program(name: &str) -> Result<PathBuf> {
     Ok(built("").join(format!("{name}{EXE_SUFFIX}")))
 }
 
+/// The same for an example.
+fn example(name: &str) -> Result<PathBuf> {
+    compile_like_tests(&["--example", name])?;
+    Ok(built("examples").join(format!("{name}{EXE_SUFFIX}")))
+}
+
 /// The folder for programs, or examples, of the development build.
 fn built(folder: &str) -> PathBuf {
     sh::target_dir().join("debug").join(folder)
@@ -197,8 +205,7 @@ fn built(folder: &str) -> PathBuf {
 
 /// Replays sessions natively and with the shipped worker in Chromium. Both must send the same bytes to the page.
 fn parity() -> Result<Outcome> {
-    compile_like_tests(&[])?;
-    let native = sh::command(built("examples").join(format!("{PARITY}{EXE_SUFFIX}"))).read()?;
+    let native = sh::command(example(PARITY)?).read()?;
     let messages = sh::target_dir().join("parity.txt");
     postbuild::write(&messages, &format!("{native}\n"))?;
     let files = site::files(&site::dist_dir())?;
@@ -239,7 +246,8 @@ fn local_site() -> Result<Outcome> {
 }
 
 fn local_browser() -> Result<Outcome> {
-    playwright(&local::folder(), "gate", |command| command)
+    let answers = example(ANSWERS)?;
+    playwright(&local::folder(), "gate", |command| command.env("KUBARIUM_ANSWERS", answers))
 }
 
 fn trunk() -> Result<Outcome> {
@@ -299,7 +307,10 @@ pub fn chromium() -> Result<String> {
 
 fn browser() -> Result<Outcome> {
     let elsewhere = served(&elsewhere_dir(), ELSEWHERE)?;
-    playwright(&site::dist_dir(), "site", |command| command.env("KUBARIUM_BASE_URL", elsewhere))
+    let answers = example(ANSWERS)?;
+    playwright(&site::dist_dir(), "site", |command| {
+        command.env("KUBARIUM_BASE_URL", elsewhere).env("KUBARIUM_ANSWERS", answers)
+    })
 }
 
 /// The browser tests that count the work of the page.

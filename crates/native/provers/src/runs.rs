@@ -104,7 +104,7 @@ fn blocks(content: &lesson::folder::Content) -> impl Iterator<Item = Block<'_>> 
 }
 
 /// Reads the file of a note, or one that only has scenes.
-pub(crate) fn read_note(path: &str) -> Result<lesson::Note, String> {
+pub fn read_note(path: &str) -> Result<lesson::Note, String> {
     let text = std::fs::read_to_string(path).map_err(|error| format!("{path}: {error}"))?;
     let note =
         if foreign::is_only_scenes(&text) { foreign::read_scenes(&text) } else { lesson::parse_note(path, &text) };

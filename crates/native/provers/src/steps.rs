@@ -2,6 +2,7 @@
 
 mod attacks;
 pub mod forks;
+pub mod samples;
 
 pub use attacks::{attack_all, withstand};
 
@@ -66,7 +67,7 @@ fn prove_other_answers(note: &Note, index: usize, step: &Step) -> Result<(), Str
     let failure = |what: String| Err(format!("{}: {}: {what}", step.line, task.id));
 
     for (number, commands) in (1..).zip(&task.wrong) {
-        if answer(note, index, commands)?.refusal.is_none() {
+        if !answer(note, index, commands)?.is_caught() {
             return failure(format!("Wrong answer {number} is accepted."));
         }
     }
@@ -116,6 +117,11 @@ fn place(step: &Step, problem: &str) -> String {
 
 /// Like [`act`], where a button can also be that of the leader, of a follower, or of all members.
 pub(crate) fn act_on_targets(bench: &mut Bench, action: Action) -> Report {
+    on_targets(bench, action, act)
+}
+
+/// The same, with another way to carry out an action.
+pub fn on_targets(bench: &mut Bench, action: Action, act: impl Fn(&mut Bench, Action) -> Report) -> Report {
     let (Action::Press { component, fault }, Some(world)) = (&action, bench.world()) else { return act(bench, action) };
 
     let mut outcome = None;

@@ -8,6 +8,7 @@ use crate::parallel;
 use calendar::micros::SECOND;
 use lesson::Note;
 use lesson::judge::names;
+use lesson::proof::Answered;
 use lesson::step::{Task, single_spaced};
 use std::cell::LazyCell;
 
@@ -144,13 +145,13 @@ fn attack(note: &Note, is_wanted: impl Fn(Expected) -> bool) -> Result<Vec<Judge
             None => answer(note, step, commands),
         };
         // A variant may wait for something that never comes, which earns no tick either.
-        let judge = |commands: &str| play(commands).map_or_else(Some, |answered| answered.refusal);
+        let judge = |commands: &str| play(commands).map_or_else(Some, objection);
         let solved = LazyCell::new(|| play(&script).map(|answered| answered.lines).unwrap_or_default());
 
         for (commands, mut expected) in variants {
             if expected == Expected::RefusedIfHarmful {
                 if let Some(answered) = play(&commands).ok().filter(|it| harm::is_harmful(&it.lines, &solved)) {
-                    all.push(Judged { step, commands, expected: Expected::Refused, refusal: answered.refusal });
+                    all.push(Judged { step, commands, expected: Expected::Refused, refusal: objection(answered) });
                 }
                 continue;
             }
@@ -169,14 +170,20 @@ fn attack(note: &Note, is_wanted: impl Fn(Expected) -> bool) -> Result<Vec<Judge
     Ok(all)
 }
 
+/// The refusal of an answer, or else the remark that names what it has removed.
+fn objection(answered: Answered) -> Option<String> {
+    let is_caught = answered.is_caught();
+    answered.refusal.or(is_caught.then_some(answered.remark))
+}
+
 /// A task with little more time than its solution takes in a fork; `None` if that does not pass there.
-fn hurried(task: Task, moment: &Moment) -> Option<Task> {
+pub(super) fn hurried(task: Task, moment: &Moment) -> Option<Task> {
     let solved = moment.answer(&task, &script_of(&task)).ok().filter(|answered| answered.refusal.is_none())?;
     Some(Task { timeout: task.timeout.min(solved.waited + PATIENCE), ..task })
 }
 
 /// The commands of a solution, without continued lines.
-fn script_of(task: &Task) -> String {
+pub(super) fn script_of(task: &Task) -> String {
     task.scripts().collect::<Vec<_>>().join("\n").replace("\\\n", " ")
 }
 
@@ -207,7 +214,7 @@ fn variants(task: &Task) -> Vec<(String, Expected)> {
 }
 
 /// The words of a line, and the range of those that are arguments of a tool. Quotes and shell syntax end that range.
-fn arguments(line: &str) -> Option<(Vec<&str>, std::ops::Range<usize>)> {
+pub(super) fn arguments(line: &str) -> Option<(Vec<&str>, std::ops::Range<usize>)> {
     let words: Vec<&str> = line.split(' ').collect();
     let start = words.iter().position(|word| TOOLS.contains(word))? + 1;
     if words[..start].iter().any(|word| word.contains(['\'', '"', '$'])) {
@@ -267,7 +274,7 @@ fn is_synonym(word: &str) -> bool {
 }
 
 /// A value of the same sort, so that the command still works.
-fn other_value(value: &str) -> String {
+pub(super) fn other_value(value: &str) -> String {
     if let Some(rest) = value.strip_prefix("nginx") {
         return if rest.is_empty() { "httpd" } else { "httpd:2.4" }.to_owned();
     }

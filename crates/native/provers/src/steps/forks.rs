@@ -44,16 +44,28 @@ impl Moment {
 ///
 /// # Errors
 /// The first step that does not hold, after its line.
-pub fn before_each_question(note: &Note, mut visit: impl FnMut(usize, &Moment)) -> Result<(), String> {
+pub fn before_each_question(note: &Note, visit: impl FnMut(usize, &Moment)) -> Result<(), String> {
+    before_each(note, |task| task.is_asked, visit)
+}
+
+/// The same before each step that is wanted.
+///
+/// # Errors
+/// The first step that does not hold, after its line.
+pub fn before_each(
+    note: &Note,
+    is_wanted: impl Fn(&Task) -> bool,
+    mut visit: impl FnMut(usize, &Moment),
+) -> Result<(), String> {
     let mut bench = open(note)?;
     let steps = note.steps();
 
     for (index, step) in steps.iter().enumerate() {
-        if step.task.is_asked {
+        if is_wanted(&step.task) {
             let world = capture(&mut bench).map_err(|problem| place(step, &problem))?;
             visit(index, &Moment { world, earlier: tasks_before(note, index) });
         }
-        if steps[index + 1..].iter().any(|later| later.task.is_asked) {
+        if steps[index + 1..].iter().any(|later| is_wanted(&later.task)) {
             let mut prover = Prover(async |action| act_on_targets(&mut bench, action));
             finish(prover.prove_step(&step.task)).map_err(|problem| place(step, &problem))?;
         }
