@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use json::Value;
 
+use super::lenient;
 use super::outline::{self, Field, Node, Shape};
 
 /// The most bytes of a manifest and of the new lines. Each change parses the manifest again.
@@ -26,14 +27,16 @@ pub struct Edit<'a> {
 }
 
 /// Why an edit is not possible.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EditError {
     TooLong,
     InvalidFile,
     InvalidLines,
     NoObject,
     NoPath,
-    /// The place has a form into which no lines can be merged, such as an alias.
+    /// The place gets its value from the anchor with this name, which other places may share.
+    Anchor(String),
+    /// The place has another form into which no lines can be merged.
     UnusualForm,
 }
 
@@ -45,6 +48,9 @@ impl fmt::Display for EditError {
             Self::InvalidLines => "the new lines are not a YAML mapping",
             Self::NoObject => "the file does not have this object",
             Self::NoPath => "the object has no fields at this path",
+            Self::Anchor(name) => {
+                return write!(formatter, "the value comes from the anchor &{name}, so change it in an editor");
+            }
             Self::UnusualForm => "the lines cannot be merged here, so use an editor",
         })
     }
@@ -66,7 +72,8 @@ impl Edit<'_> {
             return Err(EditError::TooLong);
         }
 
-        let edited = self.apply_to_unix_text(manifest.replace("\r\n", "\n"))?;
+        let text = lenient::strict(manifest.replace("\r\n", "\n")).ok_or(EditError::InvalidFile)?;
+        let edited = self.apply_to_unix_text(text)?;
         Ok(if manifest.contains("\r\n") { edited.replace('\n', "\r\n") } else { edited })
     }
 
@@ -79,7 +86,7 @@ impl Edit<'_> {
             return if self.path.is_empty() { Ok(with_document(text, self.lines)) } else { Err(EditError::NoObject) };
         };
         // Positions still lead to the place after a change of its name.
-        let positions = self.positions(&documents[document]).ok_or(EditError::NoPath)?;
+        let positions = self.positions(&documents[document])?;
 
         // Each change needs at least one character of the lines.
         for _ in 0..=self.lines.len() {
@@ -102,19 +109,19 @@ impl Edit<'_> {
     }
 
     /// The position of each part of the path within the part before it.
-    fn positions(&self, mut node: &Node) -> Option<Vec<usize>> {
+    fn positions(&self, mut node: &Node) -> Result<Vec<usize>, EditError> {
+        let dead_end = |node: &Node| node.anchor().map_or(EditError::NoPath, |name| EditError::Anchor(name.to_owned()));
+
         let mut positions = Vec::new();
         for part in self.path.split_terminator('.') {
             let position = match &node.shape {
-                Shape::List(items) => {
-                    part.parse().ok().or_else(|| items.iter().position(|it| it.name() == Some(part)))?
-                }
-                _ => node.position_of(part)?,
+                Shape::List(items) => part.parse().ok().or_else(|| items.iter().position(|it| it.name() == Some(part))),
+                _ => node.position_of(part),
             };
-            node = node.child(position)?;
-            positions.push(position);
+            node = position.and_then(|position| node.child(position)).ok_or_else(|| dead_end(node))?;
+            positions.extend(position);
         }
-        can_merge(node).then_some(positions)
+        if can_merge(node) { Ok(positions) } else { Err(dead_end(node)) }
     }
 }
 
@@ -202,7 +209,7 @@ impl Merge<'_> {
         }
         let is_same = match (&old.shape, &new.shape) {
             (Shape::Scalar { .. }, Shape::Scalar { .. }) => scalar(old) == scalar(new),
-            (Shape::Alias, _) | (_, Shape::Alias) => return Err(EditError::UnusualForm),
+            (Shape::Alias(name), _) | (_, Shape::Alias(name)) => return Err(EditError::Anchor(name.clone())),
             (Shape::Mapping(_), Shape::Mapping(_)) | (Shape::List(_), Shape::List(_)) => !can_merge(new),
             _ => false,
         };
@@ -274,7 +281,7 @@ impl Merge<'_> {
             {
                 Value::from(text.as_str()).to_string()
             }
-            Shape::Scalar { .. } | Shape::Alias => self.lines[node.start..node.end].to_owned(),
+            Shape::Scalar { .. } | Shape::Alias(_) => self.lines[node.start..node.end].to_owned(),
         }
     }
 
@@ -368,6 +375,9 @@ mod tests {
                 "env:\n- name: B\n  value: a,b",
                 "env: [{name: A}, {name: B, value: \"a,b\"}, ] # c\n",
             ),
+            ("a: &x old # c\nb: *x\n", "", "a: new", "a: &x new # c\nb: *x\n"),
+            ("a: &x 'old'\nb: &y\n  c: 1\n", "", "a: new\nb: {c: 2, d: 3}", "a: &x new\nb: &y\n  c: 2\n  d: 3\n"),
+            ("a: [cat, -]\nb: 1\n", "", "b: 2", "a: [cat, '-']\nb: 2\n"),
             ("a: {b: 1, c: 2} # c\n", "a", "c: null\nd:\n  e: 3", "a: {b: 1, d: {e: 3}} # c\n"),
             ("a:\n- b: 1\n  c: 2\n  d: 3 # c\n  e: 4\n", "a.0", "b: null\nd: null\ne: null", "a:\n- c: 2\n  # c\n"),
         ] {
@@ -392,7 +402,8 @@ mod tests {
     fn a_place_that_cannot_be_edited_is_an_error() {
         let manifest = format!("{HEAD}a: &x {{b: 1}}\nc: *x\n");
         assert_eq!(edit(&manifest, "d", "b: 2"), Err(EditError::NoPath));
-        assert_eq!(edit(&manifest, "", "c: {b: 2}"), Err(EditError::UnusualForm));
+        assert_eq!(edit(&manifest, "", "c: {b: 2}"), Err(EditError::Anchor("x".to_owned())));
+        assert_eq!(edit(&manifest, "c", "b: 2"), Err(EditError::Anchor("x".to_owned())));
         assert_eq!(edit(&manifest, "", "text"), Err(EditError::InvalidLines));
         assert_eq!(edit("a: 1", "a", "b: 2"), Err(EditError::NoObject));
         assert_eq!(edit("a: {", "", "b: 2"), Err(EditError::InvalidFile));

@@ -15,10 +15,14 @@ pub(crate) struct Node {
 }
 
 pub(crate) enum Shape {
-    Scalar { text: String, is_plain: bool },
+    Scalar {
+        text: String,
+        is_plain: bool,
+    },
     Mapping(Vec<Field>),
     List(Vec<Node>),
-    Alias,
+    /// With the name of its anchor.
+    Alias(String),
 }
 
 pub(crate) struct Field {
@@ -42,7 +46,7 @@ impl Node {
         match &self.shape {
             Shape::Mapping(fields) => Some(&fields.get(position)?.value),
             Shape::List(items) => items.get(position),
-            Shape::Scalar { .. } | Shape::Alias => None,
+            Shape::Scalar { .. } | Shape::Alias(_) => None,
         }
     }
 
@@ -52,6 +56,13 @@ impl Node {
 
     pub fn name(&self) -> Option<&str> {
         self.get("name")?.text()
+    }
+
+    /// The name of the anchor from which it has its value, or with `<<`, some of its fields.
+    pub fn anchor(&self) -> Option<&str> {
+        let source = self.get("<<").unwrap_or(self);
+        let alias = if matches!(source.shape, Shape::List(_)) { source.child(0)? } else { source };
+        if let Shape::Alias(name) = &alias.shape { Some(name) } else { None }
     }
 
     /// Whether it is a collection with a line for each of its entries.
@@ -78,6 +89,14 @@ pub(crate) fn documents(text: &str) -> Option<Vec<Node>> {
     }
 }
 
+/// The source of a node after its anchor, which stays in place when the value changes.
+fn without_anchor(source: &str) -> &str {
+    if !source.starts_with('&') {
+        return source;
+    }
+    source.trim_start_matches(|letter: char| !letter.is_whitespace()).trim_start()
+}
+
 struct Reader<'a> {
     text: &'a str,
     line_starts: Vec<usize>,
@@ -95,8 +114,9 @@ impl<'a> Reader<'a> {
     }
 
     fn node(&mut self, event: Event<'a>, span: Span, depth: usize) -> Option<Node> {
-        let start = self.offset(span.start);
-        let source = self.text.get(start..self.offset(span.end))?;
+        let end = self.offset(span.end);
+        let source = without_anchor(self.text.get(self.offset(span.start)..end)?);
+        let start = end - source.len();
 
         let (shape, length) = match event {
             Event::MappingStart(..) | Event::SequenceStart(..) if depth < MAX_DEPTH => {
@@ -113,7 +133,7 @@ impl<'a> Reader<'a> {
                 let text = if length == 0 { String::new() } else { text.into_owned() };
                 (Shape::Scalar { text, is_plain }, length)
             }
-            Event::Alias(_) => (Shape::Alias, source.len()),
+            Event::Alias(_) => (Shape::Alias(source.trim_start_matches('*').to_owned()), source.len()),
             _ => return None,
         };
         Some(Node { start, end: start + length, shape, is_flow: false })

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use base64::{Engine, engine::general_purpose::STANDARD};
 use json::{Map, Value};
 use saphyr_parser::{Event, Parser, ScalarStyle, StrInput};
 
@@ -140,9 +141,10 @@ impl<'a> Reader<'a> {
                 Ok(value)
             }
             Event::Scalar(text, style, anchor, tag) => {
-                let is_string = tag.is_some_and(|tag| tag.suffix == "str");
-                let value = match style {
-                    ScalarStyle::Plain if !is_string => whole(resolve(&text)),
+                let value = match tag.as_ref().map(|tag| tag.suffix.as_str()) {
+                    None if style == ScalarStyle::Plain => whole(resolve(&text)),
+                    Some("int" | "float" | "bool" | "null") => whole(resolve(&text)),
+                    Some("binary") => binary(&text)?,
                     _ => Value::from(text),
                 };
                 Ok(self.remember(anchor, value))
@@ -166,12 +168,12 @@ impl<'a> Reader<'a> {
 
     fn mapping(&mut self, depth: usize) -> Result<Map, String> {
         let mut fields = Map::new();
-        let mut merged = Vec::new();
         loop {
             let event = match self.next()? {
                 Event::MappingEnd => break,
                 event => event,
             };
+            let is_merge = matches!(&event, Event::Scalar(key, ScalarStyle::Plain, ..) if key == "<<");
             let key = match self.value(event, depth + 1)? {
                 Value::String(key) => key,
                 Value::Array(_) | Value::Object(_) => return Err("yaml: invalid map key".to_owned()),
@@ -179,16 +181,12 @@ impl<'a> Reader<'a> {
             };
             let event = self.next()?;
             let value = self.value(event, depth + 1)?;
-            match (key.as_str(), value) {
-                ("<<", Value::Object(other)) => merged.push(other),
-                // If a key occurs twice, the last one counts.
-                (_, value) => {
+            // If a key occurs twice, the last one counts. Unlike in the specification, that also holds for merged keys.
+            if is_merge {
+                for (key, value) in merged(value)? {
                     fields.insert(key, value);
                 }
-            }
-        }
-        for (key, value) in merged.into_iter().flatten() {
-            if !fields.contains_key(&key) {
+            } else {
                 fields.insert(key, value);
             }
         }
@@ -201,6 +199,35 @@ impl<'a> Reader<'a> {
         }
         value
     }
+}
+
+/// The fields that the value of `<<` adds. In a list, the first mapping with a key counts (`merge` in
+/// `go.yaml.in/yaml/v2`, `decode.go`).
+fn merged(value: Value) -> Result<Map, String> {
+    let mappings = match value {
+        Value::Array(items) => items,
+        other => vec![other],
+    };
+
+    let mut fields = Map::new();
+    for mapping in mappings {
+        let Value::Object(mapping) = mapping else {
+            return Err("yaml: map merge requires map or sequence of maps as the value".to_owned());
+        };
+        for (key, value) in mapping {
+            if !fields.contains_key(&key) {
+                fields.insert(key, value);
+            }
+        }
+    }
+    Ok(fields)
+}
+
+/// The text that a scalar with the tag `!!binary` encodes.
+fn binary(base64: &str) -> Result<Value, String> {
+    let bytes = STANDARD.decode(base64.replace(['\n', '\r'], ""));
+    let bytes = bytes.map_err(|_| "yaml: !!binary value contains invalid base64 data")?;
+    Ok(Value::from(String::from_utf8_lossy(&bytes)))
 }
 
 /// The conversion to JSON writes `20.0` as `20`.
@@ -307,6 +334,27 @@ mod tests {
         check("a: 20.0\nb: 1e3\n", &[json!({"a": 20, "b": 1000})]);
     }
 
+    /// The expected values are those of kubectl 1.34.
+    #[test]
+    fn dashes_merges_tags_and_tabs_are_read_as_by_kubectl() {
+        for (text, expected) in [
+            ("v: [cat, -]", json!(["cat", "-"])),
+            ("v: {a: -, b: [-,-]}", json!({"a": "-", "b": ["-", "-"]})),
+            ("v: {<<: [*a, *b]}", json!({"p": 1, "q": 1, "r": 2})),
+            ("v: {<<: [*b, *a], p: 3}", json!({"p": 3, "q": 2, "r": 2})),
+            ("v: {p: 3, <<: *a}", json!({"p": 1, "q": 1})),
+            ("v: {'<<': 1}", json!({"<<": 1})),
+            ("s: &s k\nv: {*s: 1}", json!({"k": 1})),
+            ("v: [!!int '1', !mine 1, !!binary aGk=, 0X1F]", json!([1, "1", "hi", 31])),
+            ("v: \"it\\'s \\\\'\"", json!("it's \\'")),
+            ("v:\n  k: [\n\ta,\n\tb\n  ]", json!({"k": ["a", "b"]})),
+            ("v: \"a\n\tb\"", json!("a b")),
+        ] {
+            let read = documents(&format!("a: &a {{p: 1, q: 1}}\nb: &b {{q: 2, r: 2}}\n{text}\n"));
+            assert_eq!(read.map(|documents| documents[0]["v"].clone()), Ok(expected), "{text}");
+        }
+    }
+
     #[test]
     fn errors_name_the_line() {
         for (text, expected) in [
@@ -322,6 +370,7 @@ mod tests {
             ("a: {b: 1\nc: 2\n", "line 1: did not find expected ',' or '}'"),
             ("a: [1, 2\n", "line 1: did not find expected ',' or ']'"),
             ("a: \"b\nc: 2\n", "line 3: found unexpected end of stream"),
+            ("<<: [1]\n", "map merge requires map or sequence of maps as the value"),
             ("a: *b\n", "unknown anchor 'b' referenced"),
             ("a: 1\nb: \x1b[0m\n", "control characters are not allowed"),
         ] {

@@ -35,7 +35,7 @@ fn number(text: &str) -> Option<Value> {
         Some(rest) => (true, rest),
         None => (false, plain.strip_prefix('+').unwrap_or(&plain)),
     };
-    let radix = [("0x", 16), ("0b", 2), ("0o", 8)];
+    let radix = [("0x", 16), ("0X", 16), ("0b", 2), ("0B", 2), ("0o", 8), ("0O", 8)];
     let whole = match radix.iter().find(|(prefix, _)| digits.starts_with(prefix)) {
         Some((_, radix)) => u64::from_str_radix(&digits[2..], *radix).ok(),
         None if digits.len() > 1 && digits.starts_with('0') && digits.bytes().all(|b| b.is_ascii_digit()) => {
