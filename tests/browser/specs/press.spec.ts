@@ -157,8 +157,8 @@ test('the command of a cause, and a block of a note, go to the prompt', async ({
   await expect(site.panel.locator('.panel-trouble')).toBeVisible(SLOW);
   await site.panel.getByRole('button', { name: 'Why?' }).click();
   await expect(site.panel).toContainText('with kubectl run bad', SLOW);
-  await site.panel.getByRole('button', { name: 'kubectl describe pod bad' }).click();
-  await expect(site.input).toHaveValue('kubectl describe pod bad');
+  await site.panel.getByRole('button', { name: 'kubectl describe pod bad -n default' }).click();
+  await expect(site.input).toHaveValue('kubectl describe pod bad -n default');
 
   await site.ready('notes/node-not-ready');
   await page.locator('.commands > pre', { hasText: 'kubectl delete node worker2' }).click();

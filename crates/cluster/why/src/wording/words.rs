@@ -93,9 +93,10 @@ pub fn scope(namespace: &str) -> String {
     if namespace.is_empty() { "the whole cluster".to_owned() } else { format!("the namespace {namespace}") }
 }
 
-/// The option of `kubectl` for a namespace, with a leading blank.
+/// The option of `kubectl` for a namespace, with a leading blank. Even `default` needs it, because your context may have
+/// another one.
 pub fn within(namespace: &str) -> String {
-    if matches!(namespace, "" | "default") { String::new() } else { format!(" -n {namespace}") }
+    if namespace.is_empty() { String::new() } else { format!(" -n {namespace}") }
 }
 
 /// `kubectl describe pod web -n shop`
