@@ -6,6 +6,7 @@ use crate::base::{dom, escape::close_on_escape_unless};
 use crate::link::world_link::PanelFacet;
 use crate::views::{hooks::in_next_frame, panel_frame::sight};
 use leptos::prelude::*;
+use page::words::escape_direction;
 
 /// The button that closes the visible closeup. Escape does the same.
 #[component]
@@ -58,6 +59,7 @@ pub fn WayBack() -> impl IntoView {
 /// A closeup that is a long text or table.
 #[component]
 pub fn CloseupFrame(title: String, children: Children) -> impl IntoView {
+    let title = escape_direction(&title).into_owned();
     let body = NodeRef::<leptos::html::Div>::new();
     body.on_load(|body| dom::focus_element(&body));
 

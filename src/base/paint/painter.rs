@@ -2,6 +2,7 @@
 
 use crate::base::dom;
 use leptos::{html::ElementType, prelude::*};
+use page::words::escape_direction;
 use picture::element::{Node, action_at};
 use std::{cell::RefCell, convert::Infallible, iter::successors, rc::Rc};
 use wasm_bindgen::JsCast;
@@ -182,7 +183,7 @@ fn patch<A: PartialEq>(element: &Element, svg: bool, old: &Node<A>, new: &Node<A
         }
     }
     if old.text != new.text || (new.kids.is_empty() && !old.kids.is_empty()) {
-        element.set_text_content(Some(&new.text));
+        element.set_text_content(Some(&escape_direction(&new.text)));
     }
     let old_kids = if old.text == new.text { old.kids.as_slice() } else { &[] };
     patch_kids(element, svg || new.tag == "svg", old_kids, &new.kids);
@@ -207,7 +208,7 @@ pub(super) fn create<A>(svg: bool, node: &Node<A>) -> Option<Element> {
         dom::set(&element, name, value);
     }
     if !node.text.is_empty() {
-        element.set_text_content(Some(&node.text));
+        element.set_text_content(Some(&escape_direction(&node.text)));
     }
     for kid in &node.kids {
         make(&element, svg, kid);

@@ -5,6 +5,7 @@ use super::hub::Hub;
 use leptos::{either::Either, prelude::*};
 use lesson::spotlight::is_within;
 use page::files::HOME;
+use page::words::escape_direction;
 use protocol::files::{FileAnswer, FileQuery};
 
 /// The most entries that a folder shows.
@@ -139,7 +140,7 @@ fn Folder(
         <li class:advanced=is_advanced>
             <div class="folder-row">
                 <button type="button" class="branch" aria-expanded=move || is_open.get().to_string() on:click=toggle>
-                    <span class="name">{name}" "<span class="meaning">{meaning}</span></span>
+                    <span class="name">{escape_direction(&name).into_owned()}" "<span class="meaning">{meaning}</span></span>
                 </button>
                 <button
                     type="button"
@@ -185,7 +186,7 @@ fn File(path: String, name: String, documents: Documents) -> impl IntoView {
                 aria-current=move || is_shown().then_some("true")
                 on:click=move |_| documents.show(path.get_value())
             >
-                <span class="name">{name}</span>
+                <span class="name">{escape_direction(&name).into_owned()}</span>
                 <span class="meaning">{state}</span>
             </button>
         </li>

@@ -12,16 +12,10 @@ pub fn shown(bytes: &[u8]) -> String {
         match letter {
             '\n' => text.push_str("\\n"),
             _ if letter.is_control() => text.push_str(&format!("\\x{:02x}", u32::from(letter))),
-            _ if changes_direction(letter) => text.extend(letter.escape_unicode()),
             _ => text.push(letter),
         }
     }
-    text
-}
-
-/// Whether a letter is one of Unicode's explicit directional controls, which would also reverse the words after it.
-fn changes_direction(letter: char) -> bool {
-    matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+    page::words::escape_direction(&text).into_owned()
 }
 
 /// A name or a value as code in a sentence. A backtick in it must not end the code.
