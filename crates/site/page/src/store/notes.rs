@@ -191,8 +191,10 @@ impl<B: Browser> Store<B> {
         let known = self.notes().await?;
         let pictures: Vec<_> = pictures.into_iter().filter(|(rest, _)| bundle.pictures.contains_key(rest)).collect();
         let sizes: BTreeMap<_, _> = pictures.iter().map(|(rest, bytes)| (rest.clone(), bytes.len() as u64)).collect();
-        if known.iter().any(|other| other.texts == bundle.texts && other.pictures == sizes) {
-            return Ok(false);
+        for other in known.iter().filter(|other| other.texts == bundle.texts && other.pictures == sizes) {
+            if self.has_pictures(&other.name, &pictures).await {
+                return Ok(false);
+            }
         }
 
         let name = free_name(&bundle.name, &known);
@@ -200,6 +202,16 @@ impl<B: Browser> Store<B> {
         let pictures = pictures.into_iter().map(|(rest, bytes)| (rest, Content::Picture(bytes)));
         self.add_notes(texts.chain(pictures).map(|(rest, content)| (format!("{name}{rest}"), content))).await?;
         Ok(true)
+    }
+
+    /// Whether the bundle with this name has these pictures, byte for byte.
+    async fn has_pictures(&self, name: &str, pictures: &[(String, Vec<u8>)]) -> bool {
+        for (rest, bytes) in pictures {
+            if !self.picture(&format!("{name}{rest}")).await.is_ok_and(|stored| stored == *bytes) {
+                return false;
+            }
+        }
+        true
     }
 }
 

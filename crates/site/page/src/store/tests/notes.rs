@@ -82,3 +82,16 @@ fn the_first_format_stays_readable() {
     assert_eq!(report.troubles, ["Line 4 is damaged, and is left out."]);
     assert_eq!(paths(&page), ["f/a.md", "f/b.png"]);
 }
+
+#[test]
+fn an_import_tells_pictures_of_the_same_size_apart() {
+    let (first, second) = (Profile::default(), Profile::default());
+    let (from, to) = (Store::new(&first), Store::new(&second));
+    add(&from, &[("cka/a.md", "A"), ("cka/b.png", "pink")]);
+    add(&to, &[("cka/a.md", "A"), ("cka/b.png", "blue")]);
+
+    let (backup, _) = export(&from);
+    assert!(import(&to, &backup).has_notes);
+    assert!(!import(&to, &backup).has_notes);
+    assert_eq!(run(to.picture("cka (2)/b.png")).unwrap(), b"pink");
+}
