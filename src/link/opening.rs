@@ -101,11 +101,13 @@ impl Chosen {
             Sort::Session(session) => {
                 let entry = store::get().new_entry(session::name(&session), Origin::Opened);
                 import.add_session(&Draft::of(entry, Course::of(*session), None)).await;
-                remark += " Its clusters are in Your clusters.";
             }
         }
         let report = import.finish().await;
         store::announce();
+        if report.sessions > 0 {
+            remark += " Imported clusters do not open by themselves: choose one in Your clusters.";
+        }
         Ok(report.words("Imported", "This browser already has everything in the file.") + &remark)
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
+    dom,
     lazy::ReloadButton,
     paint,
 };
@@ -10,9 +11,10 @@ use crate::link::{
     world_link::{BannerFacet, Notice, Offer, Phase},
 };
 use crate::pages::practice::ExamBar;
-use crate::views::{console::type_on, share::FILE};
-use leptos::{either::Either, prelude::*};
+use crate::views::{console::type_on, hooks::in_next_frame, share::WHOLE_FILE};
+use leptos::{either::EitherOf3, prelude::*};
 use page::cluster::{Stage, wording};
+use page::words::escape_direction;
 
 #[component]
 pub fn Banners(
@@ -119,13 +121,13 @@ pub fn OpenElsewhere() -> impl IntoView {
 #[component]
 pub fn NotStored(reason: String) -> impl IntoView {
     let world = BannerFacet::from_context();
-    let download = move |_| world.unwritten().iter().for_each(|draft| paint::download(FILE, &draft.to_text()));
+    let download = move |_| world.unwritten().iter().for_each(|draft| paint::download(WHOLE_FILE, &draft.to_text()));
 
     view! {
         <section class="banner failed" role="alert" aria-label="Your work is not stored">
             <p>{format!("The browser cannot store this cluster: {reason}. You may lose it when you close this tab.")}</p>
             <div class="actions">
-                <button type="button" class="button" on:click=download>"Download what is not stored"</button>
+                <button type="button" class="button" on:click=download>"Download what is not stored, with all its files"</button>
             </div>
         </section>
     }
@@ -135,15 +137,18 @@ pub fn NotStored(reason: String) -> impl IntoView {
 fn SessionNotice(notice: Notice) -> impl IntoView {
     let world = BannerFacet::from_context();
     let offer = notice.offer.map(|offer| match offer {
-        Offer::File(text) => Either::Left(view! {
-            <button type="button" class="button" on:click=move |_| paint::download(FILE, &text)>"Download it"</button>
+        Offer::File(text) => EitherOf3::A(view! {
+            <button type="button" class="button" on:click=move |_| paint::download(WHOLE_FILE, &text)>
+                "Download it with all its files"
+            </button>
         }),
-        Offer::Aside => Either::Right(world.aside().map(|draft| view! { <OldSessionButtons draft /> })),
+        Offer::Aside => EitherOf3::B(world.aside().map(|draft| view! { <OldSessionButtons draft /> })),
+        Offer::Blocks(blocks) => EitherOf3::C(view! { <NamespaceButtons namespace=blocks.namespace /> }),
     });
 
     view! {
         <section class="banner" role="status" aria-label="About your cluster">
-            <p>{notice.text}</p>
+            <p>{escape_direction(&notice.text).into_owned()}</p>
             <div class="actions">
                 {offer}
                 <button type="button" class="button" on:click=move |_| world.notify(None)>"Dismiss"</button>
@@ -152,12 +157,35 @@ fn SessionNotice(notice: Notice) -> impl IntoView {
     }
 }
 
+/// Offers to run the blocks of a note in the namespace `default`, or in your current one.
+#[component]
+fn NamespaceButtons(namespace: String) -> impl IntoView {
+    let world = BannerFacet::from_context();
+    let run = move |switches_back| {
+        world.run_withheld_blocks(switches_back);
+        type_on();
+    };
+
+    // You have just pressed Run, which may be far from the banner.
+    let first = NodeRef::<leptos::html::Button>::new();
+    first.on_load(|button| in_next_frame(move || dom::focus_element(&button)));
+
+    view! {
+        <button type="button" class="button primary" node_ref=first on:click=move |_| run(true)>
+            "Switch to default and run them"
+        </button>
+        <button type="button" class="button" on:click=move |_| run(false)>
+            {format!("Run them in {}", escape_direction(&namespace))}
+        </button>
+    }
+}
+
 /// Offers the session that was put aside.
 #[component]
 fn OldSessionButtons(draft: Draft) -> impl IntoView {
     let world = BannerFacet::from_context();
     let draft = StoredValue::new_local(draft);
-    let download = move |_| paint::download(FILE, &draft.read_value().to_text());
+    let download = move |_| paint::download(WHOLE_FILE, &draft.read_value().to_text());
     let bring_back = move |_| {
         if let Err(reason) = world.open_stored(draft.get_value()) {
             world.notify(Some(Notice::plain(format!("The old cluster was not opened: {reason}."))));
@@ -165,7 +193,7 @@ fn OldSessionButtons(draft: Draft) -> impl IntoView {
     };
 
     view! {
-        <button type="button" class="button" on:click=download>"Download the old cluster"</button>
+        <button type="button" class="button" on:click=download>"Download the old cluster with all its files"</button>
         <button type="button" class="button" on:click=bring_back>"Bring it back"</button>
     }
 }

@@ -4,7 +4,8 @@ use super::{Core, Notice, ReadingFacet, WorldLink};
 use crate::link::session;
 use crate::link::store::{Draft, Entry};
 use leptos::prelude::*;
-use page::cluster::{Deed, Need};
+use page::cluster::{Deed, Need, Offer};
+use page::files::dropped::{Dropped, PresentFile};
 use page::{incident::Resolution, reading, route::Route};
 use protocol::files::OwnFiles;
 use protocol::timeline::TimelineRequest;
@@ -323,6 +324,24 @@ impl WorldLink {
     /// Whether the latest inputs are missing in the session, because it has reached its limit.
     pub fn is_cut(self) -> bool {
         self.core().record().is_full()
+    }
+
+    pub fn written_by_you(self, files: &[PresentFile]) -> Vec<String> {
+        self.core().written_by_you(files)
+    }
+
+    /// See [`Dropped::of`].
+    pub fn dropped(self, is_wanted: impl Fn(&str) -> bool) -> Dropped {
+        Dropped::of(self.core().session(), is_wanted)
+    }
+
+    /// Runs the blocks that the notice offers, in the namespace `default` or in yours.
+    pub fn run_withheld_blocks(self, switches_back: bool) {
+        self.act(|core| match core.state().notice.clone().and_then(|notice| notice.offer) {
+            Some(Offer::Blocks(blocks)) if switches_back => core.run_in_default_namespace(blocks),
+            Some(Offer::Blocks(blocks)) => core.run_in_your_namespace(blocks),
+            _ => {}
+        });
     }
 
     pub fn keep_versions(self, versions: OwnFiles) {

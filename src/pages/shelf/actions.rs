@@ -6,7 +6,7 @@ use crate::link::{
     store::{self, backup, compression},
     world_link::WorldLink,
 };
-use crate::views::share::FILE;
+use crate::views::share::WHOLE_FILE;
 use leptos::{html, prelude::*, task::spawn_local};
 use page::shelf::{Files, Item, count_clusters};
 use page::words::count;
@@ -135,14 +135,14 @@ pub async fn download_sessions(item: Item) -> Outcome {
     let ids: Vec<&str> = item.ids().collect();
     if let [only] = ids[..] {
         let draft = store::get().session(only).await?.ok_or("another tab has deleted it")?;
-        paint::download(FILE, &draft.to_text());
-        return Ok("The file has 1 cluster.".to_owned());
+        paint::download(WHOLE_FILE, &draft.to_text());
+        return Ok("The file has 1 cluster, with all its files. To leave out private ones, use Share.".to_owned());
     }
 
     let lines = js_sys::Array::new();
     let exported = store::get().export_sessions(&ids, &mut |line| _ = lines.push(&line.into())).await?;
-    paint::download_parts("kubarium-clusters.txt", &lines);
-    Ok(format!("The file has {}. Import brings them back.", count(exported, "cluster")))
+    paint::download_parts("kubarium-clusters-with-all-files.txt", &lines);
+    Ok(format!("The file has {}, with all their files. Import brings them back.", count(exported, "cluster")))
 }
 
 pub async fn download_files(item: Item) -> Outcome {

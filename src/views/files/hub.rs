@@ -1,5 +1,6 @@
 //! What the tab and the console share: the exchange with the world, and the state of transfers.
 
+use super::scripts::DroppedNotes;
 use crate::base::router::Router;
 use crate::link::world_link::{FilesFacet, Phase};
 use leptos::prelude::*;
@@ -20,6 +21,8 @@ pub enum Report {
     /// What has arrived, and a command to continue with.
     Done(String, Option<String>),
     Failed(String),
+    /// The question whether [dropped notes](Hub::unconfirmed_notes) may replace stored ones.
+    WouldRemoveNotes(String),
 }
 
 /// An address that a command has asked for since the cluster was opened.
@@ -42,6 +45,8 @@ pub struct Hub {
     pub addresses: RwSignal<Vec<Address>>,
     /// Incremented when the page has written files.
     pub changes: RwSignal<u32>,
+    /// The dropped notes that wait for your answer.
+    pub(super) unconfirmed_notes: StoredValue<Option<DroppedNotes>, LocalStorage>,
     commands: RwSignal<Vec<CommandView>>,
     /// See [`protocol::record::LineRecord::submission`].
     latest_submission: StoredValue<Option<usize>>,
@@ -75,6 +80,7 @@ impl Hub {
             offer: RwSignal::default(),
             addresses: RwSignal::default(),
             changes: RwSignal::default(),
+            unconfirmed_notes: StoredValue::new_local(None),
             commands: RwSignal::default(),
             latest_submission: StoredValue::new(None),
             is_download_canceled: StoredValue::new(false),
@@ -96,7 +102,10 @@ impl Hub {
             }
         });
         world.on_reset(move || {
-            hub.report.set(None);
+            // Your notes belong to no cluster, so the question about them stays.
+            if !matches!(hub.report.get_untracked(), Some(Report::WouldRemoveNotes(_))) {
+                hub.report.set(None);
+            }
             hub.offer.set(Vec::new());
             hub.addresses.set(Vec::new());
             hub.commands.set(Vec::new());

@@ -42,8 +42,8 @@ impl Hub {
                     |reason: String| Some(Report::Failed(format!("{failure}: {}.", reason.trim_end_matches('.'))));
                 let latest = work.await.unwrap_or_else(failed);
 
-                // A later success must not hide a failure.
-                if !matches!(report, Some(Report::Failed(_))) {
+                // A later success must not hide a failure or a question.
+                if !matches!(report, Some(Report::Failed(_) | Report::WouldRemoveNotes(_))) {
                     report = latest;
                 }
             }
@@ -101,7 +101,7 @@ impl Hub {
             return Ok(None);
         }
         if let Some(dropped) = packed.dropped() {
-            return self.keep_notes(dropped).await;
+            return self.receive_notes(dropped).await;
         }
         if self.world.phase.get_untracked() != Phase::Ready {
             self.progress.set("Waiting for the cluster…".to_owned());
@@ -121,12 +121,9 @@ impl Hub {
             _ => format!("{} files ({bytes}) are", paths.len()),
         };
 
-        let paths = paths.into_iter().map(str::to_owned).collect();
-        let replaced = self.ask(FileQuery::Own { submissions: Vec::new(), paths }).await;
+        let replaced = self.your_versions(paths.into_iter().collect()).await?;
         self.store(Input::Files(Parcel { files, gzip: scripts::bytes_of(&packed.gzip()) })).await?;
-        if let FileAnswer::Own(versions) = replaced {
-            self.world.keep_versions(versions);
-        }
+        self.world.keep_versions(replaced);
 
         let lack = if place == Some(Place::Notes) { "Found no notes. " } else { "" };
         Ok(Some(Report::Done(format!("{lack}{what} in your home directory. {}", packed.remark()), Some(command))))

@@ -3,10 +3,13 @@
 use super::hub::{Hub, Report};
 use super::scripts::{self, DroppedNote, DroppedNotes};
 use crate::base::route::Route;
-use crate::link::store::{self, notes::Content};
+use crate::link::store;
+use crate::link::store::notes::{Bundle, Content};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::Array;
 use leptos::prelude::*;
+use page::words::count;
+use std::collections::BTreeSet;
 use tutorial::notes::Address;
 use tutorial::notes::intake::{self, File, Kind, Place};
 use wasm_bindgen::{JsCast, JsValue};
@@ -32,10 +35,44 @@ pub fn selector(place: Place) -> JsValue {
     })
 }
 
+/// The question before a drop with these paths replaces stored folders; `None` if it has all of their notes.
+fn question_about_removal(stored: &[Bundle], paths: &BTreeSet<String>) -> Option<String> {
+    let names: BTreeSet<&str> = paths.iter().filter_map(|path| path.split('/').next()).collect();
+    let replaced = stored.iter().filter(|bundle| names.contains(bundle.name.as_str())).flat_map(Bundle::paths);
+    let removed: Vec<_> = replaced.filter(|path| Kind::of(path) == Some(Kind::Note) && !paths.contains(path)).collect();
+
+    let (first, others) = removed.split_first()?;
+    let notes = match others.len() {
+        0 => first.clone(),
+        others => format!("{first} and {}", count(others as u32, "other note")),
+    };
+    Some(format!("You already have a folder of this name. Replacing it removes {notes} from this browser."))
+}
+
 impl Hub {
+    /// Stores dropped notes. If that would remove others, it asks first.
+    ///
     /// # Errors
     /// Why the browser has not stored them, as the end of a sentence.
-    pub(super) async fn keep_notes(self, dropped: DroppedNotes) -> Result<Option<Report>, String> {
+    pub(super) async fn receive_notes(self, dropped: DroppedNotes) -> Result<Option<Report>, String> {
+        let paths = listed(&dropped.notes()).into_iter().map(|file| file.path).collect();
+        let Some(question) = question_about_removal(&store::get().notes().await?, &paths) else {
+            return self.keep_notes(dropped).await;
+        };
+        self.unconfirmed_notes.set_value(Some(dropped));
+        Ok(Some(Report::WouldRemoveNotes(question)))
+    }
+
+    /// Takes your answer to [`Report::WouldRemoveNotes`].
+    pub(super) fn answer_about_notes(self, may_replace: bool) {
+        let dropped = self.unconfirmed_notes.write_value().take();
+        match dropped.filter(|_| may_replace) {
+            Some(dropped) => self.transfer("Nothing was added".to_owned(), Box::pin(self.keep_notes(dropped))),
+            None => self.report.set(None),
+        }
+    }
+
+    async fn keep_notes(self, dropped: DroppedNotes) -> Result<Option<Report>, String> {
         let files: Vec<DroppedNote> = dropped.notes().iter().map(JsCast::unchecked_into).collect();
         let mut receipt = intake::Receipt::new(listed(&dropped.left_out()));
 
@@ -44,7 +81,6 @@ impl Hub {
         let mut supplied = Vec::new();
 
         self.progress.set("Storing your notes…".to_owned());
-        let earlier = store::get().notes().await?;
         // Only one picture at a time is copied into the module's memory.
         let contents = files.iter().filter_map(|file| {
             let (path, bytes) = (file.path(), file.content().to_vec());
@@ -84,7 +120,7 @@ impl Hub {
         if !supplied.is_empty() {
             self.progress.set("Copying the files to your home directory…".to_owned());
             receipt.copied = supplied.len();
-            match self.supply_files(supplied, &Vec::from_iter(&earlier)).await {
+            match self.supply_files(supplied).await {
                 Ok(edited) => receipt.edited = edited,
                 Err(reason) => {
                     let words = format!("Your notes are stored, but their files were not copied: {reason}.");

@@ -9,7 +9,8 @@ use crate::base::{
 };
 use crate::views::console;
 use js_sys::Array;
-use leptos::{either::EitherOf3, portal::Portal, prelude::*};
+use leptos::{either::EitherOf4, portal::Portal, prelude::*};
+use page::words::escape_direction;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 
@@ -57,6 +58,11 @@ pub fn LatestTransfer(hub: Hub) -> impl IntoView {
         spawn_local(async { scripts::transfer().await.iter().for_each(scripts::Transfer::cancel) });
     };
 
+    let answer = move |may_replace| {
+        hub.answer_about_notes(may_replace);
+        console::type_on();
+    };
+
     let suggested = move |command: String| {
         let line = command.clone();
         let run = move |_| {
@@ -75,16 +81,23 @@ pub fn LatestTransfer(hub: Hub) -> impl IntoView {
 
     move || {
         hub.report.get().map(|report| match report {
-            Report::Busy => EitherOf3::A(view! {
+            Report::Busy => EitherOf4::A(view! {
                 <div class="transfer">
                     <p aria-live="off"><span class="spinner" aria-hidden="true"></span>{hub.progress}</p>
                     <button type="button" class="button small" on:click=cancel>"Cancel"</button>
                 </div>
             }),
             Report::Done(words, command) => {
-                EitherOf3::B(view! { <div class="transfer"><p>{words}</p>{command.map(suggested)}{close()}</div> })
+                EitherOf4::B(view! { <div class="transfer"><p>{escape_direction(&words).into_owned()}</p>{command.map(suggested)}{close()}</div> })
             }
-            Report::Failed(words) => EitherOf3::C(view! { <div class="transfer failed"><p>{words}</p>{close()}</div> }),
+            Report::Failed(words) => EitherOf4::C(view! { <div class="transfer failed"><p>{escape_direction(&words).into_owned()}</p>{close()}</div> }),
+            Report::WouldRemoveNotes(words) => EitherOf4::D(view! {
+                <div class="transfer asks">
+                    <p>{escape_direction(&words).into_owned()}</p>
+                    <button type="button" class="button small" on:click=move |_| answer(false)>"Keep the old folder"</button>
+                    <button type="button" class="button small danger" on:click=move |_| answer(true)>"Replace it"</button>
+                </div>
+            }),
         })
     }
 }

@@ -4,7 +4,7 @@ use crate::link::world_link::Phase;
 use crate::views::files::Hub;
 use leptos::{prelude::*, task::spawn_local};
 use page::sharing::{self, LoggedFile, Usage};
-use page::words::count;
+use page::words::{count, escape_direction};
 use protocol::Session;
 use protocol::files::{FileAnswer, FileQuery};
 use std::collections::BTreeSet;
@@ -17,7 +17,7 @@ const LISTED_MAX: usize = 200;
 pub struct FileChoice {
     /// The session as it was when the dialog opened.
     session: StoredValue<Session>,
-    /// `None` until the world has told which files a program has read.
+    /// `None` until the world has told which files a command has used.
     files: RwSignal<Option<Vec<LoggedFile>>>,
     /// The indexes of the files that stay out.
     left_out: RwSignal<BTreeSet<usize>>,
@@ -92,19 +92,31 @@ pub fn FileList(choice: FileChoice) -> impl IntoView {
         None => view! { <p class="quiet" role="status">"Checking which files you have used…"</p> }.into_any(),
         Some(files) if files.is_empty() => ().into_any(),
         Some(files) => {
-            let groups = [Usage::Saved, Usage::Read, Usage::Downloaded, Usage::Unread];
+            let groups = [Usage::Saved, Usage::Read, Usage::Downloaded, Usage::Unread, Usage::Private];
             let groups = groups.into_iter().filter_map(|usage| group(choice, files, usage)).collect_view();
-            view! { <fieldset class="share-files"><legend>"Files to share"</legend>{groups}</fieldset> }.into_any()
+            let total = files.len();
+            view! {
+                <fieldset class="share-files">
+                    <legend aria-live="polite">{move || legend(total, choice.left_out.read().len())}</legend>
+                    <div class="share-list">{groups}</div>
+                </fieldset>
+            }
+            .into_any()
         }
     }
+}
+
+fn legend(total: usize, left_out: usize) -> String {
+    format!("Files: {} shared, {left_out} left out", total - left_out)
 }
 
 fn heading(usage: Usage) -> &'static str {
     match usage {
         Usage::Saved => "Saved in the editor",
-        Usage::Read => "Read by a program",
+        Usage::Read => "Used by a command",
         Usage::Downloaded => "Downloaded for a command",
-        Usage::Unread => "Never read by a program",
+        Usage::Unread => "Not used, or only searched",
+        Usage::Private => "Notes, hidden files and .env files",
     }
 }
 
@@ -114,7 +126,7 @@ fn group(choice: FileChoice, files: &[LoggedFile], usage: Usage) -> Option<impl 
     indexes.first()?;
 
     let row = |index: &usize| {
-        let name = files[*index].name().to_owned();
+        let name = escape_direction(files[*index].name()).into_owned();
         view! { <li><Checkbox choice indexes=vec![*index]><code translate="no">{name}</code></Checkbox></li> }
     };
     let rows = indexes.iter().take(LISTED_MAX).map(row).collect_view();
@@ -122,8 +134,9 @@ fn group(choice: FileChoice, files: &[LoggedFile], usage: Usage) -> Option<impl 
     let rest = (unlisted > 0)
         .then(|| view! { <li class="quiet">{format!("and {}", count(unlisted as u32, "other file"))}</li> });
 
+    let heading = format!("{} ({})", heading(usage), indexes.len());
     Some(view! {
-        <Checkbox choice indexes>{heading(usage)}</Checkbox>
+        <Checkbox choice indexes>{heading}</Checkbox>
         <ul>{rows}{rest}</ul>
     })
 }

@@ -26,8 +26,10 @@ use protocol::Session;
 use snippet::SessionSnippet;
 use web_sys::Event;
 
-/// The name of a session's file.
-pub const FILE: &str = "kubarium-session.txt";
+/// The name of the file of a shared session, which only has the files that you have chosen.
+const SHARED_FILE: &str = "kubarium-session.txt";
+/// The name of the file of a whole session.
+pub const WHOLE_FILE: &str = "kubarium-session-with-all-files.txt";
 
 #[component]
 pub fn ShareButton() -> impl IntoView {
@@ -78,7 +80,7 @@ fn ShareDialog() -> impl IntoView {
     };
 
     let download = move |_| match untrack(|| choice.session()) {
-        Some(session) => paint::download(FILE, &session::to_text(&session)),
+        Some(session) => paint::download(SHARED_FILE, &session::to_text(&session)),
         None => said.set("The cluster is still starting. Try again in a moment.".to_owned()),
     };
     let open_file = move |event: Event| {
@@ -180,7 +182,7 @@ fn PutAside(
         Ok(()) => dialogs.close(),
         Err(reason) => said.set(format!("The cluster could not be opened: {reason}.")),
     };
-    let download = move |_| paint::download(FILE, &draft.read_value().to_text());
+    let download = move |_| paint::download(WHOLE_FILE, &draft.read_value().to_text());
 
     view! {
         <h3>"The cluster that was put aside"</h3>

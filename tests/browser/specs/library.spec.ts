@@ -130,8 +130,8 @@ test('a full storage is reported with the download, until a write succeeds', asy
   await newCluster(page, /^Three etcd/);
   await expect(alert).toBeVisible();
   const download = page.waitForEvent('download');
-  await button(page, 'Download what is not stored').click();
-  expect((await download).suggestedFilename()).toBe('kubarium-session.txt');
+  await button(page, 'Download what is not stored, with all its files').click();
+  expect((await download).suggestedFilename()).toBe('kubarium-session-with-all-files.txt');
   await page.evaluate(() => (document.documentElement.dataset.storage = 'free'));
   await site.answers();
   await expect(alert).toBeHidden();
@@ -243,7 +243,7 @@ test('any button opens any of the files, and says what it has added', { tag: '@g
   await site.open();
   await choose(page, 'Clusters', 'Share');
   await page.getByLabel('Open a file').setInputFiles(file(RELEASED.backup));
-  await expect(page.getByRole('dialog').getByRole('status')).toHaveText(/^Imported 2 clusters, progress in labs.* and settings\.$/);
+  await expect(page.getByRole('dialog').getByRole('status')).toHaveText(/^Imported 2 clusters, progress in labs.* and settings\. .* choose one in Your clusters\.$/);
   await page.keyboard.press('Escape');
   await listed(page, 2);
   for (const [text, said] of [

@@ -137,6 +137,11 @@ test('notes are replaced, exported, removed and imported', async ({ site, page }
   await chooseFolder(page, { 'cka/old.md': '# Old' });
   await link(page, 'Your notes').click();
   await chooseFolder(page, FOLDER);
+  await expect(page.getByText('Replacing it removes cka/old.md from this browser.')).toBeVisible();
+  await button(page, 'Keep the old folder').click();
+  await expect(page.getByRole('list', { name: 'Stored notes' })).toContainText('1 note');
+  await chooseFolder(page, FOLDER);
+  await button(page, 'Replace it').click();
   await expect(page.getByRole('navigation', { name: 'Contents' }).getByRole('link')).toHaveCount(2);
   await link(page, 'Your notes').click();
   expect(await violations(page, '.own-notes')).toEqual([]);

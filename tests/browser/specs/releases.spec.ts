@@ -32,7 +32,7 @@ test('a link of a later format, and one cut short, leave the session alone and c
     await page.evaluate((hash: string) => (location.hash = hash), bad);
     await expect(about).toContainText(words);
     const download = page.waitForEvent('download');
-    await button(page, 'Download it').click();
+    await button(page, 'Download it with all its files').click();
     const file = await (await download).path();
     expect(readFileSync(file, 'utf8')).toBe(bad.slice(3));
   }

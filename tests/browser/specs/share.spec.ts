@@ -35,7 +35,7 @@ test('a link holds the whole session, and is copied', { tag: '@gate' }, async ({
   await elsewhere.context().close();
 });
 
-test('a link leaves out the files that no program has read, unless you tick them', { tag: '@gate' }, async ({ site, page, browser, baseURL }) => {
+test('a link leaves out the files that no command has used, unless you tick them', { tag: '@gate' }, async ({ site, page, browser, baseURL }) => {
   await site.ready();
   await page.getByRole('tab', { name: 'Files', exact: true }).click();
   const chooser = page.waitForEvent('filechooser');

@@ -36,13 +36,13 @@ test('another cluster is begun by keys alone, and the old one can be downloaded'
   await expect(button(page, 'Clusters')).toBeFocused();
 
   const download = page.waitForEvent('download');
-  await button(page, 'Download the old cluster').click();
-  expect((await download).suggestedFilename()).toBe('kubarium-session.txt');
+  await button(page, 'Download the old cluster with all its files').click();
+  expect((await download).suggestedFilename()).toBe('kubarium-session-with-all-files.txt');
 
   await site.answers();
   await site.leader(['etcd-0', 'etcd-1', 'etcd-2', 'etcd-3', 'etcd-4']);
   expect(await site.outputOf('etcdctl get mine')).toEqual([]);
-  await expect(button(page, 'Download the old cluster')).toBeHidden();
+  await expect(button(page, 'Download the old cluster with all its files')).toBeHidden();
 });
 
 test('on a bare machine a downloaded etcd brings the first member', { tag: '@gate' }, async ({ site, page }) => {

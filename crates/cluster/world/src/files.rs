@@ -39,6 +39,7 @@ impl Queries {
             Some((world, FileQuery::Own { submissions, paths })) => own_files::find(world, submissions, paths),
             Some((world, FileQuery::Earlier(own))) => own_files::pack(world, own),
             Some((world, FileQuery::Used)) => FileAnswer::Used(world.machine().used_files()),
+            Some((world, FileQuery::Namespace)) => current_namespace(world).unwrap_or(FileAnswer::Nothing),
             Some((world, query)) if self.0.len() < WAITING_MAX => return self.0.push((id, Trial::start(world, query))),
             _ => FileAnswer::Nothing,
         };
@@ -87,6 +88,7 @@ impl Trial {
             | FileQuery::Read(_)
             | FileQuery::Own { .. }
             | FileQuery::Earlier(_)
+            | FileQuery::Namespace
             | FileQuery::Used => ("false".to_owned(), None),
         };
         Self { check: Check::in_fork(fork, &format!("cd {WORK} || exit\n{script}")), documents }
@@ -121,4 +123,15 @@ impl World {
         let refusal = |news| if let FileNews::Stored { refusal } = news { refusal } else { None };
         self.machine.take_file_news().into_iter().find_map(refusal).map_or(Ok(()), Err)
     }
+}
+
+/// Answers [`FileQuery::Namespace`].
+#[inline(never)] // It stays out of the first download.
+fn current_namespace(world: &World) -> Option<FileAnswer> {
+    let file = world.machine().read(&format!("{}/.kube/config", machine_api::HOME))?;
+    let config = yaml::documents(&yaml::text(&file)).ok()?.into_iter().next()?;
+    let context = config["contexts"].as_array()?.iter().find(|context| context["name"] == config["current-context"])?;
+
+    let namespace = context["context"]["namespace"].as_str().filter(|namespace| !namespace.is_empty())?;
+    Some(FileAnswer::Content(Bytes(namespace.as_bytes().into())))
 }

@@ -3,7 +3,7 @@
 use crate::World;
 use machine_api::HOME;
 use protocol::files::{Bytes, EARLIER, FileAnswer, FileEntry, OwnFile, OwnFiles, Parcel, ParcelFile, is_executable};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most files that come along, and their most bytes together. They become an input, which every copy stores.
 const FILES_MAX: usize = 1_000;
@@ -66,51 +66,116 @@ fn read(world: &World, mut found: Vec<(String, FileEntry)>) -> OwnFiles {
 /// Answers [`protocol::files::FileQuery::Earlier`].
 #[inline(never)]
 pub(crate) fn pack(world: &World, own: &OwnFiles) -> FileAnswer {
-    let mut files: Vec<ParcelFile> = Vec::new();
-    let mut contents = Vec::new();
-    let mut modes = Vec::new();
+    let mut copies = Copies { world, added: BTreeMap::new() };
     let mut left_out = own.left_out.clone();
-    let mut taken: Vec<&str> = Vec::new();
 
-    // A newer file replaces one that is already in the folder.
-    let (older, newer): (Vec<_>, Vec<_>) = own.files.iter().partition(|file| file.path.starts_with(EARLIER));
-    for file in newer.into_iter().chain(older) {
-        let Bytes(content) = &file.content;
-        let has_it_at = |path: &str| world.machine().read(&absolute(path)).is_some_and(|it| it[..] == content[..]);
-        let name = file.path.strip_prefix(EARLIER).unwrap_or(&file.path).trim_start_matches('/');
-        if has_it_at(&file.path) || taken.iter().any(|other| is_within(name, other) || is_within(other, name)) {
-            continue;
-        }
-        taken.push(name);
-
-        let path = format!("{EARLIER}{name}");
-        if is_blocked(world, &path) {
+    // The oldest go in first, so that the newest ends up with the plain name. A numbered copy sorts after that name.
+    let (mut older, newer): (Vec<_>, Vec<_>) = own.files.iter().partition(|file| file.path.starts_with(EARLIER));
+    older.sort_by(|one, other| other.path.cmp(&one.path));
+    for file in older.into_iter().chain(newer) {
+        let is_unchanged = world.machine().read(&absolute(&file.path)).is_some_and(|it| it[..] == file.content.0[..]);
+        if !is_unchanged && !copies.add(file) {
             left_out.push(file.path.clone());
-        } else if !has_it_at(&path) {
-            files.push(ParcelFile { path, size: content.len() as u32, is_executable: is_executable(file.mode) });
-            contents.extend_from_slice(content);
-            modes.extend(file.mode.to_le_bytes());
         }
     }
-
-    contents.append(&mut modes);
-    FileAnswer::Earlier { parcel: Parcel { files, gzip: Bytes(stored_gzip(&contents).into()) }, left_out }
+    FileAnswer::Earlier { parcel: copies.into_parcel(), left_out }
 }
 
-/// Whether a link, a file or a folder is in the way of a file. The machine would refuse the whole parcel for it.
-fn is_blocked(world: &World, path: &str) -> bool {
-    let whole = absolute(path);
-    let mut place = HOME.to_owned();
+/// The folder `~/earlier` of a world, with the files that a parcel will add to it.
+struct Copies<'a> {
+    world: &'a World,
+    /// The files of the parcel, by their paths.
+    added: BTreeMap<String, Version>,
+}
 
-    for name in path.split('/') {
-        let Some(entry) = world.machine().list(&place).into_iter().find(|entry| entry.name == name) else { break };
-        place = format!("{place}/{name}");
-        let needs_folder = place != whole;
-        if entry.is_link || entry.is_folder != needs_folder {
-            return true;
+/// The content of a file at one time, with its permission bits.
+struct Version {
+    content: Bytes,
+    mode: u16,
+}
+
+/// What is at a path.
+enum Place {
+    Free,
+    File(Version),
+    /// A link or a folder, or a file in place of one of its folders. The machine would refuse the whole parcel.
+    Blocked,
+}
+
+impl Copies<'_> {
+    /// Adds a copy under the file's name, and gives a number to the copy that has that name. Returns whether there is room.
+    fn add(&mut self, file: &OwnFile) -> bool {
+        let name = file.path.strip_prefix(EARLIER).unwrap_or(&file.path).trim_start_matches('/');
+        let path = format!("{EARLIER}{name}");
+
+        let has_room = match self.place(&path) {
+            Place::Free => true,
+            Place::File(previous) if previous.content == file.content => return true,
+            Place::File(previous) => self.add_numbered(&path, previous),
+            Place::Blocked => false,
+        };
+        if has_room {
+            self.added.insert(path, Version { content: file.content.clone(), mode: file.mode });
         }
+        has_room
     }
-    false
+
+    /// Adds a version as `PATH.1`, `PATH.2` and so on, unless one of those already has it. Returns whether there is room.
+    fn add_numbered(&mut self, path: &str, version: Version) -> bool {
+        for number in 1..=FILES_MAX {
+            let numbered = format!("{path}.{number}");
+            match self.place(&numbered) {
+                Place::Free => {
+                    self.added.insert(numbered, version);
+                    return true;
+                }
+                Place::File(other) if other.content == version.content => return true,
+                Place::File(_) | Place::Blocked => {}
+            }
+        }
+        false
+    }
+
+    fn place(&self, path: &str) -> Place {
+        if let Some(Version { content, mode }) = self.added.get(path) {
+            return Place::File(Version { content: content.clone(), mode: *mode });
+        }
+        if self.added.keys().any(|other| is_within(path, other) || is_within(other, path)) {
+            return Place::Blocked;
+        }
+
+        let whole = absolute(path);
+        let mut reached = HOME.to_owned();
+        for name in path.split('/') {
+            let entries = self.world.machine().list(&reached);
+            let Some(entry) = entries.into_iter().find(|entry| entry.name == name) else { break };
+            reached = format!("{reached}/{name}");
+
+            let needs_folder = reached != whole;
+            if entry.is_link || entry.is_folder != needs_folder {
+                return Place::Blocked;
+            }
+            if !needs_folder {
+                let Some(content) = self.world.machine().read(&whole) else { return Place::Blocked };
+                return Place::File(Version { content: Bytes(content.into()), mode: entry.mode });
+            }
+        }
+        Place::Free
+    }
+
+    fn into_parcel(self) -> Parcel {
+        let mut files = Vec::new();
+        let mut contents = Vec::new();
+        let mut modes = Vec::new();
+        for (path, Version { content: Bytes(content), mode }) in self.added {
+            files.push(ParcelFile { path, size: content.len() as u32, is_executable: is_executable(mode) });
+            contents.extend_from_slice(&content);
+            modes.extend(mode.to_le_bytes());
+        }
+
+        contents.append(&mut modes);
+        Parcel { files, gzip: Bytes(stored_gzip(&contents).into()) }
+    }
 }
 
 fn absolute(path: &str) -> String {

@@ -52,7 +52,7 @@ impl Inbox {
     pub fn tag(&mut self, files: &Files, parcel: Option<usize>, paths: Vec<String>) {
         for path in paths {
             files.with(|vfs| vfs.tag(&path::resolve(HOME, &path), self.origins.len()));
-            self.origins.push(FileOrigin { parcel, path });
+            self.origins.push(FileOrigin { parcel, path, is_named: false });
         }
     }
 
@@ -60,7 +60,9 @@ impl Inbox {
     pub fn used(&self, files: &Files) -> Vec<FileOrigin> {
         let tags = files.with(|vfs| vfs.used_tags());
         // A fork has the tags of its original, but not their origins.
-        tags.into_iter().filter_map(|tag| self.origins.get(tag).cloned()).collect()
+        tags.iter()
+            .filter_map(|(&tag, &is_named)| Some(FileOrigin { is_named, ..self.origins.get(tag)?.clone() }))
+            .collect()
     }
 
     pub fn take_news(&mut self, downloads: &Downloads) -> Vec<FileNews> {

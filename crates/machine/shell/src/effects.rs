@@ -119,9 +119,9 @@ pub(crate) fn current_writer() -> Option<usize> {
     if IS_OWN_ACCESS.get() { current_line().upgrade().map(|line| line.submission) } else { None }
 }
 
-/// Whether a process is running, and not the machine itself.
-pub(crate) fn is_turn_of_process() -> bool {
-    RUNNING.with_borrow(Option::is_some)
+/// The process whose turn it is; `None` while the machine itself runs.
+pub(crate) fn running_process() -> Option<Rc<Proc>> {
+    RUNNING.with_borrow(Clone::clone)
 }
 
 pub(crate) fn current_line() -> Weak<Line> {

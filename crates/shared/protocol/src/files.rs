@@ -76,13 +76,15 @@ impl Parcel {
     }
 }
 
-/// The place in a session's log from which a file has come.
+/// The place in a session's log from which a used file has come.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileOrigin {
     /// Which [`crate::Input::Files`] has it, counted from 0; `None` for the disks with which the log begins.
     pub parcel: Option<usize>,
     /// Its path in that input.
     pub path: String,
+    /// Whether a line that has read the file has also named it, and not only its folder or a pattern.
+    pub is_named: bool,
 }
 
 /// A question about files. The last three are answered by programs in a fork of the world.
@@ -96,9 +98,12 @@ pub enum FileQuery {
     /// or below one of the `paths`, which are like those of a [`ParcelFile`]. Elsewhere, a path has to be that of a file.
     Own { submissions: Vec<usize>, paths: Vec<String> },
     /// The parcel that puts the files of another world into [`EARLIER`], except those that this world already has.
+    /// A copy whose name it needs gets a number.
     Earlier(OwnFiles),
-    /// The files from the log that a program has read, wherever they were by then.
+    /// The files from the log that a command has used, wherever they were by then. A search through a folder uses none.
     Used,
+    /// The namespace of the current context in `~/.kube/config`, as [`FileAnswer::Content`]; nothing if it names none.
+    Namespace,
     /// A folder as a `.tar.gz`.
     Archive(String),
     /// What `kubectl apply` writes to standard error for each of these documents, one after another.

@@ -92,4 +92,6 @@ pub enum BootReason {
     LongReplay,
     OtherRelease,
     DamagedLog,
+    /// The browser has ended the tab during two replays in a row.
+    TabEnded,
 }

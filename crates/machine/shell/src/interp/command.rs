@@ -339,6 +339,7 @@ impl Shell {
             self.process.record.reset_signals();
             self.process.record.elapsed.set(now - started);
             self.process.record.line.replace(argv.join(" "));
+            self.process.record.is_shell.set(false);
             let process = Process { env, cwd, prefix: String::new(), ..self.as_process(argv, io) };
             return Ok(program.run(process).await);
         }

@@ -98,7 +98,7 @@ impl Shell {
         let script = Rc::new(past.unwrap_or_else(|| Script::new(session)));
         let ahead = RefCell::new(script.steps.take());
         script.signal_traps.borrow().iter().for_each(|(signal, _)| process.record.catch(*signal));
-        process.record.script.replace(Some(Rc::clone(&script)));
+        process.record.become_shell(Rc::clone(&script));
         let session = Rc::clone(&script.session);
         let jobs = session.borrow().jobs.handle();
         Self {

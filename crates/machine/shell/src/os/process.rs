@@ -51,6 +51,8 @@ pub(crate) struct Proc {
     pub elapsed: Cell<u64>,
     /// The running script, if it is a shell.
     pub script: RefCell<Option<Rc<Script>>>,
+    /// Whether it is a shell that has not replaced itself with another program.
+    pub is_shell: Cell<bool>,
     /// Whether it has caught a signal since it last ran.
     pub is_signalled: Cell<bool>,
     /// In BusyBox, the exit code for the error that it has reported.
@@ -61,6 +63,11 @@ pub(crate) struct Proc {
 }
 
 impl Proc {
+    pub fn become_shell(&self, script: Rc<Script>) {
+        self.script.replace(Some(script));
+        self.is_shell.set(true);
+    }
+
     pub fn catches(&self, signal: Signal) -> bool {
         self.caught.get() & signal.bit() != 0 && signal != Signal::Kill
     }
@@ -514,6 +521,7 @@ pub(crate) fn start_with(
         user: RefCell::new(user),
         network: RefCell::new(network),
         status: Cell::new(None),
+        is_shell: Cell::new(false),
         caught: Cell::new(0),
         ignored: Cell::new(if ignores_hangup { Signal::Hup.bit() } else { 0 }),
         disowned: Cell::new(false),

@@ -183,6 +183,7 @@ impl Transfer<'_> {
         } else {
             let data = files.read(from).map_err(|error| format!("cannot open '{source}' for reading: {error}"))?;
             files.write(full, data.as_slice()).map_err(fail)?;
+            files.unmetered().with(|vfs| vfs.copy_tag(from, full));
         }
         if self.options.has('a') || self.options.has('p') {
             return files.with(|vfs| keep(vfs, full, meta)).map_err(fail);

@@ -30,6 +30,11 @@ impl Files {
         Self { is_metered: true, has_effects: true, ..self }
     }
 
+    /// The same files for bookkeeping, which takes no time of the process.
+    pub(crate) fn unmetered(&self) -> Self {
+        Self { is_metered: false, ..self.clone() }
+    }
+
     /// The same files of another machine, for a process that changes them for its line.
     #[must_use]
     pub fn with_effects(self) -> Self {

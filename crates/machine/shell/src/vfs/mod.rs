@@ -49,8 +49,8 @@ pub struct Vfs {
     changes: u64,
     /// The steps that lookups have taken since [`Files`] last counted them.
     steps: Cell<usize>,
-    /// See [`Vfs::used_tags`]. It is sorted.
-    used_tags: RefCell<Vec<usize>>,
+    /// See [`Vfs::used_tags`].
+    used_tags: RefCell<SortedMap<usize, bool>>,
 }
 
 #[derive(Clone)]

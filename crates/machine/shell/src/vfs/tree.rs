@@ -42,7 +42,7 @@ impl Vfs {
             user,
             changes,
             steps: 0.into(),
-            used_tags: Vec::new().into(),
+            used_tags: Default::default(),
         };
         vfs.put("/", 0o755, Body::Dir);
         vfs

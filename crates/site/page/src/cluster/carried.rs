@@ -9,7 +9,7 @@ use super::{Book, Cluster, Phase};
 use crate::files::HOME;
 use crate::provenance::Section;
 use crate::store::{Browser, Store};
-use protocol::files::{Bytes, FileAnswer, FileQuery, OwnFile, OwnFiles};
+use protocol::files::{Bytes, FileAnswer, FileQuery, OwnFile};
 use protocol::objects::Packed;
 use protocol::{Session, ToWorld};
 use serde::{Deserialize, Serialize};
@@ -27,6 +27,18 @@ struct LatestFile(Vec<u8>);
 
 impl Section for LatestFile {
     const TAG: u32 = 40;
+}
+
+/// Whether the file has since grown beyond [`BYTES_MAX`], so that the [`LatestFile`] is outdated.
+#[derive(Serialize, Deserialize)]
+struct IsTooLarge(bool);
+
+impl Section for IsTooLarge {
+    const TAG: u32 = 42;
+}
+
+fn is_too_large(session: &Session) -> bool {
+    matches!(IsTooLarge::read(session), Some(IsTooLarge(true)))
 }
 
 /// The file with which a chapter has begun.
@@ -53,6 +65,8 @@ pub(super) enum Origin {
     Skipped,
     /// The author's, because the chapter's solutions fail on yours.
     Unfit,
+    /// The author's, because yours is too large to carry.
+    TooLarge,
 }
 
 /// What the earlier chapters have for this one.
@@ -64,12 +78,18 @@ pub(super) enum Offer {
     Sequel(Vec<u8>),
     /// Your file from any earlier moment.
     Skipped(Vec<u8>),
+    /// Your latest file is too large to carry.
+    TooLarge,
 }
 
 impl Offer {
-    /// Tells one file that can go on from another; `None` if there is none.
+    /// Tells one offer from another; `None` if it is no reason to begin a chapter again.
     pub fn digest(&self) -> Option<[u8; 32]> {
-        if let Self::Sequel(content) = self { Some(Sha256::digest(content).into()) } else { None }
+        match self {
+            Self::Sequel(content) => Some(Sha256::digest(content).into()),
+            Self::TooLarge => Some([0; 32]),
+            Self::Nothing | Self::Skipped(_) => None,
+        }
     }
 }
 
@@ -101,6 +121,9 @@ impl Heir {
     }
 
     fn offer_of(&self, earlier: usize, session: &Session) -> Option<Offer> {
+        if is_too_large(session) {
+            return Some(Offer::TooLarge);
+        }
         let LatestFile(content) = LatestFile::read(session)?;
         let last_step = &self.book.tasks[self.book.chapters[earlier].steps.end - 1];
         let is_sequel = earlier + 1 == self.chapter && crate::moved::ticks(session, &last_step.id) > 0;
@@ -120,6 +143,13 @@ impl<B: Browser> Cluster<'_, B> {
         let reason = match FirstFile::read(self.session())?.origin {
             Origin::Absent | Origin::Yours => return None,
             Origin::Authors => return Some(format!("This chapter begins with our `{name}`.")),
+            Origin::TooLarge => {
+                return Some(format!(
+                    "This chapter begins with our `{name}`, because yours is larger than {} KiB. Yours stays in the \
+                    chapter in which you wrote it.",
+                    BYTES_MAX >> 10
+                ));
+            }
             Origin::Skipped => "you have not finished the one before it",
             Origin::Unfit => "its steps would not work with yours",
         };
@@ -149,18 +179,13 @@ impl<B: Browser> Cluster<'_, B> {
         self.start_session();
     }
 
-    /// Gives a chapter that has begun with the author's file your version, for `~/earlier`.
-    pub(super) fn keep_unused_file(&mut self) {
-        let Some((path, first)) = self.carried_file().zip(FirstFile::read(self.session())) else { return };
-        let Some(Offer::Sequel(content) | Offer::Skipped(content)) = &self.run.offer else { return };
+    /// Your version of the file, for `~/earlier`, if the open chapter has begun with the author's.
+    pub(super) fn unused_file(&self) -> Option<OwnFile> {
+        let Some(Offer::Sequel(content) | Offer::Skipped(content)) = &self.run.offer else { return None };
+        let is_unused = matches!(FirstFile::read(self.session())?.origin, Origin::Skipped | Origin::Unfit);
 
-        if matches!(first.origin, Origin::Skipped | Origin::Unfit)
-            && self.keeper.may_write()
-            && !self.is_transferring(&path)
-        {
-            let file = OwnFile { path, mode: 0o644, content: Bytes(content.as_slice().into()) };
-            self.keep_versions(OwnFiles { files: vec![file], left_out: Vec::new() });
-        }
+        let file = OwnFile { path: self.carried_file()?, mode: 0o644, content: Bytes(content.as_slice().into()) };
+        (is_unused && self.keeper.may_write()).then_some(file)
     }
 
     /// Asks the world for the file, which may have changed.
@@ -174,7 +199,16 @@ impl<B: Browser> Cluster<'_, B> {
     /// Takes the world's answer. A file that is gone keeps its last content.
     pub(super) fn receive_carried_file(&mut self, answer: &FileAnswer) {
         let FileAnswer::Content(Bytes(content)) = answer else { return };
-        if self.state.phase != Phase::Ready || content.len() > BYTES_MAX {
+        if self.state.phase != Phase::Ready {
+            return;
+        }
+
+        let fits = content.len() <= BYTES_MAX;
+        if fits == is_too_large(self.session()) {
+            self.keeper.record.write_section(&IsTooLarge(!fits));
+            self.store_soon();
+        }
+        if !fits {
             return;
         }
 

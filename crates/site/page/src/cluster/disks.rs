@@ -10,7 +10,7 @@ use super::worker::Worker;
 use super::{Cluster, Phase, wording};
 use crate::provenance::{self, BootReason};
 use crate::session::Record;
-use crate::store::{Browser, Remark, Snapshot};
+use crate::store::{Browser, Remark, Snapshot, heads};
 use calendar::micros::SECOND;
 use protocol::capture::{Report, Request};
 use protocol::{Input, Session, ToWorld};
@@ -20,6 +20,8 @@ use std::sync::Arc;
 const LONG_REPLAY: u64 = 4 * 3600 * SECOND;
 /// The idle world time that costs as much as replaying one line.
 const LINE_COST: u64 = 20 * SECOND;
+/// After how many replays that the tab has not survived the page no longer tries one.
+const UNFINISHED_MAX: u32 = 2;
 
 /// What happens to a world.
 pub(super) enum Event<'a> {
@@ -94,9 +96,16 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     fn handle_disks(&mut self, event: Event) -> bool {
+        if matches!(event, Event::Opened | Event::Failed) {
+            heads::end_replay(self.store);
+        }
+
         match event {
             Event::Starting => {
-                if self.disks_of_other_build().is_some()
+                if self.fitting_disks().is_some() && heads::begin_replay(self.store, &self.entry().id) >= UNFINISHED_MAX
+                {
+                    self.begin_boot(BootReason::TabEnded);
+                } else if self.disks_of_other_build().is_some()
                     && self.has_complete_disks()
                     && let Some(reason) = reason_to_skip_replay(self.session())
                 {

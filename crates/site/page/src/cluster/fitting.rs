@@ -83,6 +83,7 @@ impl Fitting {
             _ if comparison.says == ABSENT => Origin::Absent,
             Offer::Nothing => Origin::Authors,
             Offer::Skipped(_) => Origin::Skipped,
+            Offer::TooLarge => Origin::TooLarge,
             Offer::Sequel(content) => {
                 let needs_proof = !comparison.reached;
                 let solution = vec![Move::Commands(self.replacement(content, needs_proof))];

@@ -8,6 +8,7 @@ use crate::console::continued::Continued;
 use crate::provenance::Provenance;
 use crate::session;
 use crate::store::Browser;
+use protocol::objects::Packed;
 use protocol::{CommandState, Frame, FromWorld, Input, Logged, PromptState};
 
 impl<B: Browser> Cluster<'_, B> {
@@ -61,7 +62,6 @@ impl<B: Browser> Cluster<'_, B> {
         self.show_caveat();
         self.prepare_next_chapter();
         self.offer_files();
-        self.keep_unused_file();
         self.follow_carried_file();
         self.release_held();
     }
@@ -118,8 +118,12 @@ impl<B: Browser> Cluster<'_, B> {
         self.note_changes(frame);
         self.follow_screens(frame);
         self.confirm_recovery();
-        if frame.commands.iter().any(|command| matches!(command.state, CommandState::Ended { .. })) {
+        let has_ended = frame.commands.iter().any(|command| matches!(command.state, CommandState::Ended { .. }));
+        // An editor saves without ending, and a watch can follow an edit on the same line.
+        if has_ended || !frame.console.is_empty() || frame.lines != Packed::default() {
             self.follow_carried_file();
+        }
+        if has_ended {
             self.store_soon();
         }
 

@@ -2,14 +2,16 @@
 //!
 //! The old world hands them over just before it ends. The new one packs those that it lacks, and gets them as an input.
 
+use super::queue::namespace;
+use super::wording::{self, Elsewhere};
 use super::worker::Worker;
-use super::{Cluster, Phase, carried, overwritten, wording};
+use super::{Cluster, Phase, carried, overwritten};
 use crate::beginning::Beginning;
 use crate::files::HOME;
 use crate::session::encode;
 use crate::store::Browser;
 use base64::{Engine, engine::general_purpose::STANDARD};
-use protocol::files::{FileAnswer, FileNews, FileQuery, OwnFiles, Parcel};
+use protocol::files::{EARLIER, FileAnswer, FileNews, FileQuery, OwnFiles, Parcel};
 use protocol::objects::Packed;
 use protocol::record::Author;
 use protocol::{Input, ToWorld};
@@ -69,6 +71,7 @@ impl<B: Browser> Cluster<'_, B> {
                 _ => {}
             }
         }
+        paths.extend(self.files_edited_for_you(first));
         (submissions, paths)
     }
 
@@ -77,30 +80,30 @@ impl<B: Browser> Cluster<'_, B> {
         self.transfer.as_ref().is_some_and(|transfer| transfer.files.is_none())
     }
 
-    /// Whether a file is on its way to `~/earlier` in the open cluster.
-    pub(super) fn is_transferring(&self, path: &str) -> bool {
-        let transfer = self.transfer.as_ref().filter(|transfer| transfer.to == self.entry().id);
-        transfer
-            .and_then(|transfer| transfer.files.as_ref())
-            .is_some_and(|own| own.files.iter().any(|file| file.path == path))
-    }
-
-    /// Shows the files to a world that has become ready, if they are for it.
+    /// Shows a world that has become ready the files for its `~/earlier`. They go in one question, because the answer
+    /// to a second one would not know the copies of the first.
     pub(super) fn offer_files(&mut self) {
         if self.transfer.is_none() {
             self.transfer = self.stored_transfer();
         }
-        let Some(Transfer { from, to, files: Some(files) }) = &self.transfer else { return };
-        if *to != self.entry().id {
-            return;
-        }
+        let id = self.entry().id.clone();
 
         // A chapter in which you have worked continues as you left it.
-        if from != to && (self.is_touched() || !self.keeper.may_write()) {
+        let is_from_other_chapter = |transfer: &Transfer| transfer.to == id && transfer.from != id;
+        if self.transfer.as_ref().is_some_and(is_from_other_chapter) && (self.is_touched() || !self.keeper.may_write())
+        {
             self.end_transfer();
-        } else {
-            self.ask_about_files(&FileQuery::Earlier(files.clone()));
         }
+
+        let unused = self.unused_file();
+        let transfer = self.transfer.as_ref().filter(|transfer| transfer.to == id);
+        let Some(mut own) = transfer.and_then(|transfer| transfer.files.clone()) else {
+            return self.keep_versions(OwnFiles { files: Vec::from_iter(unused), left_out: Vec::new() });
+        };
+        if let Some(unused) = unused {
+            own.files.insert(0, unused);
+        }
+        self.ask_about_files(&FileQuery::Earlier(own));
     }
 
     /// Takes the answer of the old world or of the new one.
@@ -110,6 +113,9 @@ impl<B: Browser> Cluster<'_, B> {
             Some(FileNews::Stored { .. }) => return self.follow_carried_file(),
             Some(FileNews::Wanted(_)) | None => return,
         };
+        if id == namespace::QUERY_ID {
+            return self.receive_namespace(&answer);
+        }
         if id == carried::QUERY_ID {
             return self.receive_carried_file(&answer);
         }
@@ -140,13 +146,15 @@ impl<B: Browser> Cluster<'_, B> {
 
         // It is no news that a file stays in `~/earlier` from one chapter to the next.
         let mut paths: Vec<String> = parcel.files.iter().map(|file| file.path.clone()).collect();
-        paths.retain(|path| from == to || !own.files.iter().any(|file| file.path == *path));
+        let has_brought = |path: &str| own.files.iter().any(|file| file.path == path);
+        paths.retain(|path| from == to || !has_brought(path) || path.strip_prefix(EARLIER).is_some_and(has_brought));
         if !paths.is_empty() || !left_out.is_empty() {
             let mut shown = self.state.notice.take();
             if from != to && shown.is_none() {
                 shown = Some(wording::began_with_solutions());
             }
-            self.state.notice = Some(wording::kept_files(shown, &paths, left_out));
+            let elsewhere = if from == to { Elsewhere::ClusterPutAside } else { Elsewhere::PreviousChapter };
+            self.state.notice = Some(wording::kept_files(shown, &paths, left_out, elsewhere));
         }
 
         if !parcel.files.is_empty() {

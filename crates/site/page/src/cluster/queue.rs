@@ -2,6 +2,8 @@
 //! In a new Kubernetes cluster, both wait until its nodes and pods are ready. In the first second, `kubectl get nodes`
 //! would report that there are none, which is correct but teaches nothing.
 
+pub(super) mod namespace;
+
 use super::{Cluster, wording};
 use crate::store::Browser;
 use calendar::micros::SECOND;
@@ -21,6 +23,7 @@ const TYPING_TIME: u64 = 2 * SECOND;
 pub(super) struct Queued {
     pub text: String,
     source: Source,
+    check: namespace::Check,
 }
 
 #[derive(Clone, PartialEq, Eq)]
@@ -108,7 +111,7 @@ impl<B: Browser> Cluster<'_, B> {
             self.make_room_for(&Input::Submit { terminal: self.state.terminals.active, text: text.clone() });
         }
         if self.queue.len() < LIMIT {
-            self.queue.push_back(Queued { text, source });
+            self.queue.push_back(Queued { text, source, check: namespace::Check::Due });
         }
         self.run_queued();
     }
@@ -175,7 +178,10 @@ impl<B: Browser> Cluster<'_, B> {
             PromptState::Continuation => true,
             _ => !is_typed || self.note().is_none() || self.run.now >= self.run.typed_until,
         };
-        if is_due && let Some(Queued { text, .. }) = self.queue.pop_front() {
+        if is_due
+            && self.has_checked_namespace()
+            && let Some(Queued { text, .. }) = self.queue.pop_front()
+        {
             // The prompt counts as busy until the worker reports otherwise, so that two scripts never run at once.
             if let Some(shown) = &mut self.state.terminals.prompt
                 && prompt != PromptState::Continuation

@@ -25,6 +25,8 @@ pub struct State {
     pub is_fetching: bool,
     /// Whether the worker has the code for the first commands.
     pub can_answer: bool,
+    /// The number of a world, and the namespace in which you have chosen to run the blocks of notes there.
+    pub(super) accepted_namespace: Option<(u64, String)>,
 }
 
 /// The state of the world.
@@ -112,11 +114,13 @@ impl Notice {
     }
 }
 
-/// A session that a notice offers.
+/// What a notice offers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Offer {
-    /// The one that was put aside, to download or to bring back.
+    /// The session that was put aside, to download or to bring back.
     Aside,
-    /// One that cannot be opened, to download.
+    /// A session to download.
     File(Arc<str>),
+    /// Blocks of a note, to run in one of two namespaces.
+    Blocks(super::queue::namespace::WithheldBlocks),
 }

@@ -54,6 +54,13 @@ fn with_file(text: String, file: &str) -> Notice {
     Notice { offer: Some(Offer::File(file.into())), ..Notice::plain(text) }
 }
 
+/// The notice of an embedded page whose session, which is in `file`, does not fit into the link to the whole site.
+pub fn too_large_for_link(file: &str) -> Notice {
+    let text = "This cluster is too large for a link. To take your work along, download it, choose Open in Kubarium \
+        again, and open the file there with Clusters > Share.";
+    with_file(text.to_owned(), file)
+}
+
 pub(super) fn took_back(deed: &str) -> Notice {
     with_aside(&format!("The cluster went back to before “{}”.", shortened(deed)), Some("A copy is in Your clusters."))
 }
@@ -91,14 +98,28 @@ pub(super) fn began_with_solutions() -> Notice {
     Notice::plain("Each chapter starts from our solutions.").about(Topic::NewCluster)
 }
 
+/// Where you find a version of a file that did not fit into `~/earlier`.
+#[derive(Clone, Copy)]
+pub(super) enum Elsewhere {
+    ClusterPutAside,
+    PreviousChapter,
+    Timeline,
+}
+
 /// Adds to the notice that is shown which files are now in `~/earlier`. All paths are relative to the home directory.
-pub(super) fn kept_files(shown: Option<Notice>, kept: &[String], left_out: &[String]) -> Notice {
+pub(super) fn kept_files(shown: Option<Notice>, kept: &[String], left_out: &[String], elsewhere: Elsewhere) -> Notice {
     let mut notice = shown.unwrap_or_else(|| Notice::plain("").about(Topic::NewCluster));
     if !kept.is_empty() {
         notice.text += &format!(" Your files are in ~/earlier: {}.", file_names(kept));
     }
     if !left_out.is_empty() {
-        notice.text += &format!(" There was no room in ~/earlier for {}.", file_names(left_out));
+        let them = if left_out.len() == 1 { "it" } else { "them" };
+        let way = match elsewhere {
+            Elsewhere::ClusterPutAside => "open the cluster that was put aside, in Your clusters",
+            Elsewhere::PreviousChapter => "return to the chapter that you have left",
+            Elsewhere::Timeline => "go back in the timeline",
+        };
+        notice.text += &format!(" There was no room in ~/earlier for {}. To get {them}, {way}.", file_names(left_out));
     }
     Notice { text: notice.text.trim_start().to_owned(), ..notice }
 }
@@ -180,6 +201,7 @@ fn from_disks(reason: BootReason, is_complete: bool) -> String {
         BootReason::LongReplay => "The site was updated, and replaying your commands would take too long",
         BootReason::OtherRelease => "The site now simulates another release",
         BootReason::DamagedLog => "The stored inputs of this cluster are damaged",
+        BootReason::TabEnded => "The browser ended this tab twice during the replay, probably for lack of memory",
     };
     let gap = if is_complete { "" } else { " The work of the latest commands may be missing." };
 

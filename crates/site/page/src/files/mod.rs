@@ -1,5 +1,6 @@
 //! The paths and sizes of the files on the learner's machine.
 
+pub mod dropped;
 pub mod excerpt;
 pub mod suggestion;
 

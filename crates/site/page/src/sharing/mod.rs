@@ -1,5 +1,5 @@
 //! The files that a link or a shared file takes along. What you have brought from your computer stays out of it, unless
-//! a program has read it (`docs/internals/sessions.md`).
+//! a command has used it (`docs/internals/sessions.md`).
 
 mod brought;
 mod removal;
@@ -7,7 +7,7 @@ mod removal;
 pub(crate) use brought::Brought;
 pub use removal::without;
 
-use crate::files::{HOME, absolute};
+use crate::files::{HOME, absolute, split};
 use crate::provenance::Section;
 use protocol::disks::Archive;
 use protocol::files::FileOrigin;
@@ -28,12 +28,14 @@ impl Section for LacksFiles {
 pub enum Usage {
     /// You have saved it in the editor.
     Saved,
-    /// You have brought it, and a program has read it.
+    /// You have brought it, and a command has used it.
     Read,
     /// It is the download of an address that a command has asked for.
     Downloaded,
-    /// You have brought it, or it is a copy in `~/earlier`, and no program has read it.
+    /// You have brought it, or it is a copy in `~/earlier`, and no command has used it.
     Unread,
+    /// You have brought it, it is a note, a hidden file or a `.env` file, and no line has named it.
+    Private,
 }
 
 /// A file whose content is in the log of a session. Versions of it with the same usage count as one file.
@@ -54,16 +56,22 @@ impl LoggedFile {
 
     /// Whether it is shared unless you choose otherwise.
     pub fn is_shared_by_default(&self) -> bool {
-        self.usage != Usage::Unread
+        !matches!(self.usage, Usage::Unread | Usage::Private)
     }
 }
 
 /// The files in the log of a session, sorted by usage and path. `used` is the world's answer to
 /// [`protocol::files::FileQuery::Used`].
 pub fn logged_files(session: &Session, used: &[FileOrigin]) -> Vec<LoggedFile> {
-    let used: BTreeSet<_> = used.iter().map(|origin| (origin.parcel, origin.path.as_str())).collect();
-    let usage_of = |parcel, path: &str| if used.contains(&(parcel, path)) { Usage::Read } else { Usage::Unread };
+    let used: BTreeMap<_, _> = used.iter().map(|origin| ((origin.parcel, origin.path.as_str()), origin)).collect();
+    let usage_of = |parcel, path: &str| match used.get(&(parcel, path)) {
+        Some(origin) if origin.is_named => Usage::Read,
+        _ if is_private(path) => Usage::Private,
+        Some(_) => Usage::Read,
+        None => Usage::Unread,
+    };
 
+    let mut private_paths = BTreeSet::new();
     let mut inputs_by_file: BTreeMap<(Usage, String), Vec<usize>> = BTreeMap::new();
     let mut parcels = 0;
     for (index, logged) in session.log.iter().enumerate() {
@@ -71,8 +79,13 @@ pub fn logged_files(session: &Session, used: &[FileOrigin]) -> Vec<LoggedFile> {
         match &logged.input {
             Input::Files(parcel) => {
                 for file in &parcel.files {
-                    let usage = if file.is_from_editor() { Usage::Saved } else { usage_of(Some(parcels), &file.path) };
-                    add(usage, absolute(&file.path));
+                    let path = absolute(&file.path);
+                    // A private file that you have brought stays private when you edit it.
+                    let is_saved = file.is_from_editor() && !private_paths.contains(&path);
+                    if !file.is_from_editor() && is_private(&path) {
+                        private_paths.insert(path.clone());
+                    }
+                    add(if is_saved { Usage::Saved } else { usage_of(Some(parcels), &file.path) }, path);
                 }
                 parcels += 1;
             }
@@ -80,6 +93,9 @@ pub fn logged_files(session: &Session, used: &[FileOrigin]) -> Vec<LoggedFile> {
             Input::Disks(archive) => {
                 let records = Archive::read(&archive.0).and_then(|archive| archive.console_files()).unwrap_or_default();
                 for record in Brought::select(session, &records) {
+                    if is_private(&record.path) {
+                        private_paths.insert(record.path.clone());
+                    }
                     add(usage_of(None, &record.path), record.path.clone());
                 }
             }
@@ -88,4 +104,17 @@ pub fn logged_files(session: &Session, used: &[FileOrigin]) -> Vec<LoggedFile> {
     }
 
     inputs_by_file.into_iter().map(|((usage, path), inputs)| LoggedFile { usage, path, inputs }).collect()
+}
+
+/// Whether a path is that of a note, a hidden file or a `.env` file. A numbered copy counts as its original.
+fn is_private(path: &str) -> bool {
+    const ENDINGS: [&str; 6] = ["md", "markdown", "mdown", "mdx", "txt", "env"];
+    /// Helm and pip prescribe these names for files that are not notes.
+    const PROJECT_FILES: [&str; 2] = ["/templates/NOTES.txt", "/requirements.txt"];
+
+    let path = absolute(path);
+    let is_hidden = path.contains("/.");
+    let mut endings = split(&path).1.split('.').skip(1);
+    let has_ending = endings.any(|ending| ENDINGS.iter().any(|private| ending.eq_ignore_ascii_case(private)));
+    is_hidden || has_ending && !PROJECT_FILES.iter().any(|name| path.ends_with(name))
 }

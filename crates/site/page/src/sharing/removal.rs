@@ -2,6 +2,7 @@
 
 use super::{Brought, LacksFiles, LoggedFile};
 use crate::files::absolute;
+use crate::files::dropped::Dropped;
 use crate::provenance::Section;
 use protocol::disks::{Archive, DisksError, FileRecord};
 use protocol::files::{Bytes, Parcel};
@@ -17,6 +18,9 @@ pub fn without(mut session: Session, left_out: &[&LoggedFile]) -> Session {
             paths_by_input.entry(*index).or_default().insert(&file.path);
         }
     }
+
+    // The digest of a short file, such as one with a password, lets others confirm a guess.
+    Dropped::remove(&mut session);
 
     for (index, paths) in &paths_by_input {
         let reduced = match &session.log[*index].input {

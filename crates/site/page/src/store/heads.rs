@@ -53,6 +53,8 @@ pub(super) type Values = [Option<String>; KEYS.len()];
 
 /// The key for the id of the current session and the path of the page on which the learner has chosen it.
 const CHOICE: &str = "kubarium.chosen";
+/// The key for the number of unfinished replays, followed by the ID of their session.
+const REPLAY: &str = "kubarium.replaying";
 /// Where the releases 899eb4f and 0d361efc stored sessions, and whether they were open: the learner's own, the lab's, the
 /// one that was put aside, and one that could not be opened.
 const OLD: [(&str, bool); 4] = [
@@ -104,6 +106,25 @@ pub fn forget(store: &Store<impl Browser>, id: &str) {
             write(store, slot, None);
         }
     }
+}
+
+/// Notes that a replay of the session with this ID begins. Returns how many before it have never ended: a browser that
+/// lacks memory can end a tab without any event, so only this mark tells the next page.
+pub(crate) fn begin_replay(store: &Store<impl Browser>, id: &str) -> u32 {
+    let mark = store.browser.get(REPLAY).unwrap_or_default();
+    let unfinished: u32 = match mark.split_once(' ') {
+        Some((count, marked_id)) if marked_id == id => count.parse().unwrap_or(0),
+        _ => 0,
+    };
+
+    // Without the mark, the next page simply replays again.
+    store.browser.set(REPLAY, &format!("{} {id}", unfinished.saturating_add(1)));
+    unfinished
+}
+
+/// Notes that the page has seen a replay finish or fail, or that you are leaving it.
+pub(crate) fn end_replay(store: &Store<impl Browser>) {
+    store.browser.remove(REPLAY);
 }
 
 /// The page on which the learner has chosen a session, if that is the current one.

@@ -114,6 +114,8 @@ impl<B: Browser> Store<B> {
 
     /// Copies the outbox to `localStorage`. Returns whether all inputs now outlast the page.
     pub fn leave(&self) -> bool {
+        super::heads::end_replay(self);
+
         let mut outbox = self.outbox.borrow_mut();
         [false, true].into_iter().all(|goes_back| {
             let mut are_safe = true;

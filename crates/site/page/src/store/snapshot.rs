@@ -1,6 +1,7 @@
 //! The disks of a session at one moment of its log.
 
 use crate::cluster::is_automatic;
+use crate::files::dropped::Dropped;
 use crate::provenance::{BootReason, Caveat, Provenance, Section};
 use crate::session::{self, Course, encode};
 use crate::sharing::Brought;
@@ -126,6 +127,7 @@ impl Snapshot {
         let archive = self.archive()?;
         let mut session = Session::from_disks(old, &archive);
         Brought::carry_over(old, &archive, &mut session);
+        Dropped::carry_over(old, &mut session);
         Provenance::current(build).write(&mut session);
         Caveat::FromDisks { reason, is_complete }.write(&mut session);
         Some(session)

@@ -413,3 +413,20 @@ fn a_replay_that_loses_a_user_of_etcd_starts_from_the_disks() {
         assert_eq!(tab.core().session().first_disks().is_some(), loses_user);
     }
 }
+
+#[test]
+fn a_replay_that_has_ended_the_tab_twice_is_not_tried_again() {
+    for (is_killed, tries, starts_from_disks) in [(true, 1, false), (true, 2, true), (false, 3, false)] {
+        let browser = after_work();
+        for _ in 0..tries {
+            let tab = replaying(browser);
+            if is_killed { tab.kill() } else { tab.close() }
+        }
+
+        let tab = load(browser);
+        tab.settle();
+        assert_eq!(tab.core().session().first_disks().is_some(), starts_from_disks, "{tries} tries");
+        assert_eq!(tab.notice().contains("ended this tab twice"), starts_from_disks, "{}", tab.notice());
+        assert!(output_of(&tab, "cat notes.txt").ends_with("essay\n"));
+    }
+}

@@ -1,5 +1,6 @@
 //! Your files go to `~/earlier` when the page takes a cluster back or starts it again.
 
+use crate::sharing::{drop_files, give_files};
 use crate::tab::{Browser, Tab};
 use page::cluster::Arrival;
 use page::route::Route;
@@ -20,17 +21,17 @@ fn assert_prints(tab: &Tab, line: &str, expected: &str) {
 }
 
 #[test]
-fn undo_keeps_the_latest_version_of_what_it_takes_back_even_after_a_reload() {
+fn undo_keeps_every_version_of_what_it_takes_back_even_after_a_reload() {
     let browser = Browser::start();
     let tab = browser.ready_tab();
     tab.enter("echo first | tee a b");
-    for line in ["echo second > a", "sed -i s/first/third/ a"] {
+    for (line, copies) in [("echo second > a", "a"), ("sed -i s/first/third/ a", "a, a.1"), ("echo 4 > a", "a, a.2")] {
         tab.enter(line);
-        assert!(undo(&tab).ends_with("Your files are in ~/earlier: a."), "{}", tab.notice());
+        assert!(undo(&tab).ends_with(&format!("Your files are in ~/earlier: {copies}.")), "{}", tab.notice());
     }
 
     tab.close();
-    assert_prints(&browser.ready_tab(), "cat a earlier/*", "first\nthird\n");
+    assert_prints(&browser.ready_tab(), "cat a earlier/*", "first\n4\nsecond\nthird\n");
 }
 
 #[test]
@@ -58,7 +59,9 @@ fn a_file_without_room_is_named_and_the_others_arrive() {
     let tab = Browser::start().ready_tab();
     tab.enter("mkdir -p earlier/a");
     tab.enter("echo mine | tee a b; truncate -s 5M large; ln -s . loop");
-    assert!(undo(&tab).ends_with("~/earlier: b. There was no room in ~/earlier for large, a."), "{}", tab.notice());
+    let expected = "~/earlier: b. There was no room in ~/earlier for large, a. To get them, open the cluster that was \
+        put aside, in Your clusters.";
+    assert!(undo(&tab).ends_with(expected), "{}", tab.notice());
     assert_prints(&tab, "cat earlier/b", "mine\n");
 }
 
@@ -82,4 +85,25 @@ fn a_copy_has_the_permissions_of_its_file() {
     tab.enter("touch key script; chmod 600 key; chmod 750 script");
     undo(&tab);
     assert_prints(&tab, "stat -c %a earlier/*", "600\n750\n");
+}
+
+#[test]
+fn a_drop_only_keeps_a_copy_of_what_you_have_written() {
+    let tab = Browser::start().ready_tab();
+    tab.enter("echo mine > app.yaml");
+    for version in ["one\n", "two\n"] {
+        drop_files(&tab, &[("app.yaml", version)]);
+    }
+    assert_eq!(tab.notice(), "Your files are in ~/earlier: app.yaml.");
+
+    // An editor also writes a file that you have only looked at.
+    tab.enter("sed -i s/none// app.yaml");
+    drop_files(&tab, &[("app.yaml", "three\n")]);
+    give_files(&tab, &[("/root/app.yaml", "saved\n")]);
+    drop_files(&tab, &[("app.yaml", "four\n")]);
+    assert_prints(
+        &tab,
+        "grep . app.yaml earlier/*",
+        "app.yaml:four\nearlier/app.yaml:saved\nearlier/app.yaml.1:mine\n",
+    );
 }

@@ -2,6 +2,7 @@
 
 use crate::disks::{change_tool, deploy, load, output_of};
 use crate::tab::{Browser, Tab};
+use page::files::dropped::{Dropped, PresentFile};
 use page::route::Route;
 use page::session::{self, LINK};
 use page::sharing::{LoggedFile, Usage, logged_files, without};
@@ -16,7 +17,8 @@ const DROP: [(&str, &str); 3] =
 /// Parts of the names and the contents of the first two.
 const PRIVATE: [&str; 4] = ["private", "diary", ".env", "hunter2"];
 
-fn give_files(tab: &Tab, files: &[(&str, &str)]) {
+/// Writes files as a drop does, or with absolute paths, as the editor does.
+pub fn give_files(tab: &Tab, files: &[(&str, &str)]) {
     let file = |(path, text): &(&str, &str)| ParcelFile {
         path: (*path).into(),
         size: text.len() as u32,
@@ -27,6 +29,22 @@ fn give_files(tab: &Tab, files: &[(&str, &str)]) {
         Parcel { files: files.iter().map(file).collect(), gzip: Bytes(gzip::gzip(contents.as_bytes()).into()) };
 
     tab.act(|core| core.input(Input::Files(parcel)));
+    tab.idle();
+}
+
+/// Drops files as `src/views/files` does, which keeps your versions of them.
+pub fn drop_files(tab: &Tab, files: &[(&str, &str)]) {
+    let FileAnswer::Folders(lists) = tab.ask(&FileQuery::List(vec!["/root".into()])) else { panic!() };
+    let namesakes = lists.into_iter().flatten().filter(|entry| files.iter().any(|(path, _)| *path == entry.name));
+    let present: Vec<_> = namesakes.map(|entry| PresentFile { path: entry.name, writer: entry.writer }).collect();
+
+    let paths = tab.core().written_by_you(&present);
+    let FileAnswer::Own(mut versions) = tab.ask(&FileQuery::Own { submissions: Vec::new(), paths }) else { panic!() };
+    let dropped = Dropped::of(tab.core().session(), |_| true);
+    versions.files.retain(|file| !dropped.has(&file.path, &file.content.0));
+
+    give_files(tab, files);
+    tab.act(|core| core.keep_versions(versions));
     tab.idle();
 }
 
@@ -116,6 +134,67 @@ fn a_file_counts_as_read_wherever_it_has_moved_and_what_you_saved_stays_in() {
 }
 
 #[test]
+fn a_search_through_a_folder_shares_nothing() {
+    let tab = Browser::start().load(Route::Playground, None);
+    tab.settle();
+    give_files(&tab, &DROP);
+    for line in
+        ["grep -r image .", "find . -type f -exec cat {} +", "tar czf /tmp/all.tgz .", "cat */*", "cp -r . /tmp/c"]
+    {
+        tab.enter(line);
+        assert!(files(&tab).iter().all(|file| !file.is_shared_by_default()), "{line}");
+    }
+
+    tab.enter("kubectl create secret generic all --from-file=$(echo p*e); kubectl apply -f /tmp/c/shop");
+    assert!(tab.output().contains("secret/all created"), "{}", tab.output());
+    assert_has_only_the_manifest(&share_by_default(&tab));
+}
+
+#[test]
+fn a_private_file_is_shared_if_a_line_names_it() {
+    for (line, is_shared) in [
+        ("cat 'my app/.env'", true),
+        ("cd my\\ app && wc < ~/my\\ app/.env", true),
+        ("cd my*; cat .env", true),
+        ("mkdir -p a/b; cd a/b; cat \"../../my app/.env\"|wc", true),
+        ("grep -r .env .", false),
+        ("cat .env my*/.e*", false),
+        ("for name in my*/.e*; do . \"$name\"; done", false),
+    ] {
+        let tab = Browser::start().ready_tab();
+        give_files(&tab, &[("my app/.env", "A=1")]);
+        tab.enter(line);
+        assert_eq!(files(&tab)[0].is_shared_by_default(), is_shared, "{line}");
+
+        give_files(&tab, &[("/root/my app/.env", "A=2")]);
+        assert!(!readable(&share_by_default(&tab)).contains("A=2"), "an edit does not share it");
+    }
+}
+
+#[test]
+fn charts_build_contexts_and_the_inputs_of_scripts_go_along() {
+    let used = [
+        ("app/Dockerfile", "FROM nginx\nCOPY . /app\n"),
+        ("app/requirements.txt", "flask"),
+        ("chart/Chart.yaml", "{apiVersion: v2, name: menu, version: 1.0.0}"),
+        ("chart/templates/NOTES.txt", "Enjoy."),
+        ("chart/templates/menu.yaml", MANIFEST),
+        ("list", "a"),
+        ("run.sh", "#!/bin/bash\n. ./settings; wc < list"),
+        ("settings", "A=1"),
+    ];
+    let tab = Browser::start().load(Route::Playground, None);
+    tab.settle();
+    give_files(&tab, &used);
+    give_files(&tab, &[("app/prod.env", "A=1"), ("app/.git/config", "a"), ("chart/README.md", "a")]);
+    tab.enter("helm install menu ./chart; docker build -t app app; chmod +x *.sh; ./*.sh");
+
+    let files = files(&tab);
+    let shared: Vec<&str> = files.iter().filter(|file| file.is_shared_by_default()).map(LoggedFile::name).collect();
+    assert_eq!(shared, used.map(|(name, _)| name), "{}", tab.output());
+}
+
+#[test]
 fn a_copy_of_an_undone_file_stays_out() {
     let tab = Browser::start().ready_tab();
     tab.enter("echo hunter2 > token");
@@ -171,6 +250,15 @@ fn unread_files_also_stay_out_after_a_start_from_disks() {
 }
 
 #[test]
+fn a_start_from_disks_remembers_the_dropped_versions_but_a_link_does_not() {
+    let tab = after_start_from_disks("true");
+    let knows = |session: &Session, content: &str| Dropped::of(session, |_| true).has(DROP[1].0, content.as_bytes());
+
+    assert!(knows(tab.core().session(), DROP[1].1) && !knows(tab.core().session(), "edited"));
+    assert!(!knows(&share_by_default(&tab), DROP[1].1));
+}
+
+#[test]
 fn disks_of_an_earlier_release_keep_all_unread_files_of_the_home_directory_out() {
     let tab = after_start_from_disks("true");
     let mut session = tab.core().session().clone();
@@ -180,18 +268,4 @@ fn disks_of_an_earlier_release_keep_all_unread_files_of_the_home_directory_out()
     let shared = without(session, &files.iter().collect::<Vec<_>>());
     let records = Archive::read(&shared.first_disks().unwrap().0).unwrap().console_files().unwrap();
     assert!(files.len() >= DROP.len() && records.iter().all(|record| !record.path.contains("private")), "{records:?}");
-}
-
-#[test]
-fn a_drop_keeps_your_file_of_the_same_name() {
-    let tab = Browser::start().ready_tab();
-    tab.enter("echo mine > app.yaml; printf same > same.txt");
-    let paths = vec!["app.yaml".to_owned(), "same.txt".to_owned()];
-    let FileAnswer::Own(versions) = tab.ask(&FileQuery::Own { submissions: Vec::new(), paths }) else { panic!() };
-
-    give_files(&tab, &[("app.yaml", "dropped\n"), ("same.txt", "same")]);
-    tab.act(|core| core.keep_versions(versions));
-    tab.idle();
-    assert_eq!(tab.notice(), "Your files are in ~/earlier: app.yaml.");
-    assert!(output_of(&tab, "cat app.yaml earlier/*").ends_with("dropped\nmine\n"));
 }

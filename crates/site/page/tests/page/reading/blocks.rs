@@ -1,6 +1,7 @@
 //! Run blocks compare their output.
 
 use super::*;
+use page::cluster::Offer;
 use page::reading::{Cause, Repair};
 
 const NOTE: &str = "```run
@@ -104,4 +105,34 @@ fn the_lines_of_a_block_may_come_in_another_order_but_none_may_be_missing() {
 
     assert_eq!(reader.run_block(0), BlockState::Fits);
     assert!(matches!(reader.run_block(1), BlockState::Differs(_)));
+}
+
+#[test]
+fn a_block_only_runs_in_another_namespace_if_you_choose_that() {
+    let note =
+        parse("```run kubernetes\nkubectl create configmap made\n--- clean up\nkubectl delete configmap made\n```");
+    let mut reader = Reader::arrive(Browser::start(), &note);
+    let press = |reader: &mut Reader| {
+        reader.start_block(0);
+        reader.pause(3);
+        reader.tab.core().state().notice.clone().and_then(|notice| notice.offer)
+    };
+    let namespaces = |reader: &mut Reader| {
+        reader.pause(3);
+        reader.console.clear();
+        reader.enter("echo in: $(kubectl get configmap -A | awk '/made/ {print $1}')");
+        reader.console.lines().last().unwrap().to_owned()
+    };
+
+    reader.enter("kubectl config set-context --current --namespace=kube-public");
+    let Some(Offer::Blocks(blocks)) = press(&mut reader) else { panic!("{}", reader.situation()) };
+    assert_eq!((blocks.namespace.as_str(), namespaces(&mut reader).as_str()), ("kube-public", "in:"));
+    reader.tab.act(|core| core.run_in_default_namespace(blocks));
+    assert_eq!(namespaces(&mut reader), "in: default");
+
+    reader.enter("kubectl config set-context --current --namespace=kube-public");
+    let Some(Offer::Blocks(blocks)) = press(&mut reader) else { panic!("{}", reader.situation()) };
+    reader.tab.act(|core| core.run_in_your_namespace(blocks));
+    assert_eq!(namespaces(&mut reader), "in: default kube-public");
+    assert_eq!(press(&mut reader), None);
 }

@@ -121,3 +121,38 @@ fn a_chapter_that_you_have_only_looked_at_gets_your_latest_file_and_a_new_attemp
     assert_eq!(reader.printed("cat shop.yaml"), MINE);
     assert_eq!(reader.printed("cat earlier/shop.yaml"), MINE.replace("red", "blue"));
 }
+
+#[test]
+fn a_file_goes_on_as_you_saved_it_while_an_editor_or_a_watch_is_still_open() {
+    let sessions: [(&str, &[&str]); 2] = [
+        ("vi shop.yaml", &[":%s/big/small/\r:w\r", ":%s/small/huge/\r:w\r"]),
+        ("sed -i s/big/huge/ shop.yaml; sleep 1000", &[]),
+    ];
+    for (line, keys) in sessions {
+        let mut reader = author_of(MINE);
+        reader.enter(line);
+        for keys in keys {
+            let input = Input::Keys { terminal: protocol::TerminalId(0), keys: (*keys).to_owned() };
+            reader.tab.act(|core| core.input(input));
+            reader.pause(1);
+        }
+
+        reader.turn(Some(1));
+        assert_eq!(reader.printed("cat shop.yaml; ls"), MINE.replace("big", "huge") + "shop.yaml\n", "{line}");
+    }
+}
+
+#[test]
+fn the_card_says_when_your_file_is_too_large_to_go_on() {
+    let mut reader = author_of(MINE);
+    reader.turn(Some(1));
+    reader.turn(Some(0));
+    reader.enter("seq 9000 | sed 's/^/# /' >> shop.yaml");
+    reader.turn(Some(1));
+    assert!(reader.status().file_remark.is_some_and(|remark| remark.contains("yours is larger than 32 KiB")));
+
+    reader.turn(Some(0));
+    reader.enter("sed -i '/^# /d' shop.yaml");
+    reader.turn(Some(1));
+    assert_eq!((reader.status().file_remark, reader.printed("cat shop.yaml")), (None, MINE.into()));
+}

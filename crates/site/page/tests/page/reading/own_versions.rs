@@ -4,7 +4,10 @@
 
 use super::curious::is_chosen;
 use super::*;
+use crate::sharing::{drop_files, give_files};
+use protocol::files::{FileAnswer, FileQuery};
 use protocol::record::Effect;
+use sim::Random;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The files that the solution of each step changes, by the step's index.
@@ -88,4 +91,92 @@ fn your_version_of_the_file_of_a_step_survives() {
 
     println!("{tried} steps write a file");
     assert!(tried > 0 && lost.is_empty(), "{lost:#?}");
+}
+
+/// The steps in each chapter of [`note_about_one_file`].
+const STEPS_IN_CHAPTER: usize = 4;
+
+/// A note in three chapters, whose solutions replace `app.yaml` and edit it in turn.
+fn note_about_one_file() -> Note {
+    let mut text = "---\ntitle: Sample\nsummary: S.\nsection: A\nlayout: chapters\n---\n".to_owned();
+    for step in 0..3 * STEPS_IN_CHAPTER {
+        if step % STEPS_IN_CHAPTER == 0 {
+            text += &format!("## c{step}\n");
+        }
+        let solution = match step % 2 {
+            0 => format!("--- do\necho '{{kind: Pod, metadata: {{name: web}}, step: s{step}x}}' > app.yaml"),
+            _ => format!("--- edit app.yaml Pod/web\nstep: s{step}x\n--- solution\ncat app.yaml"),
+        };
+        text += &format!("```step s{step}\nWrite\n{solution}\n--- check\ngrep -q s{step}x app.yaml\n```\n");
+    }
+    lesson::parse_note("sample.md", &text).unwrap()
+}
+
+/// The comments with which the reader has marked the versions in the home directory.
+fn versions_at_home(reader: &Reader) -> BTreeSet<String> {
+    let query = FileQuery::Own { submissions: Vec::new(), paths: vec!["/root".to_owned()] };
+    let FileAnswer::Own(own) = reader.tab.ask(&query) else { panic!("the world has no files") };
+    let texts = own.files.iter().map(|file| String::from_utf8_lossy(&file.content.0).into_owned());
+    texts.filter_map(|text| Some(text.split_once("# mine ")?.1.trim().to_owned())).collect()
+}
+
+#[test]
+fn no_version_is_lost_in_a_mix_of_drops_edits_undo_solutions_and_turns() {
+    const MANIFEST: &str = "{kind: Pod, metadata: {name: web}}";
+    let seeds = if std::env::var_os("KUBARIUM_ALL").is_some() { 40 } else { 4 };
+
+    for seed in 0..seeds {
+        let mut random = Random::new(seed);
+        let mut reader = Reader::at_chapter(Browser::start(), &note_about_one_file(), 0);
+        reader.goes_on = false;
+        let mut chapter = 0;
+        let mut left_in_chapter = BTreeMap::new();
+        let mut history = Vec::new();
+
+        for turn in 0..40 {
+            let mine = format!("{MANIFEST} # mine {turn}");
+            let mut expected = versions_at_home(&reader);
+            let action =
+                ["type", "type", "save", "drop", "drop", "undo", "solve", "solve", "turn"][random.below(9) as usize];
+            history.push(action);
+
+            match action {
+                // You may overwrite your own versions.
+                "type" => {
+                    reader.enter(&format!("echo '{mine}' > app.yaml"));
+                    expected = BTreeSet::from([turn.to_string()]);
+                }
+                "save" => {
+                    give_files(&reader.tab, &[("/root/app.yaml", &mine)]);
+                    expected = BTreeSet::from([turn.to_string()]);
+                }
+                "drop" => drop_files(&reader.tab, &[("app.yaml", &format!("{MANIFEST} # dropped {turn}"))]),
+                "undo" => {
+                    let deed = reader.tab.core().latest_change();
+                    deed.iter().for_each(|deed| reader.tab.act(|core| core.take_back(deed)));
+                }
+                "solve" => {
+                    let status = reader.status();
+                    if status.done[status.current] && (status.current + 1) % STEPS_IN_CHAPTER > 0 {
+                        reader.click(Request::Next);
+                    }
+                    reader.request(Request::Solve);
+                }
+                _ => {
+                    left_in_chapter.insert(chapter, expected.clone());
+                    chapter = (chapter + 1 + random.below(2) as usize) % 3;
+                    reader.turn(Some(chapter));
+                    // A chapter in which you have worked continues as you left it.
+                    if reader.tab.core().is_touched() {
+                        expected = left_in_chapter[&chapter].clone();
+                    }
+                }
+            }
+            reader.until(|reader| reader.tab.phase() == Phase::Ready);
+            reader.pause(1);
+
+            let found = versions_at_home(&reader);
+            assert!(expected.is_subset(&found), "seed {seed}: {found:?} lacks some of {expected:?} after {history:?}");
+        }
+    }
 }
