@@ -106,7 +106,7 @@ impl Chosen {
         let report = import.finish().await;
         store::announce();
         if report.sessions > 0 {
-            remark += " Imported clusters do not open by themselves: choose one in Your clusters.";
+            remark += " To continue with an imported cluster, choose it in Your clusters.";
         }
         Ok(report.words("Imported", "This browser already has everything in the file.") + &remark)
     }

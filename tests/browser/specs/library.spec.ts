@@ -243,7 +243,7 @@ test('any button opens any of the files, and says what it has added', { tag: '@g
   await site.open();
   await choose(page, 'Clusters', 'Share');
   await page.getByLabel('Open a file').setInputFiles(file(RELEASED.backup));
-  await expect(page.getByRole('dialog').getByRole('status')).toHaveText(/^Imported 2 clusters, progress in labs.* and settings\. .* choose one in Your clusters\.$/);
+  await expect(page.getByRole('dialog').getByRole('status')).toHaveText(/^Imported 2 clusters, progress in labs.* and settings\. .* choose it in Your clusters\.$/);
   await page.keyboard.press('Escape');
   await listed(page, 2);
   for (const [text, said] of [

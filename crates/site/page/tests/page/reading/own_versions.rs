@@ -157,7 +157,7 @@ fn no_version_is_lost_in_a_mix_of_drops_edits_undo_solutions_and_turns() {
                 }
                 "solve" => {
                     let status = reader.status();
-                    if status.done[status.current] && (status.current + 1) % STEPS_IN_CHAPTER > 0 {
+                    if status.done[status.current] && !(status.current + 1).is_multiple_of(STEPS_IN_CHAPTER) {
                         reader.click(Request::Next);
                     }
                     reader.request(Request::Solve);
