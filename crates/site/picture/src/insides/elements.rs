@@ -25,7 +25,7 @@ pub fn split_at_names(text: &str) -> Vec<(String, bool)> {
     let mut pieces = Vec::new();
     let mut plain = String::new();
 
-    for word in text.split_inclusive(' ') {
+    for word in page::words::escape_direction(text).split_inclusive(' ') {
         let name = word.trim_end();
         if name.contains('-') {
             pieces.extend([(plain, false), (name.to_owned(), true)]);
