@@ -153,7 +153,22 @@ fn EmbedBar() -> impl IntoView {
 
     // The session changes with every command, so the address is updated when the link is followed.
     let link = NodeRef::<html::A>::new();
-    let add_session = move |_| link.get_untracked().iter().for_each(|link| link.set_href(&world.address()));
+    // The number of inputs in the session that was last offered as a file.
+    let offered_inputs = StoredValue::new(None);
+    let add_session = move |event: web_sys::MouseEvent| {
+        let address = world.address();
+        if address.is_none() {
+            let whole = world.session();
+            if offered_inputs.get_value() != Some(whole.log.len()) {
+                offered_inputs.set_value(Some(whole.log.len()));
+                world.notify(Some(page::cluster::wording::too_large_for_link(&session::to_text(&whole))));
+                event.prevent_default();
+            }
+        }
+        if let Some(link) = link.get_untracked() {
+            link.set_href(&address.unwrap_or_else(|| untrack(|| router.own_page())));
+        }
+    };
 
     view! {
         <DocumentTheme theme=requests.theme />

@@ -361,9 +361,8 @@ impl WorldLink {
         self.core().record().has_room_for(&Logged { at: 0, input: input.clone() })
     }
 
-    /// The address at which this session can be continued on a page of its own; without the session if it is too long
-    /// for a link.
-    pub fn address(self) -> String {
-        self.router.with_fragment("", &session::to_link(self.core().session()).unwrap_or_default())
+    /// The address at which this session can be continued on a page of its own; `None` if it is too long for a link.
+    pub fn address(self) -> Option<String> {
+        Some(self.router.with_fragment("", &session::to_link(self.core().session()).ok()?))
     }
 }

@@ -52,6 +52,23 @@ test('cluster and console stand in a frame, and what was done there goes along',
   await expect(here.getByRole('log')).toContainText('etcdctl put from afar', { timeout: 30_000 });
 });
 
+test('a cluster that is too large for a link is offered as a file', async ({ page, baseURL, context, site: _ }) => {
+  const frame = await embed(page, baseURL, 'embed?console');
+  const input = frame.getByRole('textbox', { name: 'Console input' });
+  await input.fill(`: ${'a'.repeat(50_000)}; echo do''ne`);
+  await input.press('Enter');
+  await expect(frame.getByRole('log')).toContainText('done');
+
+  const link = frame.getByRole('link', { name: 'Open in Kubarium' });
+  await link.click();
+  const download = page.waitForEvent('download');
+  await frame.getByRole('button', { name: 'Download it with all its files' }).click();
+  expect((await download).suggestedFilename()).toBe('kubarium-session-with-all-files.txt');
+  expect(context.pages()).toHaveLength(1);
+
+  await Promise.all([context.waitForEvent('page'), link.click()]);
+});
+
 test('a lab stands in a frame, keeps nothing, and the site itself refuses one', async ({ page, baseURL, site: _ }) => {
   const frame = await embed(page, baseURL, 'embed/labs/first-steps');
   await expect(frame.getByRole('heading', { level: 1, name: 'First steps' })).toBeVisible();
