@@ -16,7 +16,7 @@ pub(crate) use decoded::lazy_decoded;
 pub use keys::LiveStore;
 pub(crate) use panels::{lazy_all_keys, lazy_entry_panel, lazy_key_panel, lazy_store_panel};
 pub(crate) use raft::{lazy_members_diagram, lazy_raft_tables};
-pub use restore::{BrokenRestore, RestoreFigure};
+pub use restore::{BrokenRestore, Chain as RestoreChainFigure, RestoreFigure};
 pub use still::StillStore;
 
 use crate::base::shown::{Closeup, ShownEvent};

@@ -3,8 +3,8 @@
 use crate::link::world_link::EtcdFacet;
 use crate::views::hooks::in_next_frame;
 use leptos::{html::Div, prelude::*};
-use picture::restore::{Station, most_telling, stations, verdict};
-use protocol::restore::RestoreChain;
+use picture::restore::{Station, most_telling, stale_component, stations, verdict};
+use protocol::restore::{RestoreChain, StaleComponent};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
@@ -44,13 +44,14 @@ pub fn BrokenRestore() -> impl IntoView {
     let is_pictured = Memo::new(move |_| world.inside.subscription.read().keys().is_some());
 
     move || {
-        let chain = chain.get().filter(|chain| !chain.breaks.is_empty() && !is_pictured.get())?;
+        let chain = chain.get().filter(|chain| !chain.is_whole() && !is_pictured.get())?;
         Some(view! { <Chain chain /> })
     }
 }
 
+/// The stations of a chain, and the command that its last link needs.
 #[component]
-pub(super) fn Chain(chain: RestoreChain, #[prop(optional)] hide: Option<Callback<()>>) -> impl IntoView {
+pub fn Chain(chain: RestoreChain, #[prop(optional)] hide: Option<Callback<()>>) -> impl IntoView {
     let station = |Station { name, value, place, gap }| {
         view! {
             <li class:is-broken=gap.is_some()>
@@ -63,14 +64,16 @@ pub(super) fn Chain(chain: RestoreChain, #[prop(optional)] hide: Option<Callback
     let button = |hide: Callback<()>| {
         view! { <button type="button" aria-label="Hide the restore" on:click=move |_| hide.run(())>"Hide"</button> }
     };
+    let restart = |stale: &StaleComponent| view! { <p>"To restart it, run "<code>{stale.restart_command()}</code></p> };
 
     view! {
-        <figure class="restore-chain" class:is-whole=chain.breaks.is_empty()>
+        <figure class="restore-chain" class:is-whole=chain.is_whole()>
             <figcaption>
                 <span role="status">{verdict(&chain)}</span>
                 {hide.map(button)}
             </figcaption>
             <ol>{stations(&chain).into_iter().map(station).collect_view()}</ol>
+            {stale_component(&chain).map(restart)}
         </figure>
     }
 }

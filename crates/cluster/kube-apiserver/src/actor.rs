@@ -201,6 +201,10 @@ impl Daemon for ApiServer {
         self.server.as_ref()?.access(inquiry)
     }
 
+    fn listed_at(&self) -> Option<Time> {
+        self.server.as_ref().filter(|server| server.is_ready()).map(|server| server.listed_at)
+    }
+
     fn object_writes(&self) -> Vec<&ObjectWrite> {
         self.request_log().object_writes().collect()
     }

@@ -551,6 +551,10 @@ impl Daemon for ControllerManager {
         }))
     }
 
+    fn listed_at(&self) -> Option<Time> {
+        self.client.listed_at()
+    }
+
     fn summary(&self) -> Summary {
         Summary::of(&self.log).with_watches(&self.client)
     }

@@ -66,6 +66,11 @@ pub trait Daemon {
         None
     }
 
+    /// When it last read all the objects that it watches, if it watches any. Its cache builds on that list.
+    fn listed_at(&self) -> Option<Time> {
+        None
+    }
+
     /// Its latest writes for commands of the learner, if it is an API server.
     fn object_writes(&self) -> Vec<&ObjectWrite> {
         Vec::new()

@@ -172,6 +172,10 @@ impl Daemon for Process {
         self.component.access(inquiry)
     }
 
+    fn listed_at(&self) -> Option<Time> {
+        self.component.listed_at()
+    }
+
     fn object_writes(&self) -> Vec<&ObjectWrite> {
         self.component.object_writes()
     }

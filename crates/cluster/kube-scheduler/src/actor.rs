@@ -564,6 +564,10 @@ impl Daemon for Scheduler {
         self.client.on_listener(process, listener);
     }
 
+    fn listed_at(&self) -> Option<Time> {
+        self.client.listed_at()
+    }
+
     fn summary(&self) -> Summary {
         Summary::of(&self.log).with_watches(&self.client)
     }

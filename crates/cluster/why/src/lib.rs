@@ -78,6 +78,7 @@ pub use services::selects;
 pub use side_effects::side_effects;
 pub use ways::Way;
 pub use wording::notes::NOTES;
+pub use wording::restores::broken_link;
 
 use case::{Answer, Case};
 use machine_api::tips::TypedLine;

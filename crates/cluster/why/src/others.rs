@@ -180,7 +180,7 @@ pub fn deleted(case: &mut Case, kind: &str, namespace: &str, name: &str) -> bool
 fn absent(case: &mut Case, kind: &str, namespace: &str, name: &str) {
     // After a restore, the question is why the object has not come back.
     let chains = case.scene.restore_chains();
-    if restores::started_empty(case, &chains).or_else(|| restores::unused(case, &chains)).is_some() {
+    if restores::wrong_data(case, &chains).or_else(|| restores::unused(case, &chains)).is_some() {
         return;
     }
 

@@ -127,7 +127,7 @@ fn faults(case: &mut Case) -> Vec<Answer> {
     // The symptoms of lost or divided data are everywhere, and each would get a misleading cause of its own.
     let chains = case.scene.restore_chains();
     let divided = |case: &mut Case| agreement::restored_apart(case, &control_plane::etcdctl(case));
-    if let Some(verdict) = restores::started_empty(case, &chains).or_else(|| divided(case)) {
+    if let Some(verdict) = restores::wrong_data(case, &chains).or_else(|| divided(case)) {
         return vec![case.close(Subject::default(), verdict)];
     }
 
@@ -148,6 +148,7 @@ fn faults(case: &mut Case) -> Vec<Answer> {
     ask(case, None, &mut |case| registry::damage(case, &|_| true));
     ask(case, None, &mut exits::latest);
     ask(case, None, &mut |case| restores::unused(case, &chains));
+    ask(case, None, &mut |case| restores::stale_clients(case, &chains));
     ask(case, None, &mut |case| agreement::examine(case, &control_plane::etcdctl(case)));
     if control_plane::has_api(case) {
         ask(case, None, &mut control_plane::connection);

@@ -73,7 +73,7 @@ pub fn refusal(case: &mut Case, line: &TypedLine) -> Fault {
 
     match failed.refusal? {
         Refusal::Api { code: 403, message } if message.contains("User \"kubernetes-admin\" cannot") => {
-            restores::started_empty(case, &case.scene.restore_chains())
+            restores::wrong_data(case, &case.scene.restore_chains())
         }
         Refusal::Api { code: 500, message } => {
             let words = failed.words.iter().flat_map(|word| word.split([',', '/']));

@@ -58,6 +58,7 @@ pub enum Verdict {
     AdvertisesLoopback,
     DataDiffers,
     RestoreUnused,
+    RestoreUnread,
     ClusterEmpty,
     ApiLockedOut,
     NoWrites,

@@ -58,6 +58,7 @@ impl Check {
         let mut lines: String = failed.map(|failed| format!("FAILED_REQUESTS={failed}\n")).unwrap_or_default();
         let reckless = world.postmortem().and_then(|it| it.side_effects.into_iter().find(|effect| effect.is_reckless));
         lines.extend(reckless.map(|effect| format!("RECKLESS='{}'\n", effect.finding.text.replace('\'', "’"))));
+        lines.push_str(&world.broken_link_for(script));
         Self::in_fork(world.fork(), &(lines + script))
     }
 

@@ -1,17 +1,22 @@
-//! Follows a restored snapshot to the member that should serve it, for Why? and for the picture.
+//! Follows a restored snapshot to the member that should serve it, and on to the components of Kubernetes, for Why?,
+//! checks and the picture.
 
 use crate::{World, cluster::Member};
 use etcd::server::DataDir;
+use etcd::store::Store;
 use kube_runtime::{Invocation, etcd_ports};
 use machine_api::{WAL_FILE, wal_dir};
 use protocol::objects::Packed;
-use protocol::restore::{DataVolume, RestoreBreak, RestoreChain, RestoredDirectory};
-use protocol::{CommandState, CommandView, FromWorld, Inside};
+use protocol::restore::{DataVolume, Reload, RestoreBreak, RestoreChain, RestoredDirectory, StaleComponent};
+use protocol::{CommandState, CommandView, FromWorld, Inside, Part, Program};
+use sim::NodeId;
 
 /// kubeadm stores this before the cluster is of any use, so an etcd without it has lost the cluster.
 const KUBEADM_KEY: &[u8] = b"/registry/configmaps/kube-system/kubeadm-config";
 /// The most data directories that are examined.
 const DIRECTORIES_MAX: usize = 32;
+/// The variable from which a check learns where a restore has stopped.
+const BROKEN_LINK: &str = "BROKEN_LINK";
 
 /// A start of a member with other data than it had before.
 #[derive(Clone, Debug)]
@@ -19,8 +24,23 @@ pub(crate) struct DataChange {
     /// The world time in microseconds.
     at: u64,
     data_dir: String,
-    /// The revision of the restored data; `None` if the directory was empty.
-    revision: Option<i64>,
+    data: Data,
+}
+
+/// What a member has found in its data directory.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Data {
+    Empty,
+    /// A restored snapshot with this revision.
+    Restored(i64),
+    /// A cluster of kubeadm again, after a start without one.
+    Returned,
+}
+
+impl DataChange {
+    fn restored_revision(&self) -> Option<i64> {
+        if let Data::Restored(revision) = self.data { Some(revision) } else { None }
+    }
 }
 
 /// A restored directory from which no member has started.
@@ -35,8 +55,8 @@ struct Unused {
 #[derive(Default)]
 pub(crate) struct RestoreReporter {
     /// The latest command that had ended, unless the page looks further back, and the directory of each running member,
-    /// with whether it serves yet.
-    examined: (Option<u64>, Vec<(String, bool)>),
+    /// with whether it serves yet, and who has read its data.
+    examined: (Option<u64>, Vec<(String, bool, Reload)>),
     shown: Vec<RestoreChain>,
 }
 
@@ -56,7 +76,7 @@ impl RestoreReporter {
         let running = world.cluster.members().iter().filter(|member| world.cluster.is_running(member.node));
         let describe = |member: &Member| {
             let is_published = world.cluster.server(member.node).is_some_and(|server| server.is_published());
-            (member.data_dir.clone(), is_published)
+            (member.data_dir.clone(), is_published, world.reload_from(member))
         };
         let now = (is_valid.then_some(latest.1), running.map(describe).collect());
         if std::mem::replace(&mut self.examined, now) == self.examined {
@@ -74,10 +94,17 @@ impl World {
     pub(crate) fn note_disk_of(&mut self, member: &Member, disk: &DataDir) {
         let before = self.cluster.server(member.node).and_then(|server| server.data_dir());
         let has_lost_data = disk.is_empty() && before.is_some_and(|before| !before.is_empty());
-        let revision = disk.restored_revision();
+        let has_kubernetes = |disk: &DataDir| disk.snapshot().is_some_and(|state| has_kubernetes(state.store()));
+        let was_empty = self.data_changes.get(&member.node).is_some_and(|change| change.data == Data::Empty);
 
-        if revision.is_some() || has_lost_data {
-            let change = DataChange { at: self.now(), data_dir: member.data_dir.clone(), revision };
+        let data = match disk.restored_revision() {
+            Some(revision) => Some(Data::Restored(revision)),
+            None if has_lost_data => Some(Data::Empty),
+            None if was_empty && has_kubernetes(disk) && !before.is_some_and(has_kubernetes) => Some(Data::Returned),
+            None => None,
+        };
+        if let Some(data) = data {
+            let change = DataChange { at: self.now(), data_dir: member.data_dir.clone(), data };
             self.data_changes.insert(member.node, change);
         } else if self.data_changes.get(&member.node).is_some_and(|change| change.data_dir != member.data_dir) {
             self.data_changes.remove(&member.node);
@@ -95,6 +122,16 @@ impl World {
         running.filter_map(|member| self.restore_chain(member, &unused)).collect()
     }
 
+    /// The line that sets `BROKEN_LINK` for a check. It is empty unless the script names that variable, because finding
+    /// the chains is expensive.
+    pub(crate) fn broken_link_for(&self, script: &str) -> String {
+        if !script.contains(BROKEN_LINK) {
+            return String::new();
+        }
+        let sentence = self.restore_chains().iter().find_map(why::broken_link).unwrap_or_default();
+        format!("{BROKEN_LINK}='{}'\n", sentence.replace('\'', r"'\''"))
+    }
+
     fn restore_chain(&self, member: &Member, unused: &[Unused]) -> Option<RestoreChain> {
         let invocation = self.etcd_pods.get(&member.node);
         let change = self.data_changes.get(&member.node);
@@ -106,14 +143,15 @@ impl World {
         let waiting = candidates.min_by_key(|restore| !restore.directory.ends_with(&own_directory));
         let restored = match waiting {
             Some(restore) => Some((&restore.directory, restore.revision)),
-            None => change.and_then(|change| Some((&change.data_dir, change.revision?))),
+            None => change.and_then(|change| Some((&change.data_dir, change.restored_revision()?))),
         };
         let restored = restored.map(|(path, revision)| RestoredDirectory { path: local(path).to_owned(), revision });
 
         let has_started_empty = invocation.is_some()
-            && change.is_some_and(|change| change.revision.is_none())
+            && change.is_some_and(|change| change.data == Data::Empty)
             && self.lacks_kubernetes(member);
-        if restored.is_none() && !has_started_empty {
+        let reload = self.reload_from(member);
+        if restored.is_none() && !has_started_empty && !matches!(reload, Reload::Missed(_)) {
             return None;
         }
 
@@ -130,6 +168,7 @@ impl World {
             data_dir,
             has_started_empty,
             breaks: Vec::new(),
+            reload,
         };
         if waiting.is_some() || has_started_empty {
             chain.breaks = breaks(&chain, local(&member.data_dir), invocation.map(AsRef::as_ref));
@@ -137,12 +176,52 @@ impl World {
         Some(chain)
     }
 
+    /// Whether Kubernetes has read the data with which a member in a pod has last started. A component that has only
+    /// continued its watches since then still has the objects of the earlier data.
+    #[inline(never)] // It stays out of the first download.
+    fn reload_from(&self, member: &Member) -> Reload {
+        let change = self.data_changes.get(&member.node).filter(|change| change.data != Data::Empty);
+        let Some(change) = change.filter(|_| self.etcd_pods.contains_key(&member.node)) else { return Reload::Done };
+
+        let nodes = self.cluster.setup().nodes;
+        let node = nodes.name(self.cluster.machine_of(member));
+        let api_server = self.cluster.node(&nodes.process(Program::ApiServer.name(), &node));
+        let Some(api_server) = api_server.filter(|process| self.cluster.is_running(*process)) else {
+            return Reload::NoApiServer;
+        };
+        if self.has_listed_before(api_server, change.at) {
+            return Reload::Missed(vec![StaleComponent { program: Program::ApiServer, node }]);
+        }
+
+        // The other components can read from any API server, as soon as the first members have this data.
+        let alike = self.data_changes.values().filter(|other| other.data == change.data);
+        let first_start = alike.map(|other| other.at).fold(change.at, u64::min);
+        let mut stale = Vec::new();
+        for component in self.cluster.components() {
+            if self.has_listed_before(component.node, first_start)
+                && let Part::Process(program, host) = Part::from(component.name.as_str())
+                && program != Program::ApiServer
+            {
+                stale.push(StaleComponent { program, node: host.unwrap_or_else(|| nodes.name(0)) });
+            }
+        }
+        if stale.is_empty() { Reload::Done } else { Reload::Missed(stale) }
+    }
+
+    /// Whether a process runs with a cache that it has filled before a world time.
+    fn has_listed_before(&self, process: NodeId, time: u64) -> bool {
+        let listed_at = self.cluster.sim.actor(process).and_then(|actor| actor.component()?.listed_at());
+        self.cluster.is_running(process) && listed_at.is_some_and(|listed_at| listed_at.0 < time)
+    }
+
     /// Whether a restore is on a member's node, and is neither another member's nor an attempt before one that worked.
     fn is_meant_for(&self, member: &Member, node: &str, restore: &Unused) -> bool {
         let is_on_node = |directory: &str| directory == self.on_node(node, local(directory));
         let mut changes = self.data_changes.values();
         let is_outdated = changes.any(|change| {
-            change.revision.is_some() && is_on_node(&change.data_dir) && change.at.cast_signed() >= restore.modified
+            change.restored_revision().is_some()
+                && is_on_node(&change.data_dir)
+                && change.at.cast_signed() >= restore.modified
         });
 
         match self.cluster.members().iter().find(|owner| owner.data_dir == restore.directory) {
@@ -155,7 +234,7 @@ impl World {
         let Some(server) = self.cluster.server(member.node) else { return false };
         let is_alone = server.view().members.len() == 1;
 
-        is_alone && server.inside().is_some_and(|inside| inside.store.history(KUBEADM_KEY, 1).0.is_empty())
+        is_alone && server.inside().is_some_and(|inside| !has_kubernetes(inside.store))
     }
 
     fn unused_restores(&self) -> Vec<Unused> {
@@ -172,6 +251,10 @@ impl World {
         };
         logs.take(DIRECTORIES_MAX).filter_map(read).collect()
     }
+}
+
+fn has_kubernetes(store: &Store) -> bool {
+    !store.history(KUBEADM_KEY, 1).0.is_empty()
 }
 
 /// A path without the node before it.

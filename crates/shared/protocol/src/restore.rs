@@ -1,5 +1,6 @@
-//! The way from a restored snapshot to a running etcd, and where it breaks.
+//! The way from a restored snapshot to a running etcd and on to Kubernetes, and where it breaks.
 
+use crate::{Nodes, Program};
 use serde::{Deserialize, Serialize};
 
 /// What leads a member to its data. Paths are absolute, except that `--data-dir` is as you wrote it.
@@ -20,6 +21,45 @@ pub struct RestoreChain {
     pub has_started_empty: bool,
     /// Empty if the member serves the restored data.
     pub breaks: Vec<RestoreBreak>,
+    /// The last link. It holds outside a pod, and while the member has no other data to offer.
+    pub reload: Reload,
+}
+
+impl RestoreChain {
+    /// Whether every link holds.
+    pub fn is_whole(&self) -> bool {
+        self.breaks.is_empty() && self.reload == Reload::Done
+    }
+}
+
+/// Whether the components of Kubernetes have read the data with which etcd has started.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Reload {
+    Done,
+    /// No API server runs on the member's node.
+    NoApiServer,
+    /// These components need a restart. There is at least one, and an API server is alone, because the others read
+    /// from it.
+    Missed(Vec<StaleComponent>),
+}
+
+/// A component whose cache is older than etcd's data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StaleComponent {
+    pub program: Program,
+    pub node: String,
+}
+
+impl StaleComponent {
+    /// The line that restarts it from the first node of a kubeadm cluster.
+    pub fn restart_command(&self) -> String {
+        let command = match self.program {
+            Program::Kubelet => "systemctl restart kubelet".to_owned(),
+            // The kubelet starts a new container.
+            program => format!("crictl stop $(crictl ps -q --name {})", program.name()),
+        };
+        if self.node == Nodes::FIRST { command } else { format!("ssh {} '{command}'", self.node) }
+    }
 }
 
 /// A data directory that `snapshot restore` has written.

@@ -1,6 +1,7 @@
-//! The chain from a snapshot to a running etcd, with the links that are broken.
+//! The chain from a snapshot to a running etcd and on to Kubernetes, with the links that are broken.
 
-use protocol::restore::{RestoreBreak, RestoreChain};
+use protocol::Program;
+use protocol::restore::{Reload, RestoreBreak, RestoreChain, StaleComponent};
 
 /// A station on the way of the data.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,7 +14,7 @@ pub struct Station {
     pub gap: Option<&'static str>,
 }
 
-/// The stations from the snapshot to `--data-dir`.
+/// The stations from the snapshot to `--data-dir`, and for a pod also to Kubernetes.
 pub fn stations(chain: &RestoreChain) -> Vec<Station> {
     let station = |name, value: &str, place| Station { name, value: value.to_owned(), place, gap: None };
     let mut all = Vec::new();
@@ -42,14 +43,30 @@ pub fn stations(chain: &RestoreChain) -> Vec<Station> {
     });
     let place = if chain.is_pod { "in the container" } else { "on the node" };
     all.push(Station { gap, ..station("--data-dir", &chain.data_dir, place) });
+
+    if chain.is_pod {
+        let api_server = station("Kubernetes", Program::ApiServer.name(), "reads from etcd");
+        all.push(match stale_component(chain) {
+            Some(stale) => {
+                Station { value: stale.program.name().to_owned(), gap: Some("needs a restart"), ..api_server }
+            }
+            None if chain.reload == Reload::NoApiServer => Station { gap: Some("not running"), ..api_server },
+            None => api_server,
+        });
+    }
     all
+}
+
+/// The component to restart next.
+pub fn stale_component(chain: &RestoreChain) -> Option<&StaleComponent> {
+    if let Reload::Missed(components) = &chain.reload { components.first() } else { None }
 }
 
 /// The chain that is worth drawing: a broken one, unless a server outside of a pod already serves restored data. The
 /// others beside such a server are meant to keep theirs.
 pub fn most_telling(chains: Vec<RestoreChain>) -> Option<RestoreChain> {
     let newest_server = chains.iter().rfind(|chain| chain.breaks.is_empty() && !chain.is_pod).cloned();
-    newest_server.or_else(|| chains.into_iter().min_by_key(|chain| chain.breaks.is_empty()))
+    newest_server.or_else(|| chains.into_iter().min_by_key(|chain| (chain.breaks.is_empty(), chain.is_whole())))
 }
 
 /// What the member serves.
@@ -57,10 +74,14 @@ pub fn verdict(chain: &RestoreChain) -> String {
     let etcd = if chain.is_pod { format!("etcd on {}", chain.node) } else { chain.member.clone() };
     if chain.has_started_empty {
         format!("{etcd} found no data, and has started an empty cluster.")
-    } else if chain.breaks.is_empty() {
-        format!("{etcd} started with the data of your last restore.")
-    } else {
+    } else if let Some(StaleComponent { program, node }) = stale_component(chain) {
+        format!("{} on {node} has not read etcd's data since you replaced it.", program.name())
+    } else if !chain.breaks.is_empty() {
         format!("{etcd} still runs with its old data.")
+    } else if chain.reload == Reload::NoApiServer {
+        format!("{etcd} has the restored data, but the API server is not running.")
+    } else {
+        format!("{etcd} started with the data of your last restore.")
     }
 }
 
@@ -79,6 +100,7 @@ mod tests {
             data_dir: "/data".into(),
             has_started_empty: false,
             breaks,
+            reload: Reload::Done,
         }
     }
 
@@ -93,6 +115,17 @@ mod tests {
 
         let both = chain(vec![RestoreBreak::NotInVolume, RestoreBreak::OutsideVolumes]);
         assert_eq!(broken(&both), ["hostPath", "--data-dir"]);
+    }
+
+    #[test]
+    fn the_last_link_is_broken_until_kubernetes_has_read_the_data() {
+        let stopped = RestoreChain { reload: Reload::NoApiServer, ..chain(Vec::new()) };
+        let kubelet = StaleComponent { program: Program::Kubelet, node: "worker1".into() };
+        let stale = RestoreChain { reload: Reload::Missed(vec![kubelet]), ..chain(Vec::new()) };
+
+        assert_eq!([broken(&stopped), broken(&stale)], [["Kubernetes"]; 2]);
+        assert!(verdict(&stale).starts_with("kubelet on worker1 has not read"));
+        assert_eq!(most_telling(vec![chain(Vec::new()), stale.clone()]), Some(stale));
     }
 
     #[test]

@@ -25,6 +25,7 @@ impl Server {
         match event {
             EtcdEvent::Reply(Purpose::List, _, Ok(Response::Range(range))) => {
                 self.cache.replace(&range.kvs, range.header.revision);
+                self.listed_at = self.now;
                 self.backend.watch(range.header.revision, out);
                 (self.ready, self.lacks_etcd) = (true, false);
                 self.update_resources();
@@ -229,6 +230,7 @@ impl Server {
         if !self.ready {
             return;
         }
+        self.has_gone_back = true;
         self.backend.stop_watching(out);
         self.cache.compacted = 0;
         while let Some((_, tasks)) = self.waiting_for_revision.pop_first() {

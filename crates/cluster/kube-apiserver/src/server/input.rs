@@ -108,8 +108,10 @@ impl Server {
                 self.backend.list(out);
             } else if !self.backend.is_watching() {
                 self.backend.watch(self.cache.revision(), out);
-                // etcd may have been restored meanwhile.
-                self.backend.probe(Vec::new(), self.cache.revision(), out);
+                // etcd may have been restored meanwhile. A real server never goes back, so it keeps its permissions when
+                // an empty etcd is followed by a restored one. After going back, only another reload gives that result.
+                let expected = if self.has_gone_back { i64::MAX } else { self.cache.revision() };
+                self.backend.probe(Vec::new(), expected, out);
             }
         }
         self.expire_backlog(out);

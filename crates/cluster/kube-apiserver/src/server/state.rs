@@ -33,6 +33,10 @@ pub(crate) struct Server {
     pub(super) backend: Backend,
     pub(crate) network: Network,
     pub(super) ready: bool,
+    /// When it last filled its cache from a list.
+    pub(crate) listed_at: Time,
+    /// Whether it has followed etcd back to an earlier revision.
+    pub(super) has_gone_back: bool,
     /// The requests that wait for it to serve, the oldest first; `None` once it does.
     pub(super) backlog: Option<VecDeque<EarlyRequest>>,
     /// Whether etcd has refused the last connection since the start.
@@ -131,6 +135,8 @@ impl Server {
             config,
             network: Network::default(),
             ready: false,
+            listed_at: Time::ZERO,
+            has_gone_back: false,
             backlog: Some(VecDeque::new()),
             lacks_etcd: false,
             tasks: SortedMap::new(),

@@ -17,6 +17,10 @@ use sim::{NodeId, Time};
 use std::sync::Arc;
 
 impl Daemon for Kubelet {
+    fn listed_at(&self) -> Option<Time> {
+        self.client.listed_at()
+    }
+
     fn summary(&self) -> Summary {
         let command_line = self.setup.by_hand.iter().flat_map(|invocation| invocation.arguments.clone()).collect();
         Summary { command_line, ..Summary::of(&self.log) }.with_watches(&self.client)

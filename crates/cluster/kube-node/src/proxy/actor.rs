@@ -250,6 +250,10 @@ impl Daemon for Proxy {
         Some(&mut self.log)
     }
 
+    fn listed_at(&self) -> Option<Time> {
+        self.client.listed_at()
+    }
+
     fn summary(&self) -> Summary {
         Summary::of(&self.log).with_watches(&self.client)
     }

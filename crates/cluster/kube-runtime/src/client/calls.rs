@@ -213,6 +213,11 @@ impl Client {
         self.informers.iter().map(|informer| (&informer.kind, &informer.cache))
     }
 
+    /// The time of the oldest list from which an open watch continues.
+    pub fn listed_at(&self) -> Option<Time> {
+        self.informers.iter().filter_map(Informer::listed_at).min()
+    }
+
     /// What each informer watches, in words.
     pub(crate) fn watched(&self) -> impl Iterator<Item = String> {
         self.informers.iter().filter(|informer| !informer.is_stopped()).map(Informer::scope)
@@ -418,7 +423,7 @@ impl Client {
         for index in 0..self.informers.len() {
             if self.informers[index].wants_watch(now) {
                 self.next_id += 1;
-                let mut request = self.informers[index].open(self.next_id);
+                let mut request = self.informers[index].open(now, self.next_id);
                 request.user = Arc::clone(&self.settings.user);
                 request.options.credentials.clone_from(&self.link.credentials);
                 request.agent = self.settings.agent.clone();

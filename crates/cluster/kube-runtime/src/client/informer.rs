@@ -44,6 +44,8 @@ pub(super) struct Informer {
     pub(super) cache: Cache,
     state: State,
     revision: String,
+    /// When it last asked for all objects. Later watches only continue from there.
+    listed_at: Time,
     /// The objects received since the start of an initial watch, until its bookmark.
     initial: Option<BTreeSet<Key>>,
     pub(super) synced: bool,
@@ -58,6 +60,7 @@ impl Informer {
             cache,
             state: State::Off,
             revision: String::new(),
+            listed_at: Time::ZERO,
             initial: None,
             synced: false,
             tries: 0,
@@ -70,6 +73,11 @@ impl Informer {
             State::Open(id) => Some(id),
             _ => None,
         }
+    }
+
+    /// When it last asked for all objects; `None` unless its watch is open.
+    pub(super) fn listed_at(&self) -> Option<Time> {
+        self.watch().map(|_| self.listed_at)
     }
 
     /// What it watches: `the pods of worker1`, `all EndpointSlices`.
@@ -112,7 +120,7 @@ impl Informer {
     }
 
     /// Returns the request for a watch with this id.
-    pub(super) fn open(&mut self, id: u64) -> Request {
+    pub(super) fn open(&mut self, now: Time, id: u64) -> Request {
         let mut request = self.kind.request(Verb::Watch, "", "");
         let from_nothing = self.revision.is_empty();
         request.options = Options {
@@ -121,6 +129,9 @@ impl Informer {
             send_initial_events: from_nothing,
             ..Options::default()
         };
+        if from_nothing {
+            self.listed_at = now;
+        }
         self.initial = from_nothing.then(BTreeSet::new);
         self.state = State::Open(id);
         request

@@ -30,7 +30,7 @@ mod processes;
 mod registry;
 mod repairs;
 mod requests;
-mod restores;
+pub mod restores;
 mod routes;
 mod scheduling;
 mod sent;

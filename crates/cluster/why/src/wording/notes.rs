@@ -77,7 +77,7 @@ pub fn of_role(role: Role) -> &'static str {
 pub fn of_verdict(verdict: &Verdict) -> Option<&'static str> {
     match verdict {
         Verdict::NoWrites | Verdict::Degraded | Verdict::DataDiffers => Some(QUORUM),
-        Verdict::RestoreUnused | Verdict::ClusterEmpty => Some(BACKUP),
+        Verdict::RestoreUnused | Verdict::RestoreUnread | Verdict::ClusterEmpty => Some(BACKUP),
         Verdict::EtcdEnded | Verdict::PeersRefused | Verdict::SeparateClusters | Verdict::AdvertisesLoopback => {
             Some(REPLACE_A_MEMBER)
         }

@@ -5,13 +5,13 @@ use super::{notes, say, show};
 use crate::case::{Link, Purpose};
 use crate::restores::Cause;
 use machine_api::MANIFESTS;
-use protocol::Step;
-use protocol::restore::{RestoreBreak, RestoreChain};
+use protocol::restore::{Reload, RestoreBreak, RestoreChain};
+use protocol::{Program, Step};
 
 impl Link for (RestoreChain, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
-            Cause::StartedEmpty | Cause::Unused => Purpose::Fact,
+            Cause::StartedEmpty | Cause::Unused | Cause::Stale(_) => Purpose::Fact,
             Cause::Break(_) => Purpose::Detail,
             Cause::NoPermissions => Purpose::Aside,
         }
@@ -41,6 +41,13 @@ impl Link for (RestoreChain, Cause) {
                 ),
                 on_node(node, &format!("ls {}/member", restored(chain))),
             ),
+            Cause::Stale(component) => say(format!(
+                "{} on {} kept running while etcd's data was replaced, so it still works with the objects that it read \
+                 before. Run {} to restart it.",
+                component.program.name(),
+                component.node,
+                component.restart_command()
+            )),
             Cause::Break(link) if chain.is_pod => show(
                 of_pod(chain, link),
                 on_node(node, &format!("grep -E 'data-dir|mountPath|path: /var' {MANIFESTS}/etcd.yaml")),
@@ -53,6 +60,55 @@ impl Link for (RestoreChain, Cause) {
                 chain.member,
                 restored(chain)
             )),
+        }
+    }
+}
+
+/// Why the restored data does not reach a client, with the machine and the paths, for the verdict of a check. It is
+/// `None` if only other components than the API server have missed the data, because they are not on that way.
+pub fn broken_link(chain: &RestoreChain) -> Option<String> {
+    let node = &chain.node;
+    let etcd = if chain.is_pod { format!("etcd on {node}") } else { chain.member.clone() };
+
+    if let Some((first, others)) = chain.breaks.split_first() {
+        let mut sentences = vec![describe_break(&etcd, chain, first)];
+        sentences.extend(others.iter().map(|link| describe_break("It", chain, link)));
+        return Some(sentences.join(" "));
+    }
+    match &chain.reload {
+        Reload::NoApiServer => {
+            Some(format!("{etcd} has started with {}, but no API server runs there.", restored(chain)))
+        }
+        Reload::Missed(components) if components.iter().any(|stale| stale.program == Program::ApiServer) => Some(
+            format!("The API server on {node} has not read etcd's data since you replaced it, and needs a restart."),
+        ),
+        Reload::Missed(_) | Reload::Done => None,
+    }
+}
+
+/// A sentence about the running process, whose manifest you may have corrected a moment ago. `etcd` is its subject.
+fn describe_break(etcd: &str, chain: &RestoreChain, link: &RestoreBreak) -> String {
+    let (data_dir, restored) = (&chain.data_dir, restored(chain));
+
+    match (link, &chain.volume) {
+        (RestoreBreak::NotInVolume, Some(volume)) => {
+            format!("{etcd} runs with the hostPath {}, but you restored into {restored}.", volume.host_path)
+        }
+        (RestoreBreak::NotInVolume, None) => format!("{etcd} has no volume for the restored data in {restored}."),
+        (RestoreBreak::OutsideVolumes, Some(volume)) => {
+            format!("{etcd} looks for its data in {data_dir}, but its mountPath is {}.", volume.mount_path)
+        }
+        (RestoreBreak::OutsideVolumes, None) => {
+            format!("{etcd} looks for its data in {data_dir}, where no volume is mounted.")
+        }
+        (RestoreBreak::OtherDirectory(path), _) => {
+            format!("{etcd} looks for its data in {data_dir}, but the restored data is in {path}.")
+        }
+        (RestoreBreak::NotRestarted, _) => {
+            format!("{etcd} has not restarted since you replaced {restored}, so it still serves its old data.")
+        }
+        (RestoreBreak::EmptyDirectory(path), _) => {
+            format!("{etcd} found no data in {path}, and has started an empty cluster.")
         }
     }
 }

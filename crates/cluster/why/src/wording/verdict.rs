@@ -43,6 +43,7 @@ pub fn question(verdict: &Verdict) -> String {
         Verdict::AdvertisesLoopback => "Can clients find the members of etcd?".into(),
         Verdict::DataDiffers => "Why do the members of etcd give different answers?".into(),
         Verdict::RestoreUnused => "Why has the restore changed nothing?".into(),
+        Verdict::RestoreUnread => "Why does Kubernetes not follow the data in etcd?".into(),
         Verdict::ClusterEmpty => "Why is the cluster empty?".into(),
         Verdict::ApiLockedOut => "Why do requests to the API server fail?".into(),
         Verdict::NoWrites => "Why does etcd not accept writes?".into(),

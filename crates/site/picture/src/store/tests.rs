@@ -324,7 +324,7 @@ fn a_figure_tells_of_a_stopped_server_instead_of_an_earlier_write() {
 
 #[test]
 fn a_restore_beside_a_plain_server_is_no_fault() {
-    use protocol::restore::{RestoreBreak, RestoreChain, RestoredDirectory};
+    use protocol::restore::{Reload, RestoreBreak, RestoreChain, RestoredDirectory};
 
     let mut view = after(Action::Keys(put("color", "blue")), Progress::Done(9));
     let report = ToolReport::Restored { path: "a.db".into(), data_dir: "/new".into(), revision: 9, keys: 3 };
@@ -338,6 +338,7 @@ fn a_restore_beside_a_plain_server_is_no_fault() {
         data_dir: "/new".into(),
         has_started_empty: false,
         breaks: Vec::new(),
+        reload: Reload::Done,
     };
     let unused = RestoreChain { breaks: vec![RestoreBreak::OtherDirectory("/new".into())], ..used.clone() };
 
