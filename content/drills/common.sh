@@ -75,7 +75,7 @@ old_keys() {
 # files FOLDER...: what they contain, or the home directory.
 files() {
   for path in $(find ${@:-~} -mindepth 1 -maxdepth 1 -not -name '.*' | sort); do
-    if [ -e $path/member/snap/db ]; then kind='data directory'; elif [ -d $path ]; then kind=folder; else kind=file; fi
+    if [ -e $path/member/snap/db ]; then kind="folder"$'\t'"etcd data"; elif [ -d $path ]; then kind=folder; else kind=file; fi
     printf '%s\t%s\n' ${path#/root/} "$kind"
   done
 }
@@ -83,8 +83,13 @@ files() {
 restored() {
   # The whole path would give each drill that has a `meanwhile` a notice about the size of the log.
   (cd $1/member && test -d wal) 2> /dev/null || return 0
+  (serve $1; printf 'Restored data\trevision %s\n' $(revision))
+}
+# serve FOLDER: starts a member on this data directory, and points etcdctl at it.
+serve() {
   etcd --data-dir $1 --listen-peer-urls http://127.0.0.1:17380 --{listen,advertise}-client-urls=http://127.0.0.1:17379 &> /dev/null &
-  sleep 2; printf 'Restored data\trevision %s\n' $(ETCDCTL_ENDPOINTS=127.0.0.1:17379 revision)
+  export ETCDCTL_ENDPOINTS=127.0.0.1:17379
+  sleep 2
 }
 downgrade() {
   etcdctl $TLS endpoint status -w json |

@@ -1,7 +1,7 @@
-//! The shell functions that every check can use, for comparisons that are easy to get wrong. `content/README.md`
-//! describes them.
+//! The shell functions that every check can use, for comparisons that are easy to get wrong, and the one with which a
+//! setup prepares them. `content/README.md` describes them.
 
-/// One definition in each paragraph.
+/// Each paragraph defines one function, and then any helpers of it.
 const FUNCTIONS: &str = include_str!("functions.sh");
 
 /// A script after the definitions of the functions that it names.

@@ -375,7 +375,7 @@ pub(crate) fn preparation(blocks: &[Block]) -> Result<Vec<Preparation>, String> 
     let mut steps = Vec::new();
     for (kind, text) in fences(blocks) {
         match kind {
-            "sh" => steps.push(Preparation::Script(text.to_string())),
+            "sh" => steps.push(Preparation::Script(crate::functions::before(text))),
             "servers" => steps.extend(server_instructions(text)),
             other => return Err(format!("Setup has `sh` and `servers` fences, not `{other}`")),
         }

@@ -1,6 +1,7 @@
 //! Tests of whole worlds.
 
 mod at_work;
+mod backups;
 mod bare_nodes;
 mod basics;
 mod budget;

@@ -48,7 +48,7 @@ impl Staging {
             self.drill.setup
         );
 
-        let scripts = [&setup, &self.drill.view].map(|script| format!("{}\n{}", self.common, self.values.fill(script)));
+        let scripts = [&setup, &self.drill.view].map(|script| with_functions(&self.common, &self.values.fill(script)));
         Trial { line: None, scripts: scripts.into() }
     }
 
@@ -118,8 +118,9 @@ impl Question {
     /// The trial of an answer.
     pub fn trial(&self, line: &str) -> Trial {
         let Drill { view, check, meanwhile, seconds, .. } = &self.drill;
-        let script =
-            |own: &String| if own.is_empty() { ":".into() } else { format!("{}\n{}\n:", self.common, self.fill(own)) };
+        let script = |own: &String| {
+            if own.is_empty() { ":".into() } else { with_functions(&self.common, &self.fill(own)) + "\n:" }
+        };
         let line = Line { text: line.to_owned(), meanwhile: script(meanwhile), seconds: *seconds };
         Trial { line: Some(line), scripts: vec![script(view), script(check)] }
     }
@@ -192,4 +193,9 @@ impl Question {
         let hint = format!("{} `{}`", tip.text, tip.command.as_deref().unwrap_or_default());
         self.drill.right.first().is_some_and(|model| gives_away(&hint, line, &self.task(), model))
     }
+}
+
+/// A script after the functions of its deck, and the [general ones](crate::functions) that it names.
+fn with_functions(common: &str, script: &str) -> String {
+    format!("{common}\n{}", crate::functions::before(script))
 }

@@ -269,7 +269,7 @@ pub(crate) fn setup(slug: &str, front: &Front, body: &mut Vec<Block>) -> Result<
     body.retain(|block| {
         let Block::Code { language, text } = block else { return true };
         match language.as_str() {
-            "setup" => setup.steps.push(protocol::Preparation::Script(text.clone())),
+            "setup" => setup.steps.push(protocol::Preparation::Script(crate::functions::before(text))),
             "setup servers" => setup.steps.extend(lab::server_instructions(text)),
             _ => return true,
         }
