@@ -59,6 +59,7 @@ test('the card on /etcd has the same four exercises with and without progress', 
   });
   await page.reload();
   await expect(mainButton(page)).toHaveText('Repeat 2 commands');
+  await expect(mainButton(page)).toHaveAttribute('href', /drills#keys\/(put,keys\/get|get,keys\/put)$/);
   await expect(card(page).getByRole('listitem').getByRole('link')).toHaveText(exercises);
   await expect(card(page)).toContainText(/2 of 40 known.*2 due.*solved/);
   expect(await violations(page, '.etcd-way')).toEqual([]);
@@ -123,8 +124,46 @@ test('a timed restore that has failed shows where its chain is broken', async ({
   await finish(page);
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('Not restored yet', { timeout: 240_000 });
   await expect(page.locator('.exam-page .primary')).toHaveText(['Restore it again']);
+  await expect(page.locator('.exam-page button').filter({ hasText: /Retry/ })).toHaveCount(0);
 
-  await button(page, 'Open my cluster as I left it').click();
-  await button(page, 'Check it as it is now').click();
-  await expect(page.locator('.exam-again .restore-chain')).toContainText(`/var/lib/etcd-${word}`, { timeout: 120_000 });
+  const reason = page.locator('.exam-page .summary').first();
+  await expect(reason).toContainText(`hostPath /var/lib/etcd, but you restored into /var/lib/etcd-${word}`);
+  await expect(page.locator('.exam-page .restore-chain .is-broken')).toContainText('hostPath');
+  await expect(page.locator('.exam-page .restore-chain .is-broken')).toBeInViewport();
+  expect(await violations(page, '.exam-page')).toEqual([]);
+
+  await page.reload();
+  await expect(reason).toContainText('hostPath');
 });
+
+for (const [timezoneId, offset] of [
+  ['Australia/Sydney', '+11:00'],
+  ['Europe/London', '+00:00'],
+  ['America/Los_Angeles', '-08:00'],
+] as const) {
+  test.describe(timezoneId, () => {
+    test.use({ timezoneId });
+
+    test('a failed timed restore is due from the next midnight', async ({ site, page }) => {
+      const at = (time: string) => page.clock.setSystemTime(new Date(`2027-01-${time}${offset}`));
+      const row = card(page).getByRole('listitem').filter({ hasText: 'Restore against the clock' });
+
+      await at('10T00:01');
+      await site.open('exam#timed-restore');
+      await button(page, 'Start the restore').click();
+      await expect(site.input).toBeEditable({ timeout: 120_000 });
+      await finish(page);
+      await expect(page.getByRole('heading', { level: 1 })).toHaveText('Not restored yet', { timeout: 240_000 });
+
+      for (const [time, facts] of [
+        ['10T00:15', /not solved yet$/],
+        ['10T23:55', /not solved yet$/],
+        ['11T00:01', /not solved yet\s*due$/],
+      ] as const) {
+        await at(time);
+        await site.open('etcd');
+        await expect(row).toHaveText(facts);
+      }
+    });
+  });
+}

@@ -13,6 +13,8 @@ use leptos_use_interval_fn::use_interval_fn;
 use lesson::{exam::Pool, trial::Trial};
 use page::exam::{self, Context, Desk, Event};
 use page::exercise::Snapshot;
+use picture::restore::most_telling;
+use protocol::{ToWorld, restore::RestoreChain};
 use std::{rc::Rc, sync::Arc};
 
 /// The place of the link. It belongs to the application, because an exam goes on while you read other pages.
@@ -35,6 +37,14 @@ pub struct DeskLink {
     scoring_lock: StoredValue<Option<Lock>, LocalStorage>,
     pub router: Router,
     world: PracticeFacet,
+    judged_restore: StoredValue<Option<JudgedRestore>>,
+}
+
+/// The chain of a restore at its latest check. A stored result only has the sentence about its broken link.
+#[derive(Clone)]
+struct JudgedRestore {
+    session: String,
+    chain: RestoreChain,
 }
 
 fn context(cluster: &Snapshot) -> Context<'_> {
@@ -75,10 +85,14 @@ impl DeskLink {
             scoring_lock: StoredValue::new_local(None),
             router: expect_context(),
             world,
+            judged_restore: StoredValue::new(None),
         };
 
         let changed = move || link.send(Event::Changed);
-        cluster::follow(world, changed, move |verdict| link.send(Event::Judged(verdict)));
+        cluster::follow(world, changed, move |verdict| {
+            link.keep_restore();
+            link.send(Event::Judged(verdict));
+        });
         store::watch(changed);
         Effect::new(move || {
             world.clock.track();
@@ -99,6 +113,21 @@ impl DeskLink {
     /// See [`Desk::pool_of_exam`]. The pool is empty until the site's has loaded.
     pub fn pool_of_exam(self, began_at: u64) -> Arc<Pool> {
         self.peek(|desk| desk.pool_of_exam(began_at).cloned()).unwrap_or_default()
+    }
+
+    /// The chain of the restore in a task's session, if this page has scored it, and a link was broken.
+    pub fn broken_restore(self, session: &str) -> Option<RestoreChain> {
+        let judged = self.judged_restore.get_value()?;
+        (judged.session == session && !judged.chain.is_whole()).then_some(judged.chain)
+    }
+
+    /// Scoring closes the cluster, so its chain is kept for the result.
+    fn keep_restore(self) {
+        if self.peek(|desk| desk.unscored().is_some()) {
+            let chain = self.world.inside.restores.read_untracked().open().and_then(most_telling);
+            let judged = self.world.lab.get_untracked().zip(chain);
+            self.judged_restore.set_value(judged.map(|(session, chain)| JudgedRestore { session, chain }));
+        }
     }
 
     pub fn series(self) -> Series {
@@ -160,7 +189,13 @@ impl FlowLink for DeskLink {
             Effect::TakeOver => spawn_local(self.take_over()),
             Effect::Leave => world.leave_lab(),
             Effect::Clock(control) => world.clock(control),
-            Effect::Check(script) => world.check(script),
+            Effect::Check(script) => {
+                // The debrief brings the chain of a restore, before the verdict.
+                if self.peek(Desk::is_timed_restore) {
+                    world.send(&ToWorld::Debrief(String::new()));
+                }
+                world.check(script);
+            }
             Effect::Lock { takes_over: true } => spawn_local(self.lock(series, Claim::TakeOver)),
             Effect::Lock { takes_over: false } => spawn_local(self.lock(series, Claim::IfFree)),
             Effect::Unlock => self.scoring_lock.set_value(None),

@@ -38,7 +38,10 @@ pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
         }
     };
 
-    let can_retry = link.peek(|desk| desk.pool().is_some_and(|current| current.task(&sheet.task).is_some()));
+    // The result of a timed restore has its own reason and button above.
+    let stands_alone = !exam.is_timed_restore();
+    let can_retry =
+        stands_alone && link.peek(|desk| desk.pool().is_some_and(|current| current.task(&sheet.task).is_some()));
     let open = move |_| {
         link.send(Event::OpenTask { began_at, at });
         layout.reveal(Pane::Console);
@@ -46,7 +49,7 @@ pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
 
     Some(view! {
         <li>
-            <details open={reached < all && !is_trial} class:solved=sheet.is_solved()>
+            <details open={reached < all && !is_trial && stands_alone} class:solved=sheet.is_solved()>
                 <summary>
                     <span class="exam-number">{at + 1}</span>
                     <strong>{task.filled_title(sheet.seed)}</strong>

@@ -4,7 +4,7 @@ use super::{link::DeskLink, sheet::SheetResult, trouble_text};
 use crate::base::{dom, flow::FlowLink};
 use crate::link::store::kinds::exams::{Exam, Sheet};
 use crate::pages::learning::NextUp;
-use crate::views::hooks::in_next_frame;
+use crate::views::{etcd_view::RestoreChainFigure, hooks::in_next_frame};
 use leptos::{html::H1, prelude::*};
 use page::exam::{Choice, Event, TIMED_RESTORE_TITLE, best_restore};
 use page::time::countdown;
@@ -41,18 +41,25 @@ pub fn RestoreResult(exam: Arc<Exam>) -> impl IntoView {
     let summary = match DeskLink::from_context().peek(|desk| best_restore(desk.exams())) {
         Some(best) if is_solved && best < seconds => format!("Your best time is {}.", countdown(best)),
         _ if is_solved => "That is your best time.".to_owned(),
-        _ => "To see where your restore stopped, open your cluster below, and check it.".to_owned(),
+        _ => first_miss(&exam).unwrap_or("You did not type a command.").to_owned(),
     };
+    let chain = DeskLink::from_context().broken_restore(&exam.session(0)).filter(|_| !is_solved);
 
     view! {
         <p class="eyebrow">{TIMED_RESTORE_TITLE}</p>
         <h1 id="exam-title" tabindex="-1" node_ref=title>{heading}</h1>
         <p class="summary">{summary}</p>
+        {chain.map(|chain| view! { <RestoreChainFigure chain /> })}
         {is_solved.then(|| view! { <div class="exam-next"><NextUp address=timed_restore_address() /></div> })}
         <StartButton label="Restore it again" is_primary=!is_solved />
         <ol class="exam-sheets"><SheetResult exam at=0 /></ol>
         {(!is_solved).then(Preparation)}
     }
+}
+
+/// Why the first goal that was missed has failed. That is the broken link of the restore, if it has one.
+fn first_miss(exam: &Exam) -> Option<&str> {
+    exam.sheets.first()?.misses.as_ref()?.iter().find_map(Option::as_deref)
 }
 
 #[component]
