@@ -147,8 +147,13 @@ pub fn random_seed() -> u64 {
 
 /// The days since 1970 in the learner's time zone.
 pub fn today() -> u32 {
-    let now = js_sys::Date::new_0();
-    ((now.get_time() - now.get_timezone_offset() * 60_000.0) / 86_400_000.0) as u32
+    day_of(js_sys::Date::now() as u64)
+}
+
+/// The days since 1970 in the learner's time zone, at a moment in milliseconds since 1970.
+pub fn day_of(moment: u64) -> u32 {
+    let date = js_sys::Date::new(&(moment as f64).into());
+    ((date.get_time() - date.get_timezone_offset() * 60_000.0) / 86_400_000.0) as u32
 }
 
 /// Sends an event without data to the scripts in `js/`.

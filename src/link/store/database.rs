@@ -26,8 +26,8 @@ const OPEN_TIMEOUT_SECONDS: u32 = 30;
 pub struct Web;
 
 impl Browser for Web {
-    fn today(&self) -> u32 {
-        crate::base::dom::today()
+    fn day_of(&self, moment: u64) -> u32 {
+        crate::base::dom::day_of(moment)
     }
 
     fn get(&self, key: &str) -> Option<String> {

@@ -47,6 +47,13 @@ impl RoundLink {
         };
 
         link.send(Event::Command(Command::Resume(store::scratch(&key))));
+        // A summary outlasts a reload, but once you have left it, the same address begins a new round.
+        let left_key = key.clone();
+        on_cleanup(move || {
+            if link.round.try_with_untracked(Round::is_complete) == Some(true) {
+                store::set_scratch(&left_key, "");
+            }
+        });
         leptos::prelude::Effect::new(move || store::set_scratch(&key, &link.round.read().bookmark(dom::today())));
         link
     }

@@ -131,6 +131,8 @@ test('a round works by keyboard, explains a mistake, and brings it back', async 
   await enter(page);
   await expect(page.getByRole('heading', { name: '1 of 3 from memory' })).toBeVisible();
   await expect(button(page, 'Repeat what you missed')).toBeFocused();
+  await page.reload();
+  await expect(page.getByRole('heading', { name: '1 of 3 from memory' })).toBeVisible();
 
   await practice(page, 'Drills');
   await expect(page.getByRole('link', { name: 'put: known' })).toBeVisible();

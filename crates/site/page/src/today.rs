@@ -3,6 +3,7 @@
 mod round;
 
 pub use round::{AGAIN, Exercise, Round, Turn};
+pub(crate) use round::{DRILLS_MAX, due_drills};
 
 use crate::drills::ToolProgress;
 use crate::store::kinds::exams;
@@ -15,8 +16,7 @@ use std::collections::BTreeSet;
 /// The note and the lab that teach the restore of a control plane.
 const RESTORE_LESSONS: [&str; 2] = ["notes/restore-a-control-plane", "labs/restore-cluster"];
 /// After how many days the timed restore comes back: if you have failed, and for each success in a row.
-const RESTORE_INTERVALS: [u64; 4] = [1, 7, 30, 90];
-const MILLISECONDS_PER_DAY: u64 = 86_400_000;
+const RESTORE_INTERVALS: [u32; 4] = [1, 7, 30, 90];
 
 /// Whether the visitor has done anything that Today builds on.
 pub fn is_returning(store: &dyn Records) -> bool {
@@ -72,13 +72,13 @@ pub fn suggestions(history: &History<'_>, today: u32) -> Vec<Lead> {
 }
 
 pub(crate) fn is_restore_due(history: &History<'_>, today: u32) -> bool {
-    let mut attempts = Vec::from_iter(history.exams.iter().filter(|exam| exam.is_timed_restore()));
-    attempts.sort_by_key(|exam| std::cmp::Reverse(exam.began_at));
-    let Some(latest) = attempts.first() else {
+    let Some(last_day) = history.timed_restore_day else {
         return RESTORE_LESSONS.into_iter().map(|id| history.of_page(id)).any(Standing::is_done);
     };
 
+    let mut attempts = Vec::from_iter(history.exams.iter().filter(|exam| exam.is_timed_restore()));
+    attempts.sort_by_key(|exam| std::cmp::Reverse(exam.began_at));
     let successes = attempts.iter().take_while(|exam| exam.sheets.iter().all(exams::Sheet::is_solved)).count();
     let interval = RESTORE_INTERVALS[successes.min(RESTORE_INTERVALS.len() - 1)];
-    latest.began_at / MILLISECONDS_PER_DAY + interval <= u64::from(today)
+    last_day.saturating_add(interval) <= today
 }

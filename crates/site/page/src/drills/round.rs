@@ -176,12 +176,21 @@ impl Round {
         self.turns.iter().rev().find_map(|turn| turn.grade).is_some_and(|grade| grade.comeback == Comeback::NotStored)
     }
 
-    /// A text for [`Command::Resume`]; empty if there is nothing to go on with. `today` is that of [`Context`].
+    /// Whether only the summary is left.
+    pub fn is_complete(&self) -> bool {
+        self.open_position() >= self.turns.len()
+    }
+
+    /// The position of the first turn that is neither over nor solved.
+    fn open_position(&self) -> usize {
+        self.position + usize::from(self.current().is_some_and(|turn| turn.solution().is_some()))
+    }
+
+    /// A text for [`Command::Resume`]; empty if the round has not begun. `today` is that of [`Context`].
     pub fn bookmark(&self, today: u32) -> String {
-        let is_solved = self.current().is_some_and(|turn| turn.solution().is_some());
-        let position = self.position + usize::from(is_solved);
+        let position = self.open_position();
         let has_begun = position > 0 || self.current().is_some_and(|turn| turn.grade.is_some());
-        if !has_begun || position >= self.turns.len() {
+        if !has_begun {
             return String::new();
         }
 
@@ -253,7 +262,7 @@ impl Round {
 
     fn resume(&mut self, bookmark: &str, today: u32) -> Option<()> {
         let Bookmark { day, mode, position, turns } = Bookmark::from_text(bookmark)?;
-        if day != today || position >= turns.len() {
+        if day != today || position > turns.len() {
             return None;
         }
 

@@ -79,10 +79,10 @@ pub fn plan<'a>(
 
     // In the order of the files, drills with the same world follow each other.
     questions.sort_unstable();
-    let is_overdue = |position: &usize| record.card(&pool[*position].1.id).is_some_and(|card| card.due() < today);
-    let (overdue, others): (Vec<_>, Vec<_>) = questions.into_iter().partition(is_overdue);
+    let is_due = |position: &usize| record.card(&pool[*position].1.id).is_some_and(|card| card.is_due(today));
+    let (reviews, others): (Vec<_>, Vec<_>) = questions.into_iter().partition(is_due);
 
-    interleave(&overdue, &others, &lessons).into_iter().map(|(position, purpose)| (pool[position], purpose)).collect()
+    interleave(&reviews, &others, &lessons).into_iter().map(|(position, purpose)| (pool[position], purpose)).collect()
 }
 
 /// A rank for each drill, by which the basics of later decks come before the finer points of earlier ones.
@@ -97,12 +97,12 @@ fn take_first(candidates: &mut Vec<(bool, u64, usize)>, count: usize) -> Vec<usi
     candidates.drain(..count.min(candidates.len())).map(|(.., position)| position).collect()
 }
 
-/// Begins with what is overdue, and puts other turns between each example and its recall.
-fn interleave(overdue: &[usize], questions: &[usize], lessons: &[usize]) -> Vec<(usize, Purpose)> {
+/// Begins with what is due, and puts other turns between each example and its recall.
+fn interleave(reviews: &[usize], questions: &[usize], lessons: &[usize]) -> Vec<(usize, Purpose)> {
     let ask = |position: &usize| (*position, Purpose::Question);
     let mut examples = lessons.iter().map(|position| (*position, Purpose::Example));
 
-    let mut turns: Vec<_> = overdue.iter().map(ask).collect();
+    let mut turns: Vec<_> = reviews.iter().map(ask).collect();
     turns.extend(examples.by_ref().take(UNASKED_MAX));
     turns.extend(questions.iter().map(ask));
     for position in lessons {

@@ -28,6 +28,8 @@ pub struct Profile {
     pub last_id: Cell<u64>,
     /// Milliseconds since 1970.
     pub now: Cell<u64>,
+    /// How many hours the learner's clock is ahead of UTC.
+    pub hours_ahead: Cell<i64>,
     /// The number of deployments so far.
     pub build: Cell<u32>,
 }
@@ -83,6 +85,11 @@ impl Browser for &Profile {
 
     fn now(&self) -> u64 {
         self.now.get()
+    }
+
+    fn day_of(&self, moment: u64) -> u32 {
+        let local = moment.saturating_add_signed(self.hours_ahead.get() * 3_600_000);
+        (local / 86_400_000).try_into().unwrap_or(u32::MAX)
     }
 
     fn build(&self) -> String {

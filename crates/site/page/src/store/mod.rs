@@ -56,9 +56,11 @@ pub trait Browser {
     }
     /// Milliseconds since 1970.
     fn now(&self) -> u64;
-    /// The days since 1970 in the learner's time zone; by default in UTC.
+    /// The days since 1970 in the learner's time zone, at a moment in milliseconds since 1970.
+    fn day_of(&self, moment: u64) -> u32;
+    /// The days since 1970 in the learner's time zone.
     fn today(&self) -> u32 {
-        (self.now() / 86_400_000).try_into().unwrap_or(u32::MAX)
+        self.day_of(self.now())
     }
     /// Identifies the code of the simulator.
     fn build(&self) -> String;

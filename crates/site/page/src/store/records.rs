@@ -11,6 +11,8 @@ pub trait Records {
     fn record(&self, kind: Kind) -> String;
     /// Replaces the text that [`Self::record`] has just returned. Returns whether it is stored; if not, the page keeps it.
     fn set_record(&self, kind: Kind, text: String) -> bool;
+    /// The local day of a moment in a record; see [`Browser::day_of`].
+    fn day_of(&self, moment: u64) -> u32;
 }
 
 /// A record that the browser has refused.
@@ -77,6 +79,10 @@ impl<B: Browser> Store<B> {
 }
 
 impl<B: Browser> Records for Store<B> {
+    fn day_of(&self, moment: u64) -> u32 {
+        self.browser.day_of(moment)
+    }
+
     fn record(&self, kind: Kind) -> String {
         let unwritten = self.unwritten.borrow();
         unwritten.iter().find(|one| one.kind == kind).map_or_else(|| self.stored(kind), |one| one.text.clone())

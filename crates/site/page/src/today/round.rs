@@ -4,6 +4,7 @@ use crate::exam::RETRY_FRAGMENT;
 use crate::store::kinds::learning::Miss;
 use crate::track::{History, Lead, Vantage, page_of};
 use crate::words::count;
+use lesson::syllabus::DrillEntry;
 use lesson::syllabus::predictions::is_block_id;
 use lesson::track::ROUND;
 
@@ -19,7 +20,7 @@ const QUESTION_SECONDS: u32 = lesson::question::MINUTES * 60;
 const TASK_SECONDS: u32 = 180;
 const EXAM_TASK_SECONDS: u32 = 420;
 /// A round of drills asks no more.
-const DRILLS_MAX: usize = 12;
+pub(crate) const DRILLS_MAX: usize = 12;
 
 /// Something that comes back. Notes, labs, tasks and questions are named by their slugs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -244,15 +245,21 @@ fn due(history: &History<'_>, today: u32) -> [Vec<Turn>; 7] {
         }
     }
 
-    let mut reviews = Vec::from_iter(syllabus.drills.iter().filter_map(|it| Some((it, history.drills.card(&it.id)?))));
-    reviews.retain(|(_, card)| card.is_due(today));
-    reviews.sort_by_key(|(drill, card)| (card.is_known(), !drill.is_core, card.due()));
-    for (drill, _) in reviews {
+    for drill in due_drills(history, today) {
         add(drills, Exercise::Drills(vec![drill.id.clone()]), "", DRILL_SECONDS);
     }
     drills.truncate(DRILLS_MAX);
 
     kinds
+}
+
+/// The drills that are due, the most pressing first.
+pub(crate) fn due_drills<'a>(history: &History<'a>, today: u32) -> Vec<&'a DrillEntry> {
+    let drills = history.course.syllabus.drills.iter();
+    let mut reviews = Vec::from_iter(drills.filter_map(|it| Some((it, history.drills.card(&it.id)?))));
+    reviews.retain(|(_, card)| card.is_due(today));
+    reviews.sort_by_key(|(drill, card)| (card.is_known(), !drill.is_core, card.due()));
+    reviews.into_iter().map(|(drill, _)| drill).collect()
 }
 
 /// Makes one turn of all drills, which follow each other.

@@ -8,7 +8,7 @@ use crate::exam::{Choice, TIMED_RESTORE_FRAGMENT, TIMED_RESTORE_TITLE, best_rest
 use crate::store::kinds::exams::Exam;
 use crate::store::kinds::learning::Miss;
 use crate::time::countdown;
-use crate::today::{AGAIN, is_restore_due};
+use crate::today::{AGAIN, DRILLS_MAX, due_drills, is_restore_due};
 use crate::words::count;
 use lesson::track::{Item, ItemKind, Outline, ROUND};
 use protocol::decisions::Component;
@@ -102,7 +102,10 @@ impl Card {
         let due = rows.iter().position(|row| row.due.is_some());
         let next = history.current(way).and_then(|current| way.items.iter().position(|item| item == current));
         let (index, label) = match (due, next) {
-            (Some(0), _) => (0, format!("Repeat {}", count(commands.due as u32, EXERCISES[0].noun))),
+            (Some(0), _) => {
+                rows[0].is_current = true;
+                return Self { button: repeat_commands(history, &rows[0].link, today), rows };
+            }
             (Some(index), _) => (index, format!("Repeat the {}", EXERCISES[index].noun)),
             (None, Some(index)) if history.is_under_way(EXERCISES[index].id) => (index, "Continue".to_owned()),
             (None, Some(index)) => (index, EXERCISES[index].invitation.to_owned()),
@@ -113,6 +116,15 @@ impl Card {
         rows[index].is_current = true;
         Self { button: Lead { title: label, ..rows[index].link.clone() }, rows }
     }
+}
+
+/// The button for a round of only the commands that are due. `commands` leads to a round with new ones too.
+fn repeat_commands(history: &History<'_>, commands: &Lead, today: u32) -> Lead {
+    let due = due_drills(history, today).into_iter().filter(|drill| drill.tool == TOOL);
+    let ids: Vec<&str> = due.take(DRILLS_MAX).map(|drill| drill.id.as_str()).collect();
+
+    let title = format!("Repeat {}", count(ids.len() as u32, EXERCISES[0].noun));
+    Lead { title, address: format!("{ROUND}{}", ids.join(",")), ..commands.clone() }
 }
 
 fn row(history: &History<'_>, item: &Item, commands: &ToolProgress, today: u32) -> Row {

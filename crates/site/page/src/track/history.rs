@@ -91,6 +91,8 @@ pub struct History<'a> {
     pub(super) unfinished_labs: Vec<String>,
     pub(crate) drills: drills::Record,
     pub(crate) exams: Vec<exams::Exam>,
+    /// The local day on which the latest timed restore has ended.
+    pub(crate) timed_restore_day: Option<u32>,
     pub(super) trials: Vec<exams::Exam>,
     /// The oldest comes first.
     pub(crate) incidents: Vec<incidents::Outcome>,
@@ -100,6 +102,9 @@ impl<'a> History<'a> {
     /// A damaged record counts as empty.
     pub fn read(store: &dyn Records, course: &'a Course) -> Self {
         let labs = labs::parse(&store.record(Kind::Labs)).unwrap_or_default();
+        let exams = exams::from_text(&store.record(Kind::Exams)).unwrap_or_default();
+        let timed_restores = exams.iter().filter(|exam| exam.is_timed_restore());
+        let timed_restore_day = timed_restores.map(|exam| store.day_of(exam.ends_at.max(exam.began_at))).max();
 
         Self {
             course,
@@ -107,7 +112,8 @@ impl<'a> History<'a> {
             unfinished_labs: labs.iter().filter(|(_, is_solved)| !is_solved).map(|(lab, _)| lab.clone()).collect(),
             solved_labs: labs.into_iter().filter_map(|(lab, is_solved)| is_solved.then_some(lab)).collect(),
             drills: drills::Record::with_notes(store, &course.syllabus.drills),
-            exams: exams::from_text(&store.record(Kind::Exams)).unwrap_or_default(),
+            exams,
+            timed_restore_day,
             trials: exams::from_text(&store.record(Kind::Trials)).unwrap_or_default(),
             incidents: store.record(Kind::IncidentResults).lines().filter_map(incidents::Outcome::parse).collect(),
         }
@@ -122,6 +128,7 @@ impl<'a> History<'a> {
             unfinished_labs: Vec::new(),
             drills: drills::Record::default(),
             exams: Vec::new(),
+            timed_restore_day: None,
             trials: Vec::new(),
             incidents: Vec::new(),
         }

@@ -1,7 +1,9 @@
 //! What comes next after what a learner has done, on each kind of page.
 
+use crate::drills::CONTENT;
 use crate::track::COURSE;
 use lesson::track::ItemKind;
+use page::drills::{Mode, Purpose, plan};
 use page::exam::TIMED_RESTORE;
 use page::lab::Merit;
 use page::store::kinds::drills::{self, Recall};
@@ -160,14 +162,47 @@ fn the_button_on_etcd_leads_through_the_way_and_then_to_what_is_due() {
         ("finish etcdctl/commands; finish labs/backup", 0, "Restore a cluster: labs/restore-cluster"),
         ("finish labs/backup; finish labs/restore-cluster", 0, "Race the clock: exam#timed-restore"),
         (WHOLE_WAY, 0, "Learn more commands: drills#etcdctl"),
-        (WHOLE_WAY, 3, "Repeat 6 commands: drills#etcdctl"),
-        ("fail etcdctl/commands", 1, "Repeat 6 commands: drills#etcdctl"),
         ("fail labs/backup", 0, "Restore a cluster: labs/restore-cluster"),
         ("fail labs/backup", 1, "Repeat the backup: labs/backup#again"),
         ("fail etcdctl/timed-restore", 1, "Repeat the timed restore: exam#timed-restore"),
     ] {
         let button = after(deeds, |history| Card::new(history, TODAY + days_later).button);
         assert_eq!(format!("{}: {}", button.title, button.address), expected, "{deeds}");
+    }
+}
+
+#[test]
+fn the_round_behind_repeat_has_only_the_commands_that_are_due() {
+    for (deeds, days_later) in [(WHOLE_WAY, 3), ("fail etcdctl/commands", 1)] {
+        let profile = Profile::default();
+        let store = Store::new(&profile);
+        act(&store, deeds);
+        let today = TODAY + days_later;
+        let button = Card::new(&History::read(&store, &COURSE), today).button;
+        assert_eq!(button.title, "Repeat 6 commands");
+
+        let names = button.address.strip_prefix("drills#").expect("it is a round");
+        let record = drills::Record::read(&store);
+        let turns = plan(&CONTENT.drills, names, Mode::Teaching, &record, today, 1);
+        assert_eq!(Vec::from_iter(turns.iter().map(|(_, purpose)| *purpose)), [Purpose::Question; 6]);
+    }
+}
+
+#[test]
+fn a_failed_timed_restore_is_due_from_the_next_local_midnight() {
+    const MINUTE: i64 = 60_000;
+    for (place, hours_ahead) in [("Sydney", 11), ("London", 0), ("Los Angeles", -8)] {
+        for minute_of_day in [1, 84, 24 * 60 - 1] {
+            let profile = Profile::default();
+            profile.hours_ahead.set(hours_ahead);
+            let store = Store::new(&profile);
+            let moment = ((i64::from(TODAY) * 24 - hours_ahead) * 60 + minute_of_day) * MINUTE;
+            let attempt = Exam { began_at: moment.cast_unsigned(), ..exam(TIMED_RESTORE, "fail") };
+            Series::MockExams.write(&store, &[attempt]);
+
+            let is_due = |day| Card::new(&History::read(&store, &COURSE), day).rows[3].due.is_some();
+            assert_eq!([TODAY, TODAY + 1].map(is_due), [false, true], "{place}, minute {minute_of_day}");
+        }
     }
 }
 

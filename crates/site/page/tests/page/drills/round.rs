@@ -442,6 +442,19 @@ fn a_round_resumes_after_the_last_right_answer_on_the_same_day() {
 }
 
 #[test]
+fn the_score_of_a_finished_round_survives_a_reload() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys/get", Mode::Asking).start();
+    learner.enter(WRONG);
+    learner.solve_and_go_on();
+
+    let mut again = Learner::new(&store, "keys/get", Mode::Asking);
+    again.command(Command::Resume(learner.round.bookmark(learner.context.today)));
+    assert!(again.round.current().is_none() && again.round.turns()[0].is_missed());
+}
+
+#[test]
 fn a_miss_on_the_first_drill_survives_a_reload() {
     let profile = Profile::default();
     let store = Store::new(&profile);

@@ -53,7 +53,7 @@ fn nothing_new_comes_while_reviews_are_overdue() {
     assert_eq!(round("etcdctl", Mode::Teaching, &backlog), "a0 a1 a2 a3 a4 a6 a7 a8 a9 b1 b2 b9");
 
     let few = record(&[("a0 a1 a2 a3 a4 a6 a7 a8", Recall::Missed, 1), ("b0 b1", Recall::Missed, 2)]);
-    assert_eq!(round("etcdctl", Mode::Teaching, &few), "b0 b1 +b9 +a5 a0 a1 a2 a3 a4 a6 a7 a8 ?b9 ?a5");
+    assert_eq!(round("etcdctl", Mode::Teaching, &few), "a0 a1 a2 a3 a4 a6 a7 a8 b0 b1 +b9 +a5 ?b9 ?a5");
 }
 
 #[test]
