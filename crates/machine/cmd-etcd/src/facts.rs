@@ -180,7 +180,9 @@ pub fn setback(line: &shell::record::Line) -> Option<Setback> {
 /// What etcd's tools have reported during a line; `None` if none of them has run.
 pub fn reports(line: &shell::record::Line) -> Option<Vec<ToolReport>> {
     let mut runs = line.runs();
-    runs.retain(|run| run.fact::<Declaration>().is_some() || run.fact::<V2Command>().is_some());
+    runs.retain(|run| {
+        run.fact::<Declaration>().is_some() || run.fact::<V2Command>().is_some() || run.fact::<OtherApi>().is_some()
+    });
 
     let reports = runs.iter().flat_map(|run| run.facts::<ToolReport>()).map(|report| (*report).clone());
     (!runs.is_empty()).then(|| reports.collect())

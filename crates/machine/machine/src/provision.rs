@@ -154,6 +154,9 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
     os.set_address(&node.address);
 
     let is_plain = setup.nodes.is_plain();
+    let has_etcdutl = program::Release::new(&setup.version).has(program::Feature::Etcdutl)
+        || setup.revision.keeps(protocol::Quirk::EarlyEtcdutl);
+    let needs_download = |name: &str| is_plain && DOWNLOADED.contains(&name) || name == "etcdutl" && !has_etcdutl;
     for (name, listing, program) in code.programs(environment) {
         let has_it = match listing.machines {
             Machines::All => true,
@@ -165,7 +168,7 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
             continue;
         }
         os.register(name, program);
-        if let Some(directory) = listing.directory.filter(|_| !(is_plain && DOWNLOADED.contains(&name))) {
+        if let Some(directory) = listing.directory.filter(|_| !needs_download(name)) {
             // The disk of a new machine has enough space for its programs, and a fork replaces the existing ones.
             let _ = os.files().write_executable(&format!("{directory}/{name}"), &Os::executable_image(name));
         }

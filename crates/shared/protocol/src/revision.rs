@@ -44,6 +44,8 @@ pub enum Quirk {
     ZerosInSnapshots,
     /// `nano` indents each new line, and has no empty line at the end of its text. The keys in a log rely on both.
     IndentingNano,
+    /// A machine with etcd 3.3 or 3.4 has `etcdutl`, which came with 3.5. A log may run it.
+    EarlyEtcdutl,
 }
 
 impl Quirk {
@@ -61,6 +63,7 @@ impl Quirk {
             | Self::DataOutsideVolumes => 1,
             Self::ForcedUpgrades | Self::FewerFolders | Self::KeysEndExec => 2,
             Self::ZerosInSnapshots | Self::IndentingNano => 3,
+            Self::EarlyEtcdutl => 4,
         }
     }
 }
@@ -102,7 +105,7 @@ impl Revision {
     /// That of release 0.8.
     pub const FIRST: Self = Self(1);
     /// That of new sessions.
-    pub const CURRENT: Self = Self(3);
+    pub const CURRENT: Self = Self(4);
 
     /// Whether its sessions have this quirk.
     pub fn keeps(self, quirk: Quirk) -> bool {

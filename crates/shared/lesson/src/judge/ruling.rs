@@ -97,8 +97,7 @@ impl Rehearsed<'_> {
             Some(End::Running) if is_unchanged && deviation.is_some() => {
                 Some("The command keeps waiting. If it waits for input, put that into the line.".to_owned())
             }
-            _ if is_unchanged && deviation.is_some() => deviation.map(|what| format!("Nothing changed here. {what}")),
-            _ if is_unchanged && check.reached && only_prints(outcome) => {
+            _ if is_unchanged && deviation.is_none() && check.reached && only_prints(outcome) => {
                 Some("That only prints your own words. Ask the cluster instead.".to_owned())
             }
             _ => deviation.or_else(|| (!check.reached).then(|| check.says.clone())),

@@ -95,6 +95,12 @@ fn obstacle(story: EtcdStory, members: &[MemberView]) -> Option<Obstacle> {
     if !are_original {
         return Some(Obstacle::lasting("This story needs the members that a new etcd cluster begins with."));
     }
+    if let Some(removed) = members.iter().find(|member| member.is_unlisted) {
+        let name = &removed.name;
+        return Some(Obstacle::lasting(format!(
+            "This story needs all members, but {name} was removed from the cluster."
+        )));
+    }
     if members.len() < 3 && story != EtcdStory::Write {
         return Some(Obstacle::lasting("This story needs at least three members."));
     }

@@ -275,6 +275,10 @@ fn a_story_of_etcd_says_what_is_in_its_way() {
         page.update_card(|card| card.repair = obstacle.repair);
         page.tell(Breakage::Etcd(EtcdStory::Write));
     }
+
+    page.enter("sleep 10; etcdctl member remove $(etcdctl member list | grep etcd-2 | cut -d, -f1); sleep 5");
+    let obstacle = refusal(page);
+    assert!(obstacle.reason.contains("etcd-2 was removed") && obstacle.repair.is_none(), "{obstacle:?}");
 }
 
 #[test]
