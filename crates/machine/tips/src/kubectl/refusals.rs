@@ -98,10 +98,7 @@ pub fn damaged_store(call: &Call<'_>) -> Option<Finding> {
     match status(call)?["code"].as_u64()? {
         403 => {
             let finding = call.cause(&Topic::Request)?;
-            Some(Finding {
-                text: format!("Your permissions are gone, with all other objects: {}", finding.text),
-                ..finding
-            })
+            Some(Finding { text: format!("The API server finds no permissions for you: {}", finding.text), ..finding })
         }
         500 => call.cause(&Topic::Request),
         _ => None,
