@@ -188,7 +188,7 @@ fn an_etcd_that_has_started_empty_is_named_at_the_first_refusal() {
     let world = &mut kubernetes();
     prepare(world, &format!("sed -i 's#data-dir=/var/lib/etcd#&-new#' {MANIFESTS}/etcd.yaml"));
     wait(world, 120);
-    check_tip(world, "kubectl get pods", "permissions are gone|empty cluster|mountPath");
+    check_tip(world, "kubectl get pods", "finds no permissions|empty cluster|mountPath");
 }
 
 #[test]
