@@ -8,9 +8,10 @@ use anyhow::Result;
 /// The crates in `lib/` and `crates/` that run outside of a world. The runs of all others must be exactly reproducible.
 /// `clippy.toml` bans the types as well; this rule also covers code that clippy does not check, such as macros and other
 /// targets. Benchmarks are excluded.
-const OUTSIDE: [&str; 5] = [
+const OUTSIDE: [&str; 6] = [
     "lib/static-server/",
     "crates/kubarium-cli/",
+    "crates/native/notes-folder/",
     "crates/native/provers/",
     "crates/native/up/",
     "crates/cluster/wasm-cluster/",
