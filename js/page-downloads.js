@@ -48,6 +48,7 @@ export const superviseDownloads = (siteScript) => {
 
     const address = new URL(resource, document.baseURI).href;
     if (address.startsWith(`${root}content/`)) return transfer(address, contentOptions, fetchOnce);
+    if (address === `${root}read/texts.json`) return transfer(address, { cache: 'no-cache' }, fetchOnce);
     return address.startsWith(`${root}site-`) ? transfer(address, {}, fetchOnce) : fetchOnce(resource);
   };
 };

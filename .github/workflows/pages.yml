@@ -50,8 +50,10 @@ jobs:
           BASE_PATH: ${{ steps.pages.outputs.base_path }}
           KUBARIUM_ORIGIN: ${{ steps.pages.outputs.origin }}
           KUBARIUM_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
+          # A folder of the repository with your own Markdown, on which the site then opens.
+          NOTES: ${{ vars.KUBARIUM_NOTES }}
         run: |
-          cargo xtask dist --base "$BASE_PATH/"
+          cargo xtask dist --base "$BASE_PATH/" ${NOTES:+--notes "$NOTES"}
       - name: Try it under its path
         env:
           BASE_PATH: ${{ steps.pages.outputs.base_path }}

@@ -6,10 +6,11 @@ import { FRONT_PAGE, ROOT, addressOf, canRun, isHashed, keyOf, pathOf, read, sav
 const HOST_TIMEOUT = 4000;
 
 /**
- * A redirected response must not be shown under the original address.
+ * A redirected response must not be shown under the original address. The notes of a served folder say `no-store`.
  * @param {Response} response
  */
-const isStorable = (response) => response.ok && !response.redirected;
+const isStorable = (response) =>
+  response.ok && !response.redirected && !response.headers.get('Cache-Control')?.includes('no-store');
 
 /**
  * @param {Build[]} builds

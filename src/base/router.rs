@@ -10,6 +10,7 @@ use crate::base::{
     route::{self, FOREIGN, FRAME, Route, below_base, directory},
 };
 use leptos::{ev, prelude::*};
+use tutorial::notes::hosted;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, MouseEvent, Url};
 
@@ -81,6 +82,7 @@ impl Router {
             has_returned: RwSignal::new(false),
             carried: RwSignal::new(String::new()),
         };
+        router.follow_alias(path);
         router.read_address();
 
         dom::listen(window(), ev::popstate, move |_| {
@@ -89,6 +91,15 @@ impl Router {
         });
         dom::listen(document(), ev::click, move |event| router.follow_click(&event));
         router
+    }
+
+    /// Gives the address of a hosted note to a page that only has a copy of it.
+    fn follow_alias(self, path: &str) {
+        let alias = dom::meta(hosted::ALIAS).unwrap_or_default();
+        let rest = location().search().unwrap_or_default() + &location().hash().unwrap_or_default();
+        if let Some(target) = route::aliased(&alias, path, !rest.is_empty()) {
+            HistoryEntry::Current.write(&(self.asset(target) + &rest));
+        }
     }
 
     /// The address of a route.
@@ -168,12 +179,18 @@ impl Router {
 
     /// Removes the part after `#` from the address, without a new history entry.
     pub fn drop_fragment(self) {
-        self.fragment.set(String::new());
+        self.replace_fragment("");
+    }
+
+    /// Replaces the part after `#`, without a new history entry.
+    pub fn replace_fragment(self, fragment: &str) {
+        self.fragment.set(fragment.to_owned());
 
         // A session's link also says how to look at it.
         let viewpoint = Some(query()).filter(|query| !self.embedded && !query.is_empty());
         let query = viewpoint.map_or_else(String::new, |query| format!("?{query}"));
-        HistoryEntry::Current.write(&(self.href(&self.route.get_untracked()) + &query));
+        let address = format!("{}{query}#{fragment}", self.href(&self.route.get_untracked()));
+        HistoryEntry::Current.write(address.trim_end_matches('#'));
     }
 
     /// The address of a file of the site.

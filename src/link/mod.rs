@@ -5,6 +5,7 @@ pub mod catalog;
 pub mod embed;
 pub mod note;
 pub mod opening;
+pub mod own_notes;
 pub mod progress;
 pub mod reading;
 pub mod side_world;

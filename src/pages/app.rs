@@ -14,6 +14,7 @@ use crate::base::{
 use crate::link::{
     catalog::{Catalog, Loaded},
     embed,
+    own_notes::OwnNotes,
     progress::Progress,
     session, store,
     theme::DocumentTheme,
@@ -29,6 +30,8 @@ use crate::pages::{
 use crate::views::{files::Hub, player::Players, task_bar::TaskPlace};
 use leptos::{html, prelude::*};
 use leptos_meta::{Title, provide_meta_context};
+use page::linked_note;
+use tutorial::notes::Address;
 
 #[component]
 pub fn App() -> impl IntoView {
@@ -83,6 +86,7 @@ fn Site() -> impl IntoView {
     provide_context(Catalog::fetch(router));
     provide_context(Progress::restore());
     provide_context(notes::LabIslands(|text| view! { <practice::Labs text /> }.into_any()));
+    OwnNotes::provide(router);
     Hub::provide();
     practice::provide_desk();
     author::provide_typist();
@@ -106,11 +110,18 @@ fn Site() -> impl IntoView {
 
 /// A link can contain a session.
 fn open_linked_session(router: Router, world: WorldLink, layout: Layout) {
+    let own_notes: OwnNotes = expect_context();
     Effect::new(move || {
         let fragment = router.fragment.get();
         // An embedded page opens its session again after a reload.
         if fragment.starts_with(session::LINK) && !router.embedded {
-            router.drop_fragment();
+            match linked_note::in_fragment(&fragment).filter(|_| router.route.get_untracked() == Route::YourNotes) {
+                Some(note) => {
+                    own_notes.receive_linked(note);
+                    router.replace_fragment(&Address::Linked.fragment());
+                }
+                None => router.drop_fragment(),
+            }
             layout.send(LayoutEvent::Working(true));
         }
         world.open_link(&fragment);
@@ -122,6 +133,7 @@ fn open_linked_session(router: Router, world: WorldLink, layout: Layout) {
 fn PageTitle() -> impl IntoView {
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
+    let own_notes: OwnNotes = expect_context();
     let prerendered_title = document().title();
 
     let title = Memo::new(move |shown: Option<&String>| {
@@ -130,6 +142,7 @@ fn PageTitle() -> impl IntoView {
         match &*catalog.index.read() {
             // A foreign lab sets its own title.
             _ if router.is_foreign(&route) => keep(),
+            _ if matches!(route, Route::HostedNote(_)) => own_notes.document_title.get().unwrap_or_else(keep),
             Loaded::Loading if matches!(route, Route::Note(_) | Route::Lab(_) | Route::Track(_) | Route::Trial(_)) => {
                 keep()
             }

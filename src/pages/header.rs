@@ -3,13 +3,15 @@
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     dom,
-    layout::{Arrangement, Layout, LayoutEvent, Piece, Purpose},
+    layout::{Arrangement, Layout, LayoutEvent, Piece, Purpose, mark_page},
     route::Route,
     router::Router,
 };
-use crate::link::{theme::ThemeButton, world_link::HeaderFacet};
+use crate::link::{own_notes::OwnNotes, theme::ThemeButton, world_link::HeaderFacet};
 use crate::pages::notes::search::SearchButton;
-use leptos::{html, prelude::*};
+use leptos::{either::Either, html, prelude::*};
+use lesson::site::YOUR_NOTES;
+use tutorial::notes::hosted::Entrance;
 
 #[component]
 pub fn Header() -> impl IntoView {
@@ -41,11 +43,28 @@ pub fn Doors() -> impl IntoView {
     let menu = NodeRef::<html::Nav>::new();
     let close = move |_| _ = menu.get_untracked().map(|menu| menu.hide_popover());
 
+    // The editor for labs has no notes.
+    let own_notes = use_context::<OwnNotes>();
+    let has_notes = move || own_notes.is_some_and(|own| own.door().is_some() || own.entrance.read().is_some());
+    let is_in_notes = move || router.route.get().door("") == Route::YourNotes;
+    let notes_door = move || {
+        let href = router.asset(&own_notes?.door()?);
+        Some(view! { <a href=href aria-current=move || is_in_notes().then_some("page")>{YOUR_NOTES.title}</a> })
+    };
+    let brand = move || match own_notes.and_then(|own| own.entrance.get()) {
+        Some(Entrance { href, title: Some(title) }) => Either::Left(view! {
+            <a class="brand with-title" href=router.asset(&href)><BrandMark /><span class="site-title" dir="auto">{title}</span></a>
+        }),
+        _ => Either::Right(view! { <a class="brand" href=router.href(&Route::Front)><BrandMark />"Kubarium"</a> }),
+    };
+
     view! {
-        <a class="brand" href=router.href(&Route::Front)><BrandMark />"Kubarium"</a>
+        <Show when=has_notes>{mark_page("has-own-notes")}</Show>
+        {brand}
         <button type="button" class="header-button nav-button" popovertarget="site-nav">"Menu"</button>
         <nav class="site-nav" id="site-nav" popover="auto" aria-label="Site" node_ref=menu on:click=close>
             {lesson::site::DOORS.map(door).collect_view()}
+            {notes_door}
         </nav>
     }
 }

@@ -18,6 +18,10 @@ pub fn component_of(route: &Route) -> AnyView {
         Route::Incidents => view! { <Lazy view=practice::incidents::lazy_page /> }.into_any(),
         Route::Questions => view! { <Lazy view=lazy_questions /> }.into_any(),
         Route::YourNotes => view! { <Lazy view=own_notes::lazy_page /> }.into_any(),
+        Route::HostedNote(slug) => {
+            let (slug, fallback) = (slug.clone(), own_notes::placeholder(route));
+            view! { <Lazy view=move || own_notes::lazy_hosted_page(slug.clone()) fallback /> }.into_any()
+        }
         Route::Design => view! { <Lazy view=design::lazy_page /> }.into_any(),
         // Any other lab is a text.
         Route::Lab(_) => view! { <Lazy view=author::lazy_foreign_lab /> }.into_any(),

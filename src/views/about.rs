@@ -5,6 +5,7 @@ use crate::base::{
     dom,
 };
 use crate::link::catalog::{Catalog, Loaded};
+use crate::views::own_sections::OwnSections;
 use leptos::{either::EitherOf3, html, prelude::*};
 use protocol::Part;
 
@@ -30,7 +31,7 @@ pub fn About(
         }
     });
 
-    move || match catalog.components.get() {
+    let introduction = move || match catalog.components.get() {
         Loaded::Loading => Some(EitherOf3::A(view! { <div class="about"><div class="bone"></div></div> })),
         Loaded::Failed(_) => Some(EitherOf3::B(view! {
             <div class="about">
@@ -47,5 +48,6 @@ pub fn About(
             let html = ids.find_map(|id| section(&words, id))?.to_owned();
             Some(EitherOf3::C(view! { <div class="about" node_ref=prose inner_html=html></div> }))
         }
-    }
+    };
+    view! { <OwnSections part />{introduction} }
 }

@@ -19,6 +19,7 @@ pub mod lending;
 pub mod mechanism;
 pub mod new_cluster;
 pub mod objects;
+pub mod own_sections;
 pub mod panel;
 pub mod panel_frame;
 pub mod player;

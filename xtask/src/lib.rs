@@ -19,14 +19,17 @@ pub mod sh;
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
 
-  serve [--port N] [--host ADDRESS] [--release] [--base /x/]
+  serve [FOLDER] [--port N] [--host ADDRESS] [--release] [--base /x/]
                                          serve the site on http://127.0.0.1:8080, and rebuild it when you save a file;
+                                         with a FOLDER of Markdown, open on those notes, and follow their changes;
                                          with --release, build it once as it is shipped, which takes much longer
   serve --dir DIR [--base /x/]           serve a folder that `dist` has built
   check                                  the quick check: format, Clippy, tidy and the native tests; needs only Rust
   test [--all] [STEP...]                 the whole check, with the site in a browser; `test help` lists its steps
-  dist [--base /x/] [--out DIR]          build the folder to put on any static host; under any path with --base ./;
-                                         DIR must be new, empty, or hold only an earlier build
+  dist [--notes FOLDER] [--base /x/] [--out DIR]
+                                         build the folder to put on any static host; under any path with --base ./;
+                                         DIR must be new, empty, or hold only an earlier build; with --notes, the site
+                                         opens on the Markdown in FOLDER
   smoke [--base /x/] [--dir DIR]         open that folder in Chromium, and run a command in each kind of cluster
   sheet [--on laptop,phone,projector] [--dark] NAME...
                                          play notes/pods, tracks/etcd, labs or the like, and lay out a screenshot of each
@@ -51,7 +54,8 @@ usage: cargo xtask COMMAND
   codegen --flags DIR                    list the flags of the components and of kubeadm from the real programs in DIR
   setup                                  only install the tools: wasm target, node packages, Chromium
   trunk                                  the build behind `trunk serve`, which calls it (Trunk.toml)
-  lay-out [--base /x/] [--text-only]     write the pages of the local site again; `serve` calls it
+  lay-out [--notes FOLDER] [--base /x/] [--out DIR] [--text-only]
+                                         write the pages of the local site again; `serve` calls it
   bench [NAME]                           run the benchmarks of the program
   bench etcd [--keys N] [--puts N]       the cluster natively and in Chromium, beside a real etcd where there is one
   bench page [idle|etcd|front|pods]      the share of a core that the site in dist/ uses in Chromium

@@ -11,7 +11,7 @@ usage: kubarium [CLUSTER] [FILES] [--seed N]
        kubarium run [CLUSTER] [FILES] [--seed N] [--json] FILE
        kubarium check [CLUSTER] [FILES] [--update] PAGE...
        kubarium replay [OPTION...] FILE
-       kubarium serve [--port N] [--site DIR]
+       kubarium serve [FOLDER] [--port N] [--site DIR]
        kubarium up [CLUSTER] [OPTION...] [-- COMMAND...]
 
   kubarium     opens a console with kubectl, etcdctl and a shell. Tab completes, Ctrl-C stops a program, `exit` ends
@@ -22,8 +22,9 @@ usage: kubarium [CLUSTER] [FILES] [--seed N]
   check PAGE   runs the commands of a Markdown page, a lab in steps or a Killercoda folder, and compares their output.
                `kubarium check --help` lists its options.
   replay FILE  replays a session from the site, and continues it in the console. `kubarium replay --help` says more.
-  serve        serves the Kubarium site at http://127.0.0.1:8080, for this machine only. --port chooses another port,
-               --site the folder of a site that you built yourself.
+  serve        serves the Kubarium site at http://127.0.0.1:8080, for this machine only. With a FOLDER of Markdown,
+               it opens on those notes, and shows each change that you save. --port chooses another port, --site the
+               folder of a site that you built yourself.
   up           serves a cluster to your own kubectl, Helm, k9s and etcdctl. `kubarium up --help` lists its options.
 
 CLUSTER is one of:

@@ -1,7 +1,8 @@
-//! `serve`: serves the site from the folder that comes with the program.
+//! `serve`: serves the site from the folder that comes with the program, and perhaps a folder of notes in it.
 
 use crate::options;
 use lexopt::{Arg, Parser};
+use notes_folder::Served;
 use provers::output;
 use static_server::Server;
 use std::path::{Path, PathBuf};
@@ -19,9 +20,9 @@ const HOW: &str = "\
   build the site in a checkout with `cargo xtask dist`, then name it: kubarium serve --site DIR/dist
 ";
 
-/// `serve [--port N] [--site DIR]`
+/// `serve [FOLDER] [--port N] [--site DIR]`
 pub fn run(words: &[String]) -> Result<(), String> {
-    let (mut port, mut site) = (PORT, None);
+    let (mut port, mut site, mut notes) = (PORT, None, None);
     let mut parser = Parser::from_args(words);
     while let Some(arg) = parser.next().map_err(|error| format!("serve: {error}"))? {
         match arg {
@@ -29,6 +30,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
             Arg::Long("site") => {
                 site = Some(PathBuf::from(parser.value().map_err(|_| "--site takes a folder")?));
             }
+            Arg::Value(folder) if notes.is_none() => notes = Some(PathBuf::from(folder)),
             Arg::Long("help") | Arg::Short('h') => return output::print(crate::help::USAGE).map(drop),
             arg => return Err(format!("serve: {}; `kubarium --help` lists the options", arg.unexpected())),
         }
@@ -37,8 +39,13 @@ pub fn run(words: &[String]) -> Result<(), String> {
         Some(dir) => dir,
         None => beside().ok_or_else(|| format!("There is no site beside this program.\n\n{HOW}"))?,
     };
-    let server = Server::open(static_server::listen(port)?, &dir)
+    let mut server = Server::open(static_server::listen(port)?, &dir)
         .map_err(|error| format!("The site is missing or damaged: {error}\n\n{HOW}"))?;
+    if let Some(notes) = notes {
+        // The server goes on if nobody reads its output.
+        let served = Served::new(&notes, &dir, |line| _ = output::print(&format!("{line}\n")));
+        server = server.with_overlay(served.map_err(|error| format!("serve: {error}"))?);
+    }
     output::print(&format!("Kubarium is at {}  (Ctrl-C stops it)\n", server.url()?))?;
     server.run();
     Ok(())

@@ -4,10 +4,12 @@
 
 #![forbid(unsafe_code)]
 
+mod overlay;
 mod page;
 mod parcel;
 
-pub use page::{ELEMENTS, EMBED, ancestors, base, policy};
+pub use overlay::Overlay;
+pub use page::{ELEMENTS, EMBED, ancestors, base, policy, replace_between};
 pub use parcel::{LIST, list};
 
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
@@ -23,7 +25,7 @@ const MAX_HEAD: u64 = 256 * 1024;
 /// Serves a folder under a path.
 pub struct Server {
     listener: TcpListener,
-    files: Arc<Files>,
+    files: Files,
 }
 
 /// A built site, which another server can serve.
@@ -34,6 +36,7 @@ pub struct Files {
     policy: String,
     /// Receives the reports of pages.
     hears: Option<Sender<String>>,
+    overlay: Option<overlay::Mounted>,
 }
 
 /// The address that only this machine reaches.
@@ -67,16 +70,14 @@ impl Server {
     /// # Errors
     /// If the folder does not contain a site.
     pub fn new(listener: TcpListener, dir: &Path, base: &str) -> Result<Server, String> {
-        Ok(Server { listener, files: Arc::new(Files::new(dir, base)?) })
+        Ok(Server { listener, files: Files::new(dir, base)? })
     }
 
     /// Returns a channel with the reports of pages: the decoded query of each request to `report`.
-    pub fn heard(self) -> (Server, Receiver<String>) {
+    pub fn heard(mut self) -> (Server, Receiver<String>) {
         let (tell, heard) = channel();
-        let Server { listener, files } = self;
-        let files =
-            Files { dir: files.dir.clone(), base: files.base.clone(), policy: files.policy.clone(), hears: Some(tell) };
-        (Server { listener, files: Arc::new(files) }, heard)
+        self.files.hears = Some(tell);
+        (self, heard)
     }
 
     /// Serves a folder under the base path in its own page, after checking its file list.
@@ -105,8 +106,9 @@ impl Server {
 
     /// Serves until the process ends.
     pub fn run(self) {
+        let files = Arc::new(self.files);
         for stream in self.listener.incoming().flatten() {
-            let files = self.files.clone();
+            let files = files.clone();
             // An error in one connection does not affect the others.
             std::thread::spawn(move || drop(files.serve(stream)));
         }
@@ -130,12 +132,18 @@ impl Files {
         let index = dir.join("index.html");
         let page = std::fs::read_to_string(&index).map_err(|error| format!("{}: {error}", index.display()))?;
         let policy = policy(&page).ok_or_else(|| format!("{} has no Content-Security-Policy", index.display()))?;
-        Ok(Files { dir: dir.to_path_buf(), base: base.to_string(), policy: policy.to_string(), hears: None })
+        Ok(Files {
+            dir: dir.to_path_buf(),
+            base: base.to_string(),
+            policy: policy.to_string(),
+            hears: None,
+            overlay: None,
+        })
     }
 
     /// The response to a GET request, without compression.
     pub fn get(&self, target: &str) -> Reply {
-        self.reply(&Request { method: "GET".into(), target: target.into(), codings: String::new(), is_last: false })
+        self.reply(&Request { method: "GET".into(), target: target.into(), ..Request::default() })
     }
 
     fn serve(&self, stream: TcpStream) -> std::io::Result<()> {
@@ -166,11 +174,10 @@ impl Files {
             return Reply::plain("405 Method Not Allowed", "only GET and HEAD");
         }
         let path = request.target.split(['?', '#']).next().unwrap_or_default();
-        let Some(path) = path.strip_prefix(self.base.as_str()) else {
-            let mut reply = Reply::plain("302 Found", "the site is elsewhere");
-            reply.headers.push(("Location", self.base.clone()));
+        let Some(path) = path.strip_prefix(self.base.as_str()) else { return Reply::redirect(self.base.clone()) };
+        if let Some(reply) = self.reply_from_overlay(path, request) {
             return reply;
-        };
+        }
         if let (Some(hears), "report", Some((_, report))) = (&self.hears, path, request.target.split_once('?')) {
             // The receiver may be gone.
             let _ = hears.send(percent_decoded(report).unwrap_or_default());
@@ -199,17 +206,22 @@ impl Files {
         [file.clone(), page, file.join("index.html")].into_iter().find(|file| file.is_file())
     }
 
-    /// Responds with a file for the requested path.
-    fn send(&self, status: &'static str, file: &Path, path: &str, request: &Request) -> Reply {
-        let mut headers = vec![
+    /// The headers of the response with a file, for the requested path.
+    fn headers(&self, file: &Path, path: &str, cache_control: &str) -> Vec<(&'static str, String)> {
+        vec![
             ("Content-Type", mime(file).to_string()),
             ("Content-Security-Policy", format!("{}; {}", self.policy, ancestors(path))),
             ("X-Content-Type-Options", "nosniff".to_string()),
             ("Referrer-Policy", "no-referrer".to_string()),
             ("Cross-Origin-Opener-Policy", "same-origin".to_string()),
-            ("Cache-Control", cache_control(path).to_string()),
+            ("Cache-Control", cache_control.to_string()),
             ("Vary", "Accept-Encoding".to_string()),
-        ];
+        ]
+    }
+
+    /// Responds with a file for the requested path.
+    fn send(&self, status: &'static str, file: &Path, path: &str, request: &Request) -> Reply {
+        let mut headers = self.headers(file, path, cache_control(path));
         if path == ELEMENTS {
             headers.push(("Access-Control-Allow-Origin", "*".to_string()));
         }
@@ -231,17 +243,28 @@ impl Files {
 }
 
 impl Reply {
+    fn redirect(location: String) -> Reply {
+        let mut reply = Reply::plain("302 Found", "the site is elsewhere");
+        reply.headers.push(("Location", location));
+        reply
+    }
+
     fn plain(status: &'static str, words: &str) -> Reply {
         let headers = vec![("Content-Type", "text/plain; charset=utf-8".to_string())];
         Reply { status, headers, body: format!("{words}\n").into_bytes() }
     }
 }
 
+#[derive(Default)]
 struct Request {
     method: String,
     target: String,
     /// The Accept-Encoding header in lower case.
     codings: String,
+    /// The Host header in lower case.
+    host: String,
+    /// Whether the client accepts HTML by name, as a browser does when it opens a page.
+    wants_page: bool,
     /// Whether the client expects the connection to end after the response.
     is_last: bool,
 }
@@ -260,12 +283,14 @@ impl Request {
         let mut words = line.split_whitespace().map(str::to_string);
         let (Some(method), Some(target)) = (words.next(), words.next()) else { return Ok(None) };
         let is_last = words.next().is_none_or(|version| version == "HTTP/1.0");
-        let mut request = Request { method, target, codings: String::new(), is_last };
+        let mut request = Request { method, target, is_last, ..Request::default() };
         while let Some(header) = next_line()? {
             let header = header.trim().to_ascii_lowercase();
             match header.split_once(':') {
                 None if header.is_empty() => return Ok(Some(request)),
                 Some(("accept-encoding", value)) => request.codings = value.to_string(),
+                Some(("accept", value)) => request.wants_page = value.contains("text/html"),
+                Some(("host", value)) => request.host = value.trim().to_string(),
                 Some(("connection", value)) => request.is_last |= value.split(',').any(|word| word.trim() == "close"),
                 _ => {}
             }
@@ -303,6 +328,9 @@ fn mime(file: &Path) -> &'static str {
         "md" | "txt" => "text/plain; charset=utf-8",
         "svg" => "image/svg+xml",
         "png" => "image/png",
+        "jpg" | "jpeg" => "image/jpeg",
+        "gif" => "image/gif",
+        "webp" => "image/webp",
         "woff2" => "font/woff2",
         _ => "application/octet-stream",
     }
@@ -350,6 +378,7 @@ mod tests {
             base: "/x/".to_string(),
             policy: "default-src 'none'".to_string(),
             hears: None,
+            overlay: None,
         };
         let (target, codings) = target.split_once(' ').unwrap_or((target, ""));
         let reply = files.reply(&request(target, codings));

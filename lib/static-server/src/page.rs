@@ -1,4 +1,4 @@
-//! Settings in a built page that the response headers repeat.
+//! Reads and changes a built page. The response headers repeat some of its settings.
 
 /// The path of the pages that other sites can embed.
 pub const EMBED: &str = "embed";
@@ -28,6 +28,13 @@ pub fn base(page: &str) -> Option<&str> {
     let (_, rest) = element.split_once("href=\"")?;
     let (path, _) = rest.split_once('"')?;
     (path.starts_with('/') && path.ends_with('/')).then_some(path)
+}
+
+/// The page with other text between two markers; `None` if it lacks one of them.
+pub fn replace_between(page: &str, from: &str, to: &str, text: &str) -> Option<String> {
+    let (before, rest) = page.split_once(from)?;
+    let (_, after) = rest.split_once(to)?;
+    Some(format!("{before}{from}{text}{to}{after}"))
 }
 
 #[cfg(test)]

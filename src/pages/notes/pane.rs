@@ -39,13 +39,16 @@ pub fn NotesPane(
 ) -> impl IntoView {
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
+    let prerendered: Prerendered = expect_context();
     let content = use_content(router, catalog);
     let scroll = Scroll::new(router);
 
     let page = move || {
         let content = content.get();
         if !matches!(content, Content::Loading | Content::Text(_)) {
-            scroll.follow(|| 0);
+            // A reader of the prerendered copy of a hosted note keeps their place.
+            let copy = prerendered.html(&router.route.get_untracked().path());
+            scroll.follow(move || copy.as_ref().map_or(0, |html| prerendered.take_scrolled(html)));
         }
         match content {
             Content::Loading => EitherOf5::A(Loading),

@@ -4,18 +4,21 @@ use crate::base::verbatim::verbatim;
 use crate::base::{
     dialog::{Dialog, SiteDialog, use_dialogs},
     dom, fetch,
-    lazy::{LazyView, wasm_split},
+    lazy::{DownloadFailed, LazyView, wasm_split},
     router::Router,
 };
+use crate::link::own_notes::{Notes, OwnNotes};
 use crate::views::console::field;
 use leptos::{either::Either, ev, html, prelude::*};
-use lesson::search::{Hit, Library};
+use lesson::search::{Hit, Library, Passage};
 use std::sync::Arc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 
 /// The most results.
 const LIMIT: usize = 12;
+/// The most results from your own notes, which come first.
+const OWN_LIMIT: usize = 6;
 
 #[component]
 pub fn SearchButton() -> impl IntoView {
@@ -63,10 +66,15 @@ fn SearchDialog(query: String) -> impl IntoView {
         Some(Ok(library)) => library.find(&query.read(), LIMIT),
         _ => Vec::new(),
     });
+    let own_library = use_own_library();
+    let own_hits = Memo::new(move |_| match own_library.get().flatten() {
+        Some(library) => library.find(&query.read(), OWN_LIMIT),
+        None => Vec::new(),
+    });
     let excuse = Memo::new(move |_| match library.get() {
         None => Some("Loading the text of all pages…".to_owned()),
         Some(Err(reason)) => Some(format!("The text of the pages could not be loaded: {reason}.")),
-        Some(Ok(_)) if hits.read().is_empty() => {
+        Some(Ok(_)) if hits.read().is_empty() && own_hits.read().is_empty() => {
             Some("Nothing found. Try fewer or other words, such as quorum, pod or snapshot.".to_owned())
         }
         Some(Ok(_)) => None,
@@ -107,9 +115,10 @@ fn SearchDialog(query: String) -> impl IntoView {
                 />
                 <button type="button" class="button" on:click=move |_| dialogs.close()>"Close"</button>
             </div>
-            <p class="visually-hidden" role="status">{move || format!("{} pages found", hits.read().len())}</p>
+            <p class="visually-hidden" role="status">{move || format!("{} pages found", own_hits.read().len() + hits.read().len())}</p>
             <p class="quiet nothing" hidden=move || excuse.read().is_none()>{excuse}</p>
             <ul node_ref=results>
+                {move || own_hits.get().into_iter().map(|hit| view! { <li><Found hit is_own=true /></li> }).collect_view()}
                 {move || hits.get().into_iter().map(|hit| view! { <li><Found hit /></li> }).collect_view()}
             </ul>
         </Dialog>
@@ -118,6 +127,34 @@ fn SearchDialog(query: String) -> impl IntoView {
 
 async fn read_library(address: String) -> Result<Arc<Library>, String> {
     Ok(Arc::new(Library::read(&fetch::text(&address).await?)))
+}
+
+/// The text of your own notes; `None` without any, or without the code that reads them.
+fn use_own_library() -> LocalResource<Option<Arc<Library>>> {
+    let own_notes: OwnNotes = expect_context();
+    LocalResource::new(move || {
+        let all = own_notes.all();
+        async move {
+            all.first()?;
+            let passages = read_passages(all).await.ok()?.await;
+            Some(Arc::new(Library::read(&lesson::search::write(&passages))))
+        }
+    })
+}
+
+type Reading = std::pin::Pin<Box<dyn Future<Output = Vec<Passage>>>>;
+
+#[wasm_split(author, fallible)]
+fn read_passages(all: Vec<Arc<Notes>>) -> Result<Reading, DownloadFailed> {
+    Ok(Box::pin(async move {
+        let mut passages = Vec::new();
+        for notes in all {
+            for outline in notes.outlines().await {
+                passages.extend(tutorial::notes::passages(&outline.path, &outline.sections, &notes.library));
+            }
+        }
+        passages
+    }))
 }
 
 /// Enter in the field opens the first page, and the arrow keys move between the field and the results.
@@ -147,19 +184,20 @@ fn walk(event: &KeyboardEvent, field: &Element, results: &Element) {
 
 /// A search result: a page with a link to the matching passage, or a term with its explanation.
 #[component]
-fn Found(hit: Hit) -> impl IntoView {
+fn Found(hit: Hit, #[prop(optional)] is_own: bool) -> impl IntoView {
     let router: Router = expect_context();
     let dialogs = use_dialogs();
     let Hit { passage, sentence } = hit;
 
     let kind = match passage.page.as_deref().map(|page| page.split_once('/')) {
+        _ if is_own => Some("Your notes"),
         None => Some("Term"),
         Some(Some(("notes", _))) => None,
         Some(Some(("labs", _))) => Some("Lab"),
         Some(Some(("tracks", _))) => Some("Track"),
         Some(_) => Some("Page"),
     };
-    let anchor = if passage.anchor.is_empty() { String::new() } else { format!("#{}", passage.anchor) };
+    let anchor = if passage.anchor.is_empty() || is_own { passage.anchor } else { format!("#{}", passage.anchor) };
     let highlight = |(words, is_match): (String, bool)| match is_match {
         true => Either::Left(view! { <mark>{words}</mark> }),
         false => Either::Right(words),

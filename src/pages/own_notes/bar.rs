@@ -1,31 +1,27 @@
 //! The line above the notes: where you are in them, and which cluster is beside them.
 
+use super::outline::{Outline, OutlineMenu};
 use crate::base::dialog::{SiteDialog, use_dialogs};
 use crate::link::{session::TOUR, world_link::NoteFacet};
 use leptos::{html, prelude::*};
 use protocol::{EtcdRelease, Setup, release::KUBERNETES_MINOR};
-use tutorial::notes::Address;
 
 /// The cluster in which a release of etcd is tried. Courses download a single member.
 pub const ETCD_ALONE: Setup = Setup::Etcd { members: 1 };
 
 #[component]
-pub fn Bar(place: Memo<Address>) -> impl IntoView {
-    let trail = move || match place.get() {
-        Address::Start => view! { <span>"They stay in this browser"</span> }.into_any(),
-        Address::Example => {
-            view! { <a href=Address::Start.href()>"Your notes"</a><span>"An example"</span> }.into_any()
-        }
-        Address::Path { path, .. } => {
-            let (folder, rest) = path.split_once('/').map_or((None, path.as_str()), |(top, rest)| (Some(top), rest));
-            let folder = folder.map(|name| view! { <a href=Address::of(name).href()>{name.to_owned()}</a> });
-            view! { <a href=Address::Start.href()>"Your notes"</a>{folder}<span>{rest.to_owned()}</span> }.into_any()
-        }
-    };
-
+pub fn Bar(
+    outline: Outline,
+    /// Says where you are, on a page without an outline.
+    trail: ViewFn,
+) -> impl IntoView {
     view! {
         <div class="own-bar">
-            <nav aria-label="Place in your notes">{trail}</nav>
+            <Show when=move || outline.is_shown()><OutlineMenu outline /></Show>
+            <p class="own-trail">
+                {move || trail.run()}
+                {move || outline.current_heading().map(|heading| view! { <span dir="auto">{heading}</span> })}
+            </p>
             <ClusterMenu />
         </div>
     }

@@ -1,39 +1,27 @@
 //! The table of contents of a folder.
 
-use super::{Notes, PageTitle};
-use leptos::{either::Either, prelude::*};
-use std::sync::Arc;
-use tutorial::notes::{Address, Contents};
+use super::PageTitle;
+use super::outline::{Opened, Outline};
+use crate::link::own_notes::Notes;
+use leptos::prelude::*;
+use tutorial::notes::navigation;
 
 #[component]
-pub fn FolderPage(notes: Arc<Notes>, path: String) -> impl IntoView {
-    let contents = notes.library.contents(&path);
-    if contents.is_empty() {
-        return Either::Left(view! {
-            <div class="note">
-                <PageTitle words="This browser does not have these notes".to_owned() />
-                <p class="summary">"Notes stay in the browser into which they were dropped. Drop "{path}" here to open it."</p>
-            </div>
-        });
-    }
-
-    let link = |note: &String| {
-        let (title, file) = (notes.title(note), note.rsplit('/').next().unwrap_or(note));
-        let file = (!file.starts_with(&title)).then(|| view! { <span>{file.to_owned()}</span> });
-        view! { <li><a href=Address::of(note).href() dir="auto">{title}</a>{file}</li> }
+pub fn FolderPage(opened: Opened, outline: Outline) -> impl IntoView {
+    let Opened { notes, path } = &opened;
+    let words = match &notes.hosted {
+        Some(hosted) => hosted.folder_title(path),
+        None => path.rsplit('/').next().unwrap_or(path).to_owned(),
     };
-    let group = |group: Contents| {
-        let name = group.folder[path.len()..].trim_start_matches('/').replace('/', " / ");
-        let heading = (!name.is_empty()).then(|| view! { <h2 dir="auto">{name}</h2> });
-        view! { {heading}<ul>{group.notes.iter().map(link).collect_view()}</ul> }
-    };
-    let groups = contents.into_iter().map(group).collect_view();
-    let words = path.rsplit('/').next().unwrap_or(&path).to_owned();
+    let is_renewed = super::bookmark::is_shown(path);
+    let (list, path) = (list(notes, path), path.clone());
+    outline.show(opened, Vec::new());
 
-    Either::Right(view! {
-        <div class="note">
-            <PageTitle words />
-            <nav class="own-contents" aria-label="Contents">{groups}</nav>
-        </div>
-    })
+    view! { <div class="note" data-path=path><PageTitle words is_renewed />{list}</div> }
+}
+
+/// The links to the notes in a folder.
+pub fn list(notes: &Notes, folder: &str) -> impl IntoView + use<> {
+    let html = navigation::contents(&notes.library, folder, &|path| notes.title(path));
+    view! { <div inner_html=html></div> }
 }

@@ -1,6 +1,7 @@
 //! One file of the notes, with what its buttons and names do.
 
-use super::{Notes, PageTitle, bar::ETCD_ALONE};
+use super::outline::{Opened, Outline};
+use super::{PageTitle, bar::ETCD_ALONE, bookmark::Bookmark, sections};
 use crate::base::button::is_second_click;
 use crate::base::{
     component::named,
@@ -10,7 +11,7 @@ use crate::base::{
     route::Route,
     router::Router,
 };
-use crate::link::{store, world_link::NoteFacet};
+use crate::link::{own_notes::Notes, world_link::NoteFacet};
 use crate::pages::notes::Body;
 use crate::views::{
     console::PROMPT,
@@ -23,32 +24,39 @@ use leptos::{
 };
 use lesson::{data::PageData, drill::Drills};
 use std::sync::Arc;
-use tutorial::notes::{Action, Address, PICTURE, Page, drills_for, heading_id, intake, placeholder};
+use tutorial::notes::{Action, PICTURE, Page, drills_for, heading_id, navigation, placeholder};
 use tutorial::scenario::ACTION;
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlTextAreaElement, KeyboardEvent};
-
-/// A page with fewer sections needs no list of them.
-const SECTIONS_FROM: usize = 5;
 
 #[component]
 pub fn Reader(
     mut page: Page,
     /// The heading to show; empty for the top.
     anchor: Signal<String>,
-    /// The notes that it belongs to, and its path.
+    outline: Outline,
+    /// The example is not part of any notes.
     #[prop(optional)]
-    stored: Option<(Arc<Notes>, String)>,
+    opened: Option<Opened>,
 ) -> impl IntoView {
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
     let hub: Hub = expect_context();
     let (title, html) = (page.title.clone(), std::mem::take(&mut page.html));
-    let sections = stored.as_ref().and_then(|(_, path)| sections(&page, path));
-    let neighbors = stored.as_ref().map(|(notes, path)| neighbors(notes, path));
+    let onward = opened
+        .as_ref()
+        .map(|Opened { notes, path }| navigation::onward(&notes.library, path, &|path| notes.title(path)));
     let is_empty = html.trim().is_empty();
+    let path = opened.as_ref().map(|opened| opened.path.clone());
+    let notes = StoredValue::new(opened.as_ref().map(|opened| opened.notes.clone()));
+    if let Some(opened) = opened {
+        outline.show(opened, page.sections.clone());
+    }
     let page = StoredValue::new(page);
-    let notes = StoredValue::new(stored.map(|(notes, _)| notes));
+
+    let bookmark = path.as_deref().and_then(Bookmark::take);
+    let is_renewed = bookmark.is_some();
+    let bookmark = StoredValue::new_local(bookmark);
 
     let press = move |event: &Event| {
         let index = closest(event, &format!("[{ACTION}]"))?.get_attribute(ACTION)?.parse::<usize>().ok()?;
@@ -85,8 +93,14 @@ pub fn Reader(
     on_cleanup(move || world.highlighted.set(Vec::new()));
 
     let islands = Callback::new(move |text: Text| {
-        show_pictures(text.root());
-        follow(anchor);
+        if let Some(bookmark) = bookmark.write_value().take() {
+            bookmark.restore(&text.root().element());
+        }
+        if let Some(notes) = notes.get_value() {
+            show_pictures(text.root(), notes);
+        }
+        follow(anchor, is_renewed);
+        sections::follow(text.root(), &page.read_value().sections, outline.current);
         ().into_any()
     });
 
@@ -94,46 +108,19 @@ pub fn Reader(
         <div
             class="note"
             dir="auto"
+            data-path=path
             on:click=move |event| _ = press(&event)
             on:keydown=press_key
             on:mouseover=move |event| light(&event)
             on:mouseleave=move |event| light(&event)
             on:focusin=move |event| light(&event)
         >
-            <PageTitle words=title />
-            {sections}
+            <PageTitle words=title is_renewed />
             {is_empty.then(|| view! { <p class="summary">"This file has no further text."</p> })}
             <Body html class="prose" data=Arc::new(PageData::default()) islands />
-            {neighbors}
+            <Summary page />
+            <div inner_html=onward></div>
         </div>
-        <Summary page />
-    }
-}
-
-fn sections(page: &Page, path: &str) -> Option<impl IntoView + use<>> {
-    let link = |(anchor, words): &(String, String)| {
-        let address = Address::Path { path: path.to_owned(), anchor: anchor.clone() };
-        view! { <li><a href=address.href()>{words.clone()}</a></li> }
-    };
-    let links = page.sections.iter().map(link).collect_view();
-
-    (page.sections.len() >= SECTIONS_FROM)
-        .then(|| view! { <details class="contents"><summary>"On this page"</summary><ul>{links}</ul></details> })
-}
-
-fn neighbors(notes: &Notes, path: &str) -> impl IntoView + use<> {
-    let [before, after] = notes.library.neighbors(path);
-    let link = |path: Option<&str>, class: &'static str, direction: &'static str| {
-        let (href, title) = (Address::of(path?).href(), notes.title(path?));
-        Some(view! { <a class=class href=href><span class="direction">{direction}</span><span>{title}</span></a> })
-    };
-    let is_alone = before.or(after).is_none();
-
-    view! {
-        <nav class="neighbours" aria-label="Reading order" hidden=is_alone>
-            {link(before, "before", "Before")}
-            {link(after, "after", "Next")}
-        </nav>
     }
 }
 
@@ -167,27 +154,29 @@ fn put(command: String, world: NoteFacet) {
     });
 }
 
-/// Reads the pictures from the store, from the top down. One that is lost keeps showing its description.
-fn show_pictures(root: Place) {
+/// Loads the pictures from the top down. One that is lost keeps showing its description.
+fn show_pictures(root: Place, notes: Arc<Notes>) {
     let pictures = dom::all(&root.element(), &format!("img[{PICTURE}]"));
     spawn_local_scoped_with_cancellation(async move {
         for picture in pictures {
             let path = picture.get_attribute(PICTURE).unwrap_or_default();
-            if let Ok(bytes) = store::get().picture(&path).await
-                && let Some(address) = intake::picture_address(&path, &bytes)
-            {
-                dom::set(&picture, "src", &address);
+            if let Some(address) = notes.picture_source(&path).await {
+                dom::set_if_changed(&picture, "src", &address);
             }
         }
     });
 }
 
-/// Scrolls to the heading that the address names, also after another click on the same link.
-fn follow(anchor: Signal<String>) {
+/// Scrolls to the heading that the address names, also after another click on the same link. A renewed page stays
+/// where it is.
+fn follow(anchor: Signal<String>, is_renewed: bool) {
     let router: Router = expect_context();
-    Effect::new(move || {
+    Effect::new(move |earlier: Option<()>| {
         router.visits.track();
         let id = heading_id(&anchor.get());
+        if is_renewed && earlier.is_none() {
+            return;
+        }
         in_next_frame(move || {
             if let Some(heading) = document().get_element_by_id(&id) {
                 dom::focus_element(&heading);
@@ -213,7 +202,7 @@ fn Summary(page: StoredValue<Page>) -> impl IntoView {
     Some(view! {
         <div class="own-summary">
             <p>{words}</p>
-            {move || round.get().flatten().map(|href| view! { <a class="button primary" href=href>"Practice them"</a> })}
+            {move || round.get().flatten().map(|href| view! { <a class="button" href=href>"Practice them"</a> })}
         </div>
     })
 }

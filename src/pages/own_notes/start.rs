@@ -1,8 +1,9 @@
 //! The first page of the notes: the ways to add some, and those that are stored.
 
-use super::{Notes, PageTitle};
+use super::PageTitle;
 use crate::base::verbatim::verbatim;
 use crate::base::{route::Route, router::Router};
+use crate::link::own_notes::{Notes, OwnNotes};
 use crate::link::store::{
     self,
     notes::{Bundle, Content, free_name},
@@ -21,7 +22,11 @@ const PASTED: &str = "kubarium.pasted-notes";
 pub fn Start(notes: Arc<Notes>) -> impl IntoView {
     let hub: Hub = expect_context();
     let rows = notes.bundles.iter().map(|bundle| row(&notes, bundle)).collect_view();
-    let is_empty = notes.bundles.is_empty();
+    let hosted = expect_context::<OwnNotes>().entrance.get_untracked().map(|entrance| {
+        let title = entrance.title.unwrap_or_else(|| "Beside the lessons".to_owned());
+        view! { <li><div><a href=entrance.href dir="auto">{title}</a><p class="quiet">"Part of this site"</p></div></li> }
+    });
+    let is_empty = notes.bundles.is_empty() && hosted.is_none();
 
     view! {
         <div class="note">
@@ -30,7 +35,7 @@ pub fn Start(notes: Arc<Notes>) -> impl IntoView {
                 "Open the notes from any course beside the cluster. Their commands become buttons, and outdated ones are marked. "
                 <a href=Address::Example.href()>"See an example"</a>
             </p>
-            <ul class="own-list" aria-label="Stored notes" hidden=is_empty>{rows}</ul>
+            <ul class="own-list" aria-label="Stored notes" hidden=is_empty>{hosted}{rows}</ul>
             <div class="own-drop">
                 <p><strong>"Drop Markdown or text files, a folder or an archive"</strong></p>
                 <div class="actions">
@@ -41,7 +46,7 @@ pub fn Start(notes: Arc<Notes>) -> impl IntoView {
                 </div>
                 <p class="quiet">"They replace earlier ones with the same name. A folder can have 10,000 files and 256 MiB, an archive 64 MiB."</p>
             </div>
-            <Paste notes />
+            <Paste />
         </div>
     }
 }
@@ -102,8 +107,20 @@ fn Remove(name: String) -> impl IntoView {
     }
 }
 
+/// Stores a text as a new note, and opens it. Unlike a file, it replaces none, so its name may get a number.
+///
+/// # Errors
+/// Why the browser has not stored it, as the end of a sentence.
+pub async fn add_text(router: Router, name: &str, text: String) -> Result<(), String> {
+    let name = free_name(name, &store::get().notes().await?);
+    store::get().add_notes([(name.clone(), Content::Text(text))].into_iter()).await?;
+    store::announce();
+    router.go_to_fragment(&Route::YourNotes, &Address::of(&name).fragment());
+    Ok(())
+}
+
 #[component]
-fn Paste(notes: Arc<Notes>) -> impl IntoView {
+fn Paste() -> impl IntoView {
     let router: Router = expect_context();
     let text = RwSignal::new(store::scratch(PASTED));
     Effect::new(move || store::set_scratch(PASTED, &text.read()));
@@ -112,20 +129,13 @@ fn Paste(notes: Arc<Notes>) -> impl IntoView {
     let open = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
         let text = text.get_untracked();
-        // Unlike a file, a text cannot say which one it replaces.
-        let name = intake::name_of_pasted(&text).map(|name| free_name(&name, &notes.bundles));
         spawn_local(async move {
             let stored = async {
-                let name = name.map_err(|refusal| refusal.to_string())?;
-                store::get().add_notes([(name.clone(), Content::Text(text))].into_iter()).await?;
-                Ok::<_, String>(name)
+                let name = intake::name_of_pasted(&text).map_err(|refusal| refusal.to_string())?;
+                add_text(router, &name, text).await
             };
             match stored.await {
-                Ok(name) => {
-                    store::set_scratch(PASTED, "");
-                    store::announce();
-                    router.go_to_fragment(&Route::YourNotes, &Address::of(&name).fragment());
-                }
+                Ok(()) => store::set_scratch(PASTED, ""),
                 Err(reason) => _ = failure.try_set(Some(format!("Nothing was added: {reason}."))),
             }
         });

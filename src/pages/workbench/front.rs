@@ -5,11 +5,13 @@ use crate::base::button::is_second_click;
 use crate::base::shown::ShownEvent;
 use crate::base::{
     dom, fetch,
+    island::{Mount, Text},
     layout::{Arrangement, Breakage, ClusterView, Layout, Pane, Stage, prerendered::Prerendered},
     lazy::Lazy,
     route::Route,
     router::{MAIN, Router},
 };
+use crate::link::own_notes::OwnNotes;
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
 use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest, scaling::UnansweredPress};
@@ -138,7 +140,23 @@ pub fn FrontTail(text: Signal<Option<String>>) -> impl IntoView {
 
 fn part(text: Signal<Option<String>>, place: usize) -> Option<impl IntoView> {
     let html = text.get()?.split(CONTROLS).nth(place)?.to_owned();
-    Some(view! { <Body html class="front-part" /> })
+    let islands =
+        |text: Text| text.root().find(".front-uses").map(|at| view! { <Mount at><WayToOwnNotes /></Mount> }).into_any();
+    Some(view! { <Body html class="front-part" islands=Callback::new(islands) /> })
+}
+
+/// One more way to begin, once you have notes.
+#[component]
+fn WayToOwnNotes() -> impl IntoView {
+    let router: Router = expect_context();
+    let own_notes: OwnNotes = expect_context();
+
+    move || {
+        let href = own_notes.door().or_else(|| Some(own_notes.entrance.get()?.href))?;
+        Some(
+            view! { <a class="to-own-notes" href=router.asset(&href)><strong>"Open your notes"</strong>" "<span>"With a button for each command"</span></a> },
+        )
+    }
 }
 
 /// The page's HTML, which is fetched unless the visit has begun here.

@@ -2,6 +2,7 @@
 
 use super::scripts::DroppedNotes;
 use crate::base::router::Router;
+use crate::link::own_notes::OwnNotes;
 use crate::link::world_link::{FilesFacet, Phase};
 use leptos::prelude::*;
 use protocol::files::{FileAnswer, FileNews, FileQuery, Wanted};
@@ -37,6 +38,7 @@ pub struct Address {
 pub struct Hub {
     pub world: FilesFacet,
     pub router: Router,
+    pub own_notes: OwnNotes,
     pub report: RwSignal<Option<Report>>,
     /// What a running transfer is doing.
     pub progress: RwSignal<String>,
@@ -75,6 +77,7 @@ impl Hub {
         let hub = Self {
             world,
             router: expect_context(),
+            own_notes: expect_context(),
             report: RwSignal::default(),
             progress: RwSignal::default(),
             offer: RwSignal::default(),

@@ -93,7 +93,7 @@ impl Hub {
     }
 
     async fn add(self, sources: JsValue, place: Option<Place>) -> Result<Option<Report>, String> {
-        let select_notes = place.map(notes::selector).unwrap_or_default();
+        let select_notes = place.map(|place| notes::selector(self, place)).unwrap_or_default();
         let packing = scripts::transfer().await?.pack(&sources, &self.reporter(), &select_notes);
         let packed: Packed = scripts::result(packing).await?;
         // It was a scenario, which the script has opened.

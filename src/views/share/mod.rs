@@ -2,6 +2,7 @@
 
 mod fields;
 mod files;
+mod note;
 pub mod snippet;
 
 pub use fields::{CopyField, FileButton};
@@ -21,6 +22,7 @@ use crate::link::{
 };
 use crate::views::player::viewpoint;
 use leptos::{either::Either, prelude::*, task::spawn_local};
+use note::NoteChoice;
 use page::viewpoint::{Playing, Viewpoint};
 use protocol::Session;
 use snippet::SessionSnippet;
@@ -150,14 +152,16 @@ fn Link(viewpoint: Viewpoint, is_presented: RwSignal<bool>, fragment: String, sa
         _ => "The link also restores what you see: the layout, the view, the step and a paused clock.",
     };
 
+    let note = RwSignal::new(String::new());
     let link = Memo::new(move |_| {
         let query = Viewpoint { is_presented: is_presented.get(), ..viewpoint.clone() }.replace_in("");
         router.with_fragment(&if query.is_empty() { query } else { format!("?{query}") }, &fragment)
     });
 
     view! {
-        {move || view! { <CopyField text=link.get() what="link" label="Link to this cluster" said /> }}
+        {move || view! { <CopyField text=link.get() + &note.read() what="link" label="Link to this cluster" said /> }}
         <p class="quiet">{explanation}</p>
+        <NoteChoice suffix=note />
         <label class="share-choice">
             <input type="checkbox" bind:checked=is_presented />
             "Open it as a presentation, on the whole page"

@@ -213,3 +213,57 @@ test('a folded solution of MkDocs stays folded, and its manifest applies', async
   await button(page, 'Save and apply').click();
   await expect(site.log).toContainText('configmap/mine created', { timeout: 120_000 });
 });
+
+test('a changed file replaces its version in the open folder, at your place', async ({ site, page }) => {
+  const pods = (start: string) => `# Pods\n\n${start}\n\n${'Early.\n\n'.repeat(40)}## Run\n\n${'Late.\n\n'.repeat(40)}`;
+  await site.ready('your-notes');
+  await chooseFolder(page, { 'cka/week/pods.md': pods('First.'), 'cka/end.md': '# End', 'cka/unused.svg': PICTURE });
+  await link(page, 'Pods').click();
+  const run = page.getByRole('heading', { name: 'Run' });
+  await run.evaluate((element) => element.scrollIntoView({ block: 'center' }));
+
+  await drop(page, 'pods.md', pods('Second.\n\n'.repeat(30)));
+  await expect(page.getByText('Updated cka/week/pods.md.')).toBeVisible();
+  await expect(page.getByText('Second.')).toHaveCount(30);
+  await expect(run).toBeInViewport();
+
+  const archive = tar(tarEntry('cka/week/pods.md', Buffer.from(pods('Third.'))), tarEntry('cka/end.md', Buffer.from('# End')));
+  await page.evaluate((bytes) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([new Uint8Array(bytes)], 'cka.tar'));
+    document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+  }, [...archive]);
+  await expect(page.getByText('Third.')).toHaveCount(1);
+  await expect(run).toBeInViewport();
+});
+
+test('pictures that no note shows are not stored', async ({ site, page }) => {
+  await site.open('your-notes');
+  await chooseFolder(page, { ...FOLDER, 'cka/img/unused.svg': PICTURE });
+  await expect(heading(page, 'cka')).toBeVisible();
+  await link(page, 'Your notes').click();
+  await expect(page.getByRole('list', { name: 'Stored notes' })).toContainText('2 notes, 1 picture');
+});
+
+test('a shared link takes the open note along if you choose that', async ({ site, page, browser }) => {
+  await site.ready('your-notes');
+  await paste(page, WEEK);
+  await expect(heading(page, 'Week 2')).toBeVisible();
+  await choose(page, 'Clusters', 'Share');
+  const field = page.getByRole('textbox', { name: 'Link to this cluster' });
+  await expect(page.getByText('Your notes stay in this browser')).toBeVisible();
+  await expect(field).not.toHaveValue(/note=/);
+  await page.getByRole('checkbox', { name: 'Take the open note along' }).check();
+  await expect(field).toHaveValue(/note=/);
+  const address = await field.inputValue();
+  await page.goto('about:blank');
+
+  const partner = await browser.newPage();
+  await partner.goto(address);
+  await expect(heading(partner, 'Week 2')).toBeVisible();
+  await expect(partner.getByRole('log', { name: 'Console output' })).toContainText('ready-', { timeout: 120_000 });
+  await expect(link(partner, 'Your notes')).toHaveCount(0);
+  await button(partner, 'Keep it in your notes').click();
+  await expect(link(partner, 'Your notes')).toBeVisible();
+  await partner.close();
+});

@@ -19,11 +19,15 @@ pub fn write(out: &Path, base: &str) -> Result<Content> {
         let lines: Vec<String> = problems.iter().map(|problem| format!("content/{problem}")).collect();
         anyhow::anyhow!("the content has mistakes:\n{}", lines.join("\n"))
     })?;
+    // `own_notes` decides which other files in `notes` are published.
+    let lessons = lesson::folder::lessons(&source);
+    let is_foreign = |file: &Path| file.starts_with("notes") && !lessons.contains(&site::address(file));
     // The site only needs the tasks as one file, without their other solutions.
     for file in site::sources(&source)?.into_iter().filter(|file| {
         !["exam", "incidents", "drills", "questions", "trials", "images", "sheets"]
             .iter()
             .any(|folder| file.starts_with(folder))
+            && !is_foreign(file)
     }) {
         sh::copy_content(&source.join(&file), &out.join(&file))?;
     }

@@ -11,6 +11,7 @@ pub mod modules;
 pub(crate) mod offline;
 pub mod optimize;
 pub(crate) mod output;
+pub(crate) mod own_notes;
 pub(crate) mod page;
 pub(crate) mod pages;
 pub mod postbuild;

@@ -26,7 +26,13 @@ pub fn is_kept(file: &Path) -> bool {
     let hashed = ["site-", "style-", "start-"].iter().any(|begin| file.to_string_lossy().starts_with(begin));
     // The site reads the rendered pages, never their Markdown.
     let is_source = ["content/notes", "content/labs", "content/tracks"].iter().any(|folder| file.starts_with(folder));
-    shown || hashed && !file_scripts::is_bundle(file) || file.starts_with("content") && !is_source || worker::owns(file)
+    // The pictures of a published folder can have hundreds of megabytes.
+    let is_text_of_notes = file == Path::new(notes_folder::TEXTS);
+    shown
+        || is_text_of_notes
+        || hashed && !file_scripts::is_bundle(file)
+        || file.starts_with("content") && !is_source
+        || worker::owns(file)
 }
 
 /// The `Build` of `js/service-worker/build.d.ts`.

@@ -5,16 +5,17 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use fnv1a::Fnv64;
+use notes_folder::Edition;
 use static_server::{ELEMENTS, ancestors, policy};
 
 use crate::build::local::live_reload;
 use crate::build::minify::Minifier;
-use crate::build::{cache, content, file_scripts, offline, page, prerender, site, worker};
+use crate::build::{cache, content, file_scripts, offline, own_notes, page, prerender, site, worker};
 use crate::sh;
 
 /// Finishes the folder with the page and the modules, for a site under the path `base`. During development, browsers do
 /// not keep a copy for offline use.
-pub fn finish(out: &Path, base: &str, dev: bool, has_modules: bool) -> Result<()> {
+pub fn finish(out: &Path, base: &str, dev: bool, has_modules: bool, notes: Option<&Edition>) -> Result<()> {
     let content = content::write(&out.join("content"), base)?;
     if !dev {
         crate::build::stills::insert(&out.join("content/pages"))?;
@@ -40,6 +41,7 @@ pub fn finish(out: &Path, base: &str, dev: bool, has_modules: bool) -> Result<()
     }
     let policy = headers(&page, base)?;
     prerender::write_all(&content, &page, out, base)?;
+    own_notes::add(notes, &content, out, base)?;
     // GitHub Pages would convert the Markdown files otherwise.
     write(&out.join(".nojekyll"), "")?;
     write(&out.join("_headers"), &policy)?;
@@ -89,7 +91,7 @@ fn headers(page: &str, base: &str) -> Result<String> {
     let mut folders: Vec<&str> = lesson::site::PAGES.iter().filter_map(|page| page.path.split('/').next()).collect();
     folders.sort_unstable();
     folders.dedup();
-    for folder in folders.into_iter().chain(["tour", "review", "design", "index", "404"]) {
+    for folder in folders.into_iter().chain(["read", "tour", "review", "design", "index", "404"]) {
         let route = if folder.is_empty() { String::new() } else { format!("{folder}*") };
         let ancestors = ancestors(&route);
         text.push_str(&format!("{base}{route}\n  Content-Security-Policy: {policy}; {ancestors}\n"));

@@ -209,9 +209,7 @@ fn fill(page: &str, route: &Route, shell: &str) -> Result<String> {
 }
 
 fn replace_between(page: &str, from: &str, to: &str, words: &str) -> Result<String> {
-    let parts = page.split_once(from).and_then(|(before, rest)| Some((before, rest.split_once(to)?.1)));
-    let (before, after) = parts.with_context(|| format!("index.html has no {from}…{to}"))?;
-    Ok(format!("{before}{from}{words}{to}{after}"))
+    static_server::replace_between(page, from, to, words).with_context(|| format!("index.html has no {from}…{to}"))
 }
 
 /// The diagram before the cluster runs.

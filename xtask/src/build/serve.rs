@@ -5,13 +5,16 @@ use crate::build::site::Build;
 use crate::{setup, sh};
 use anyhow::{Context, Error, Result, bail};
 use lexopt::{Parser, prelude::*};
+use notes_folder::Served;
 use static_server::Server;
+use std::path::PathBuf;
 
 const USAGE: &str = "\
-usage: cargo xtask serve [OPTION...]
-       cargo run -- [OPTION...]
+usage: cargo xtask serve [FOLDER] [OPTION...]
+       cargo run -- [FOLDER] [OPTION...]
 
-Serves the site, and rebuilds it when you save a file.
+Serves the site, and rebuilds it when you save a file. With a FOLDER of Markdown, the site opens on those notes, and
+shows each change that you save.
 
   --port N         listen on this port instead of 8080; 0 takes any free one
   --host ADDRESS   listen on this address instead of 127.0.0.1; a container needs 0.0.0.0
@@ -24,6 +27,7 @@ pub fn main(words: Vec<String>) -> Result<()> {
     let mut port = 8_080;
     let mut base = None;
     let mut built = None;
+    let mut notes = None;
     let mut dev = true;
 
     let mut parser = Parser::from_args(words);
@@ -40,6 +44,7 @@ pub fn main(words: Vec<String>) -> Result<()> {
             // The quick build is also the default.
             Long("dev") => {}
             Long("release") => dev = false,
+            Value(folder) if notes.is_none() => notes = Some(PathBuf::from(folder)),
             _ => bail!(argument.unexpected()),
         }
     }
@@ -47,20 +52,22 @@ pub fn main(words: Vec<String>) -> Result<()> {
     let base = Build::base(base)?;
     // An occupied port should be reported before a build that takes minutes.
     let listener = static_server::listen_on(&host, port).map_err(Error::msg)?;
-    let dir = match built {
+    let dir = built.as_ref().map_or_else(local::folder, |dir| sh::root().join(dir));
+    let notes = notes.map(|notes| Served::new(&notes, &dir, |line| println!("{line}"))).transpose()?;
+    match built {
         // A folder built by `dist` is served as it is.
-        Some(dir) => sh::root().join(dir),
-        None if dev => {
-            LocalSite::start(&base)?;
-            local::folder()
-        }
+        Some(_) => {}
+        None if dev => LocalSite::start(&base)?,
         None => {
             setup::for_release()?;
-            Build { out: local::folder(), base: base.clone(), dev }.run()?;
-            local::folder()
+            Build { out: dir.clone(), base: base.clone(), dev }.run()?;
         }
-    };
-    let server = Server::new(listener, &dir, &base).map_err(Error::msg)?;
+    }
+
+    let mut server = Server::new(listener, &dir, &base).map_err(Error::msg)?;
+    if let Some(notes) = notes {
+        server = server.with_overlay(notes);
+    }
     println!("Kubarium is at {}  (Ctrl-C stops it)", server.url().map_err(Error::msg)?);
     server.run();
     Ok(())

@@ -8,6 +8,7 @@ use crate::build::{modules, output, page, postbuild, worker};
 use crate::release::package;
 use crate::sh;
 use anyhow::{Context, Result, anyhow};
+use notes_folder::Edition;
 
 /// The name of the site's own wasm module and its files. The names of its parts begin with it.
 pub const MODULE: &str = "kubarium-site";
@@ -41,15 +42,20 @@ impl Build {
 
     /// Builds the modules, and lays out the site with them.
     pub fn run(&self) -> Result<()> {
+        self.run_with(None)
+    }
+
+    /// The same for a site that may open on a folder of notes.
+    pub fn run_with(&self, notes: Option<&Edition>) -> Result<()> {
         output::check(&self.out)?;
 
         // The longest step comes first: until it has succeeded, the folder of the last build is unchanged.
         if self.dev { modules::build_quickly(&|_| {}) } else { modules::build_for_release() }?;
-        self.lay_out(&modules::folders(self.dev))
+        self.lay_out(&modules::folders(self.dev), notes)
     }
 
     /// Writes the site with the modules in these folders. Without any, its pages have only their text.
-    pub fn lay_out(&self, modules: &[PathBuf]) -> Result<()> {
+    pub fn lay_out(&self, modules: &[PathBuf], notes: Option<&Edition>) -> Result<()> {
         let Build { out, base, dev } = self;
 
         output::replace(out, || {
@@ -57,17 +63,17 @@ impl Build {
             for folder in modules {
                 files(folder)?.iter().try_for_each(|file| self.add(&folder.join(file), &out.join(file)))?;
             }
-            postbuild::finish(out, base, *dev, !modules.is_empty())?;
+            postbuild::finish(out, base, *dev, !modules.is_empty(), notes)?;
             ["LICENSE", "NOTICE"].iter().try_for_each(|name| package::copy(&sh::root().join(name), &out.join(name)))
         })
     }
 
     /// The same for a folder that is being served, which stays as it is until the new site is complete.
-    pub fn swap_in(&self, modules: &[PathBuf]) -> Result<()> {
+    pub fn swap_in(&self, modules: &[PathBuf], notes: Option<&Edition>) -> Result<()> {
         output::check(&self.out)?;
 
         output::swap(&self.out, |next| {
-            Build { out: next.to_owned(), base: self.base.clone(), ..*self }.lay_out(modules)
+            Build { out: next.to_owned(), base: self.base.clone(), ..*self }.lay_out(modules, notes)
         })
     }
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use anyhow::Result;
 use lesson::html::escape;
 
-use crate::build::postbuild::write;
+use crate::build::postbuild::{read, write};
 
 /// Collects the pages of a site.
 pub struct Sitemap {
@@ -41,8 +41,7 @@ impl Sitemap {
         let mut robots = String::from("User-agent: *\nAllow: /\n");
 
         if let Some(site) = &self.site {
-            let urls: String =
-                self.addresses.iter().flat_map(|address| ["<url><loc>", address, "</loc></url>\n"]).collect();
+            let urls: String = self.addresses.iter().map(|address| entry(address)).collect();
             let sitemap = format!(
                 "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<urlset \
                  xmlns=\"http://www.sitemaps.org/schemas/sitemap/0.9\">\n{urls}</urlset>\n"
@@ -54,10 +53,20 @@ impl Sitemap {
     }
 }
 
+fn entry(address: &str) -> String {
+    format!("<url><loc>{address}</loc></url>\n")
+}
+
+/// Adds paths to the sitemap in `out`, for a site with this absolute address.
+pub fn extend(out: &Path, site: &str, paths: &[String]) -> Result<()> {
+    let file = out.join("sitemap.xml");
+    let urls: String = paths.iter().map(|path| entry(&escape(&format!("{site}{path}")))).collect();
+    write(&file, &read(&file)?.replacen("</urlset>", &(urls + "</urlset>"), 1))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::build::postbuild::read;
 
     #[test]
     fn a_page_with_two_files_has_one_address() {

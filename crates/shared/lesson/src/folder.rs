@@ -16,8 +16,7 @@ use crate::incident::{self, Stock};
 use crate::index::Index;
 use crate::lab::{Lab, parse_lab};
 use crate::moved;
-use crate::note::Note;
-use crate::plain;
+use crate::note::{Note, is_lesson, parse_note};
 use crate::question::{Questions, parse_question};
 use crate::search::{self, Passage};
 use crate::tour::{Tour, parse_tour};
@@ -68,8 +67,7 @@ impl fmt::Display for Problem {
 /// All files that cannot be read or parsed.
 pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let mut problems = Vec::new();
-    let mut notes = pages(root, "notes", plain::parse_any_note, &mut problems);
-    plain::arrange(&mut notes);
+    let mut notes = parse_all(root, lessons(root), parse_note, &mut problems);
     // A note that cannot be parsed would also be reported as missing.
     if problems.is_empty() && root.join(MOVED).exists() {
         single(root, MOVED, |text| moved::check::apply(text, &mut notes), &mut problems);
@@ -123,6 +121,15 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
         }
         _ => Err(problems),
     }
+}
+
+/// The paths of the lessons in `notes/`. The build shows its other files as [your own notes](is_lesson).
+pub fn lessons(root: &Path) -> Vec<String> {
+    let mut paths = Vec::new();
+    list(root, "notes", &mut paths, 0);
+    // A file that cannot be read stays in the list, so that the parser reports it.
+    paths.retain(|path| fs::read(root.join(path)).map_or(true, |bytes| is_lesson(&String::from_utf8_lossy(&bytes))));
+    paths
 }
 
 /// The files in `questions/`, if it exists.
@@ -415,6 +422,15 @@ fn pages<T>(
 ) -> Vec<(String, T)> {
     let mut paths = Vec::new();
     list(root, folder, &mut paths, 0);
+    parse_all(root, paths, parse, problems)
+}
+
+fn parse_all<T>(
+    root: &Path,
+    mut paths: Vec<String>,
+    parse: impl Fn(&str, &str) -> Result<T, ParseError>,
+    problems: &mut Vec<Problem>,
+) -> Vec<(String, T)> {
     paths.sort();
     let mut out = Vec::new();
     for path in paths {

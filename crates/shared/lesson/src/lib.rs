@@ -39,8 +39,6 @@ mod note;
 pub mod outdated;
 pub mod output;
 pub mod overview;
-#[cfg(not(target_family = "wasm"))]
-mod plain;
 pub mod proof;
 pub mod question;
 pub mod releases;
@@ -69,7 +67,7 @@ pub use glossary::{Glossary, Term, parse_glossary};
 pub use hints::{HintGroup, HintLadder};
 pub use index::{Index, IndexEntry, IndexSection};
 pub use lab::{Lab, Move, parse_lab};
-pub use note::{FormerId, Note, parse_note, slug_from_path};
+pub use note::{FormerId, Note, is_lesson, parse_note, slug_from_path};
 pub use text::{block_text, inline_text, plain_text, slugify, unix_text};
 pub use tools::Tools;
 pub use tour::{Step, Tour, parse_tour};

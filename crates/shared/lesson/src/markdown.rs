@@ -32,14 +32,6 @@ pub(crate) fn parse(source: &str, first_line: u32) -> Result<Body, ParseError> {
     read(Reader::new(source, first_line, &mut ids))
 }
 
-/// Parses Markdown that was not written for this format. Of a picture, a tag or a link that the format lacks, only
-/// the text remains.
-#[cfg(not(target_family = "wasm"))]
-pub(crate) fn parse_plain(source: &str) -> Result<Body, ParseError> {
-    let mut ids = BTreeSet::new();
-    read(Reader { is_plain: true, ..Reader::new(source, 1, &mut ids) })
-}
-
 fn read(mut reader: Reader<'_, '_>) -> Result<Body, ParseError> {
     let mut blocks = Vec::new();
     while reader.events.peek().is_some() {
@@ -62,8 +54,6 @@ struct Reader<'a, 'i> {
     depth: u32,
     /// The line of the last event.
     line: u32,
-    /// Whether the text is ordinary Markdown from elsewhere.
-    is_plain: bool,
 }
 
 impl<'a, 'i> Reader<'a, 'i> {
@@ -79,7 +69,6 @@ impl<'a, 'i> Reader<'a, 'i> {
             section_lines: Vec::new(),
             depth: 0,
             line: first_line,
-            is_plain: false,
         }
     }
 
@@ -168,9 +157,6 @@ impl<'a, 'i> Reader<'a, 'i> {
                 self.raw_html();
                 while let Some(Event::Html(t) | Event::Text(t)) = self.next() {
                     html.push_str(&t);
-                }
-                if self.is_plain {
-                    html = without_tags(&html);
                 }
                 out.push(Block::Paragraph(vec![Inline::Text(html.trim_end().to_string())]));
             }
@@ -298,15 +284,6 @@ impl<'a, 'i> Reader<'a, 'i> {
                 Some(Event::Code(t)) => out.push(Inline::Code(t.to_string())),
                 Some(Event::SoftBreak) => push_text(&mut out, " "),
                 Some(Event::HardBreak) => out.push(Inline::LineBreak),
-                Some(Event::InlineHtml(t)) if self.is_plain => push_text(&mut out, &without_tags(&t)),
-                Some(Event::Start(Tag::Image { .. })) if self.is_plain => {
-                    out.push(Inline::Emphasis(self.spans_to_end()?));
-                }
-                Some(Event::Start(Tag::Link { dest_url, .. }))
-                    if self.is_plain && !dest_url.starts_with("https://") =>
-                {
-                    out.extend(self.spans_to_end()?);
-                }
                 Some(Event::InlineHtml(t)) => {
                     self.raw_html();
                     push_text(&mut out, &t);
@@ -332,9 +309,7 @@ impl<'a, 'i> Reader<'a, 'i> {
 
     fn raw_html(&mut self) {
         let what = "raw HTML is not passed on, it is shown as text";
-        if !self.is_plain {
-            self.warnings.push(ParseError::new(self.line, what));
-        }
+        self.warnings.push(ParseError::new(self.line, what));
     }
 
     fn unique_id(&mut self, words: &str) -> String {
@@ -350,24 +325,6 @@ impl<'a, 'i> Reader<'a, 'i> {
         }
         id
     }
-}
-
-/// Removes comments and the usual tags. Anything else in angle brackets is a placeholder, such as `<pod>`.
-fn without_tags(html: &str) -> String {
-    const TAGS: &str = "a b br center code details div em font h1 h2 h3 h4 hr i img kbd li ol p pre span strong sub summary \
-        sup table tbody td th thead tr u ul";
-
-    let mut parts = html.split('<');
-    let mut text = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let name = part.trim_start_matches('/').split([' ', '\n', '/', '>']).next().unwrap_or_default();
-        let is_tag = name.starts_with("!--") || TAGS.split(' ').any(|tag| tag.eq_ignore_ascii_case(name));
-        match part.split_once('>') {
-            Some((_, after)) if is_tag => text.push_str(after),
-            _ => text.extend(["<", part]),
-        }
-    }
-    text
 }
 
 /// The spans of blocks that have to be a single paragraph.

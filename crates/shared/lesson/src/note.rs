@@ -13,6 +13,7 @@ use crate::step::{self, Step};
 use crate::{MAX_FILE_BYTES, Tools, front, markdown};
 
 const KEYS: [&str; 9] = ["carry", "title", "summary", "order", "section", "focus", "layout", "since", "tools"];
+const REQUIRED_KEYS: [&str; 3] = ["title", "summary", "section"];
 
 /// One page of the course, parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -139,14 +140,32 @@ pub fn slug_from_path(path: &str) -> String {
     slug.to_string()
 }
 
+/// The keys that the header of a note can have.
+fn known_keys() -> Vec<&'static str> {
+    [&KEYS[..], &framing::KEYS, &step::parse::CLUSTER_KEYS].concat()
+}
+
+/// Whether a file is meant as a lesson, even if its header has a typing error. Other tools have headers too, so it needs
+/// all three required keys, or two of them and no unknown one.
+pub fn is_lesson(text: &str) -> bool {
+    let text = crate::unix_text(text);
+    let Some(header) = text.trim_start().strip_prefix("---") else { return false };
+    let lines = header.lines().skip(1).take_while(|line| line.trim_end() != "---");
+    let keys: Vec<&str> = lines.filter_map(|line| Some(line.split_once(':')?.0.trim())).collect();
+
+    let means = |typed: &str, key: &str| typed == key || crate::search::is_slip(typed, key);
+    let required = REQUIRED_KEYS.iter().filter(|key| keys.iter().any(|typed| means(typed, key))).count();
+    let are_known = keys.iter().all(|typed| known_keys().iter().any(|key| means(typed, key)));
+    required == 3 || required == 2 && are_known
+}
+
 /// Parses a note; `path` is its path under `content/`, which determines the slug, and the order if the header has none.
 ///
 /// # Errors
 /// The first mistake, with its line.
 pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
     let text = normalize(text)?;
-    let (front, body, first_line) =
-        front::split(&text, &[&KEYS[..], &framing::KEYS, &step::parse::CLUSTER_KEYS].concat())?;
+    let (front, body, first_line) = front::split(&text, &known_keys())?;
     let (number, slug) = number_and_name(path);
     if slug.is_empty() || crate::slugify(slug) != slug {
         return Err(ParseError::new(1, format!("`{path}`: name the file NN-words-with-hyphens.md")));
@@ -216,4 +235,34 @@ pub(crate) fn normalize(text: &str) -> Result<String, ParseError> {
         return Err(ParseError::new(1, format!("the file is longer than {MAX_FILE_BYTES} bytes")));
     }
     Ok(crate::releases::fill(crate::unix_text(text)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lesson_with_a_mistake_in_its_header_is_an_error() {
+        for header in [
+            "titel: A\nsummary: B\nsection: C\n---",
+            "title: A\nsummary: B\n---",
+            "title: A\nsummary: B\nsection: C\ncolor: red\n---",
+            "title: A\nsummary: B\nsection: C",
+        ] {
+            let text = format!("\u{feff}---\r\n{header}\n");
+            assert!(is_lesson(&text) && parse_note("notes/10-a.md", &text).is_err(), "{header}");
+        }
+    }
+
+    #[test]
+    fn the_header_of_another_tool_makes_no_lesson() {
+        for text in [
+            "# Week 2",
+            "---\ntags:\n  - cka\n---\n",
+            "---\ntitle: A\nlayout: post\n---\nsummary: B\nsection: C",
+            "---\ntitle: A\nsummary: B\ndraft: false\n---\n",
+        ] {
+            assert!(!is_lesson(text), "{text}");
+        }
+    }
 }

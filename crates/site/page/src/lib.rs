@@ -23,6 +23,7 @@ pub mod lab;
 pub mod lab_list;
 pub mod lab_source;
 pub mod lending;
+pub mod linked_note;
 pub mod mechanism;
 pub mod moved;
 pub mod new_cluster;

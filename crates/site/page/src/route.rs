@@ -90,6 +90,8 @@ routes! {
         Trial: "trials",
         Note: "notes",
         Lab: "labs",
+        /// A page of the folder of notes that is served or published with the site.
+        HostedNote: "read",
     }
 }
 
@@ -127,6 +129,7 @@ impl Route {
                 | Self::Lab(_)
                 | Self::Playground
                 | Self::YourNotes
+                | Self::HostedNote(_)
                 | Self::Cluster
                 | Self::Console
         )
@@ -141,7 +144,7 @@ impl Route {
             Self::Drills if fragment == "etcdctl" => Self::Etcd,
             Self::Tour | Self::Tracks | Self::Track(_) | Self::Today | Self::Notes | Self::Note(_) => Self::Learn,
             Self::Trial(_) => Self::Learn,
-            Self::YourNotes => Self::Playground,
+            Self::HostedNote(_) => Self::YourNotes,
             Self::Drills | Self::Questions | Self::Labs | Self::Lab(_) | Self::Incidents | Self::Exam => Self::Practice,
             route => route,
         }
@@ -160,6 +163,7 @@ impl Route {
             }
             Self::Note(slug) => listed(slug, index.and_then(|index| Some(index.note(slug)?.document_title()))),
             Self::Lab(slug) => listed(slug, index.and_then(|index| Some(index.lab(slug)?.document_title()))),
+            Self::HostedNote(slug) => slug.clone(),
             Self::NotFound => "Not found".to_owned(),
             page => site::document_title(&page.path()).unwrap_or("Not found").to_owned(),
         };
@@ -194,7 +198,7 @@ pub fn of_page(path: &str, query: &str) -> Route {
         Some("") => Route::Cluster,
         Some(rest) => match Route::parse(rest) {
             // These pages need the store, so other sites cannot show them.
-            Route::Write | Route::YourNotes => Route::NotFound,
+            Route::Write | Route::YourNotes | Route::HostedNote(_) => Route::NotFound,
             Route::Front => Route::Tour,
             Route::Etcd => Route::Cluster,
             route => route,
@@ -206,6 +210,15 @@ pub fn of_page(path: &str, query: &str) -> Route {
 /// Whether an address of the front page is meant for the tour, which earlier releases show at `/`.
 pub fn asks_for_tour(query: &str, fragment: &str) -> bool {
     fragment.starts_with("step-") || Parameter::Layout.value_in(query).is_some()
+}
+
+/// The address for which a page stands in, given its alias: its own path, a space, and that address. The front page
+/// only gives way if its address asks for nothing else.
+pub fn aliased<'a>(alias: &'a str, path: &str, has_parameters: bool) -> Option<&'a str> {
+    let (own, target) = alias.split_once(' ')?;
+    let route = Route::parse(path);
+    // Offline, the front page also answers for other routes.
+    (route == Route::parse(own) && !(route == Route::Front && has_parameters)).then_some(target)
 }
 
 /// A slug becomes part of a request's path, so only the characters of a note's file name are allowed.
@@ -324,6 +337,14 @@ mod tests {
         check("embed.htm?page=labs/First%20steps", Route::NotFound);
         assert_eq!((embedded("embedded", ""), of_page("embedded", "")), (None, Route::NotFound));
         assert_eq!((embedded("", "page=labs"), of_page("", "page=labs")), (None, Route::Front));
+    }
+
+    #[test]
+    fn a_page_only_stands_in_at_its_own_address() {
+        assert_eq!(aliased(" read/a", "index.html", false), Some("read/a"));
+        assert_eq!(aliased(" read/a", "", true), None);
+        assert_eq!(aliased(" read/a", "learn", false), None);
+        assert_eq!(aliased("notes/own-a read/a", "notes/own-a", true), Some("read/a"));
     }
 
     #[test]

@@ -35,7 +35,7 @@ fn Bar() -> impl IntoView {
     Effect::new(move |_| {
         let needs_own_cluster = matches!(
             link.router.route.get(),
-            Route::Front | Route::Etcd | Route::Playground | Route::YourNotes | Route::Cluster
+            Route::Front | Route::Etcd | Route::Playground | Route::YourNotes | Route::HostedNote(_) | Route::Cluster
         );
         if needs_own_cluster && (is_sitting.get() || is_scoring.get()) {
             link.router.go(&Route::Exam);

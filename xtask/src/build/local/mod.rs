@@ -16,7 +16,7 @@ use lexopt::{Parser, prelude::*};
 
 use crate::build::progress::{self, Progress};
 use crate::build::site::Build;
-use crate::build::{cache, modules};
+use crate::build::{cache, modules, own_notes};
 use crate::{setup, sh};
 use watch::Changes;
 
@@ -61,7 +61,7 @@ impl LocalSite {
     pub fn start(base: &str) -> Result<()> {
         let code_changes = Changes::of(&watch::CODE)?;
         let page_changes = Changes::of(&watch::PAGES)?;
-        Build { out: folder(), base: base.to_owned(), dev: true }.swap_in(&[])?;
+        Build { out: folder(), base: base.to_owned(), dev: true }.swap_in(&[], None)?;
 
         let xtask = std::env::current_exe().context("the path of this program")?;
         if cfg!(windows)
@@ -174,16 +174,20 @@ fn first_line(text: &str) -> &str {
 /// `cargo xtask lay-out`: writes the pages of the local site, with the modules that are already built.
 pub fn lay_out(words: Vec<String>) -> Result<()> {
     let mut base = None;
+    let mut out = folder();
+    let mut notes = None;
     let mut modules = modules::folders(true);
 
     let mut parser = Parser::from_args(words);
     while let Some(argument) = parser.next()? {
         match argument {
             Long("base") => base = Some(parser.value()?.string()?),
+            Long("out") => out = sh::root().join(parser.value()?),
+            Long("notes") => notes = Some(own_notes::read_folder(Path::new(&parser.value()?))?),
             Long("text-only") => modules.clear(),
             _ => bail!(argument.unexpected()),
         }
     }
 
-    Build { out: folder(), base: Build::base(base)?, dev: true }.swap_in(&modules)
+    Build { out, base: Build::base(base)?, dev: true }.swap_in(&modules, notes.as_ref())
 }

@@ -32,8 +32,8 @@ pub fn main() -> Result<()> {
     let announce = |progress: Option<&Progress>, problem: Option<&str>| {
         let _ = live_reload::announce(&served, progress, problem);
     };
-    let built =
-        compile(&|progress| announce(Some(&progress), None)).and_then(|()| build.lay_out(&modules::folders(true)));
+    let built = compile(&|progress| announce(Some(&progress), None))
+        .and_then(|()| build.lay_out(&modules::folders(true), None));
     built.inspect_err(|error| announce(None, Some(&format!("{error:#}"))))
 }
 

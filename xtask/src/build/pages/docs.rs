@@ -66,6 +66,9 @@ pub fn render(base: &str, file: &str, markdown: &str) -> (String, String) {
             is_linked = address.is_some();
             address.iter().map(|address| Event::Html(format!("<a href=\"{}\">", escape(address)).into())).collect()
         }
+        Event::Start(Tag::Image { link_type, dest_url, title, id }) => {
+            vec![Event::Start(Tag::Image { link_type, dest_url: format!("{base}docs/{dest_url}").into(), title, id })]
+        }
         Event::End(TagEnd::Link) if !is_linked => Vec::new(),
         Event::Start(Tag::Table(_)) => vec![Event::Html("<div class=\"table\">".into()), event],
         Event::End(TagEnd::Table) => vec![event, Event::Html("</div>".into())],

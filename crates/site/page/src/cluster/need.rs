@@ -34,7 +34,9 @@ pub enum Need {
 impl Need {
     pub(super) fn of_route(route: &Route) -> Self {
         match route {
-            Route::Front | Route::Tour | Route::Playground | Route::YourNotes => Self::Kubernetes,
+            Route::Front | Route::Tour | Route::Playground | Route::YourNotes | Route::HostedNote(_) => {
+                Self::Kubernetes
+            }
             Route::Etcd => Self::Etcd,
             Route::Note(_) | Route::Design => Self::Undecided,
             Route::Lab(name) => Self::Exercise(name.clone()),

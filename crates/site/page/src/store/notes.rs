@@ -93,6 +93,11 @@ impl<B: Browser> Store<B> {
         format!("{} {}", self.changes_of_notes.get(), self.browser.get(REVISION).unwrap_or_default())
     }
 
+    /// Whether notes have ever been stored, which needs no look into the database.
+    pub fn may_have_notes(&self) -> bool {
+        self.changes_of_notes.get() > 0 || self.browser.get(REVISION).is_some()
+    }
+
     /// If the browser refuses the value, other tabs see the change after a reload.
     fn revise_notes(&self) {
         self.changes_of_notes.update(|count| count + 1);
@@ -125,8 +130,31 @@ impl<B: Browser> Store<B> {
     /// # Errors
     /// If the browser refuses any of them, in which case nothing has changed.
     pub async fn add_notes(&self, files: impl Iterator<Item = (String, Content)>) -> Result<Vec<String>, Trouble> {
+        self.write_notes(Tables(self.browser.begin(true).await?), BTreeMap::new(), files).await
+    }
+
+    /// Replaces some files of the bundle with this name, and keeps its others.
+    ///
+    /// # Errors
+    /// If the bundle is gone, or the browser refuses, in which case nothing has changed.
+    pub async fn update_notes(
+        &self,
+        name: &str,
+        files: impl Iterator<Item = (String, Content)>,
+    ) -> Result<(), Trouble> {
         let tables = Tables(self.browser.begin(true).await?);
-        let mut bundles: BTreeMap<String, Bundle> = BTreeMap::new();
+        let stored = tables.get(Table::Files, &bundle_key(name)).await?;
+        let bundle = stored.and_then(|bytes| Bundle::from_bytes(&bytes)).ok_or(Trouble::Damaged)?;
+        self.write_notes(tables, BTreeMap::from([(name.to_owned(), bundle)]), files).await.map(drop)
+    }
+
+    /// Adds files to these bundles. A file of any other bundle replaces that whole, and the result names those.
+    async fn write_notes(
+        &self,
+        tables: Tables<impl Transaction>,
+        mut bundles: BTreeMap<String, Bundle>,
+        files: impl Iterator<Item = (String, Content)>,
+    ) -> Result<Vec<String>, Trouble> {
         let mut replaced = Vec::new();
 
         for (path, content) in files {

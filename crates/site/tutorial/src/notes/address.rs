@@ -3,6 +3,9 @@
 use lesson::site::YOUR_NOTES;
 
 const EXAMPLE: &str = "example";
+const LINKED: &str = "shared";
+/// The beginning of the ID of each heading.
+const HEADING: &str = "section-";
 
 /// A page among the learner's notes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -11,6 +14,8 @@ pub enum Address {
     #[default]
     Start,
     Example,
+    /// The note that has come with a shared link.
+    Linked,
     /// A file or a folder. The anchor of a heading may be empty.
     Path {
         path: String,
@@ -29,6 +34,7 @@ impl Address {
         match fragment {
             "" => Some(Self::Start),
             EXAMPLE => Some(Self::Example),
+            LINKED => Some(Self::Linked),
             _ => {
                 let place = fragment.strip_prefix('/')?;
                 let (path, anchor) = place.split_once(':').unwrap_or((place, ""));
@@ -42,6 +48,7 @@ impl Address {
         match self {
             Self::Start => String::new(),
             Self::Example => EXAMPLE.to_owned(),
+            Self::Linked => LINKED.to_owned(),
             Self::Path { path, anchor } if anchor.is_empty() => format!("/{}", encoded(path)),
             Self::Path { path, anchor } => format!("/{}:{}", encoded(path), encoded(anchor)),
         }
@@ -60,10 +67,15 @@ pub(super) fn anchor(words: &str) -> String {
 
 /// The ID of a heading's element, which cannot be that of another element of the site.
 pub fn heading_id(anchor: &str) -> String {
-    format!("heading-of-notes-{anchor}")
+    format!("{HEADING}{anchor}")
 }
 
-fn encoded(text: &str) -> String {
+/// The anchor that the part after `#` names in the address of a [hosted](super::hosted) note.
+pub fn anchor_in(fragment: &str) -> String {
+    anchor(&decoded(fragment.strip_prefix(HEADING).unwrap_or(fragment)))
+}
+
+pub(super) fn encoded(text: &str) -> String {
     let mut result = String::new();
     for byte in text.bytes() {
         if byte.is_ascii_alphanumeric() || b"-._/".contains(&byte) {

@@ -1,6 +1,6 @@
 //! Decides whether a drop has notes, which of its files are kept, and which of those the home directory gets.
 
-use super::library::{folder_of, top_of};
+use super::library::{folder_of, name_of, top_of};
 use crate::render::picture_type;
 use std::collections::BTreeSet;
 
@@ -53,9 +53,11 @@ impl std::fmt::Display for Refusal {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::LongNote(path) => write!(out, "{path} is larger than {} MiB, so split it", NOTE_MAX >> 20),
-            Self::TooMuchText => write!(out, "the notes have more than {} MiB of text, so drop fewer", TEXTS_MAX >> 20),
+            Self::TooMuchText => {
+                write!(out, "the notes have more than {} MiB of text, so split the folder", TEXTS_MAX >> 20)
+            }
             Self::TooLarge => {
-                write!(out, "the notes and pictures are larger than {} MiB, so drop fewer", DROP_MAX >> 20)
+                write!(out, "the notes and pictures are larger than {} MiB, so split the folder", DROP_MAX >> 20)
             }
         }
     }
@@ -63,6 +65,11 @@ impl std::fmt::Display for Refusal {
 
 fn has_ending(path: &str, endings: &[&str]) -> bool {
     path.rsplit_once('.').is_some_and(|(_, ending)| endings.iter().any(|known| ending.eq_ignore_ascii_case(known)))
+}
+
+/// Whether a file is a note that no command would use.
+pub fn is_markdown(path: &str) -> bool {
+    Kind::of(path) == Some(Kind::Note) && !is_plain_text(path)
 }
 
 pub(super) fn is_plain_text(path: &str) -> bool {
@@ -123,10 +130,23 @@ pub fn has_notes(files: &[File], sample: &str, place: Place) -> bool {
 /// Markdown.
 pub fn copied(paths: &[String]) -> BTreeSet<&str> {
     let files = || paths.iter().map(String::as_str).filter(|path| !is_picture(path));
-    let is_for_commands = |path: &&str| Kind::of(path) != Some(Kind::Note) || is_plain_text(path);
-
-    let tops: BTreeSet<&str> = files().filter(is_for_commands).map(top_of).collect();
+    let tops: BTreeSet<&str> = files().filter(|path| !is_markdown(path)).map(top_of).collect();
     files().filter(|path| tops.contains(top_of(path))).collect()
+}
+
+/// The stored files of which these loose ones are new versions, given the page that was open at the drop. Each has to
+/// have the name of that page, or of exactly one file in its folder; otherwise, the result is `None`.
+pub fn updated_by(dropped: &[File], open: &str, stored: &[String]) -> Option<Vec<String>> {
+    let in_folder = || stored.iter().filter(|path| top_of(path) == top_of(open) && path.contains('/'));
+    let target = |file: &File| {
+        let namesakes: Vec<&String> = in_folder().filter(|path| name_of(path) == file.path).collect();
+        match namesakes[..] {
+            [only] => Some(only.clone()),
+            _ => namesakes.into_iter().find(|path| *path == open).cloned(),
+        }
+    };
+    dropped.first()?;
+    dropped.iter().map(target).collect()
 }
 
 /// The indexes of the files to keep, which may all be read.
@@ -160,7 +180,7 @@ pub fn select(files: &[File]) -> Result<Vec<usize>, Refusal> {
 }
 
 /// Why [`select`] has not kept a file.
-fn why_left_out(File { path, size }: &File) -> String {
+pub fn why_left_out(File { path, size }: &File) -> String {
     let limit = if is_picture(path) { PICTURE_MAX } else { NOTE_MAX };
     if *size > limit {
         format!("larger than {} MiB", limit >> 20)
@@ -191,6 +211,8 @@ pub struct Receipt {
     notes: Vec<String>,
     pictures: usize,
     left_out: Vec<File>,
+    /// The stored files that loose ones have replaced.
+    pub updated: Vec<String>,
     /// The number of files for the home directory.
     pub copied: usize,
     /// Those of them that were not written, because the learner has another version there.
@@ -232,7 +254,7 @@ impl Receipt {
     /// `None` if the page that opens says it all.
     pub fn words(&self, replaced: &[String]) -> Option<String> {
         let has_gap = !self.left_out.is_empty() || !self.binaries.is_empty() || self.undecoded.is_some();
-        if replaced.is_empty() && self.copied == 0 && !has_gap {
+        if replaced.is_empty() && self.updated.is_empty() && self.copied == 0 && !has_gap {
             return None;
         }
         let count = |number: usize, noun: &str| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
@@ -246,6 +268,11 @@ impl Receipt {
             [name] => format!(", in place of the earlier {name}."),
             _ => format!(", in place of {} earlier files or folders.", replaced.len()),
         };
+        match &self.updated[..] {
+            [] => {}
+            [path] => words = format!("Updated {path}."),
+            [path, rest @ ..] => words = format!("Updated {path} and {}.", count(rest.len(), "other file")),
+        }
         if self.copied > 0 {
             words += &format!(" Your home directory has {} for the commands.", count(self.copied, "file"));
         }

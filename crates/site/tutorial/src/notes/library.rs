@@ -1,6 +1,7 @@
 //! The paths of all files of the notes: where a link leads, and what a folder contains.
 
-use super::address::decoded;
+use super::address::{Address, decoded, encoded, heading_id};
+use super::hosted;
 use super::intake::{self, Kind};
 use crate::folder::resolve;
 use std::cmp::Reverse;
@@ -18,6 +19,8 @@ pub struct Library {
     by_name: BTreeMap<String, Vec<String>>,
     /// The files and folders that the home directory gets, by their [`folded`] names.
     copied: BTreeMap<String, BTreeSet<String>>,
+    /// The slug of each page by its path, if these notes belong to the site.
+    slugs: BTreeMap<String, String>,
 }
 
 /// The notes of one folder.
@@ -57,6 +60,15 @@ fn shared<'a>(one: impl Iterator<Item = &'a str>, other: impl Iterator<Item = &'
 /// Whether the note `from` may use a file. Those of another dropped folder do not count.
 fn is_related(path: &str, from: &str) -> bool {
     top_of(path) == top_of(from) || !from.contains('/')
+}
+
+/// The path that a relative link in the file `from` spells out, whether or not there is such a file.
+pub(super) fn link_target(from: &str, link: &str) -> Option<String> {
+    let link = decoded(link).replace('\\', "/");
+    match link.strip_prefix('/') {
+        Some(below_top) => resolve(&format!("{}/", top_of(from)), below_top).ok(),
+        None => resolve(from, &link).ok(),
+    }
 }
 
 /// Sorts `2` before `10`, a folder's README before its other files, and those before its folders.
@@ -102,6 +114,39 @@ impl Library {
         library
     }
 
+    /// The files of the folder that belongs to the site. Each note, manifest and folder in it has an address of its own.
+    pub(super) fn hosted(paths: impl IntoIterator<Item = String>) -> Self {
+        let mut library = Self::new(paths);
+        let others = library.by_path.values().filter(|path| matches!(Kind::of(path), None | Some(Kind::Manifest)));
+        library.slugs = hosted::slugs(library.notes.iter().chain(others));
+        library
+    }
+
+    /// The paths of all notes, in reading order.
+    pub fn notes(&self) -> &[String] {
+        &self.notes
+    }
+
+    /// The slug of each hosted page, by its path.
+    pub fn slugs(&self) -> &BTreeMap<String, String> {
+        &self.slugs
+    }
+
+    /// The path of the hosted page with this slug.
+    pub fn path_of(&self, slug: &str) -> Option<&str> {
+        self.slugs.iter().find(|(_, own)| *own == slug).map(|(path, _)| path.as_str())
+    }
+
+    /// The address of a file or a folder below the site's base, at a heading unless `anchor` is empty. It needs no
+    /// escaping in HTML.
+    pub fn href(&self, path: &str, anchor: &str) -> String {
+        match self.slugs.get(path) {
+            Some(slug) if anchor.is_empty() => format!("{}{slug}", hosted::FOLDER),
+            Some(slug) => format!("{}{slug}#{}", hosted::FOLDER, encoded(&heading_id(anchor))),
+            None => Address::Path { path: path.to_owned(), anchor: anchor.to_owned() }.href(),
+        }
+    }
+
     /// The notes in a folder and below it, in reading order. Empty if there is no such folder.
     pub fn contents(&self, folder: &str) -> Vec<Contents<'_>> {
         let groups = self.notes.chunk_by(|one, other| folder_of(one) == folder_of(other));
@@ -133,13 +178,7 @@ impl Library {
     }
 
     fn at(&self, from: &str, link: &str) -> Option<&str> {
-        let link = decoded(link).replace('\\', "/");
-        let path = match link.strip_prefix('/') {
-            Some(below_top) => resolve(&format!("{}/", top_of(from)), below_top),
-            None => resolve(from, &link),
-        };
-
-        let path = folded(&path.ok()?);
+        let path = folded(&link_target(from, link)?);
         self.by_path.get(&format!("{path}.md")).or(self.by_path.get(&path)).map(String::as_str)
     }
 

@@ -7,12 +7,16 @@ mod address;
 mod commands;
 mod components;
 mod drills;
+pub mod hosted;
 pub mod intake;
 mod library;
 mod manifests;
+pub mod navigation;
 mod outdated;
+mod outline;
 mod paths;
 mod programs;
+pub mod references;
 mod render;
 mod spans;
 #[cfg(test)]
@@ -21,14 +25,16 @@ mod title;
 mod words;
 mod workplace;
 
-pub use address::{Address, heading_id};
+pub use address::{Address, anchor_in, heading_id};
 pub use drills::drills_for;
 pub use library::{Contents, Library};
 pub use outdated::Outdated;
+pub use outline::{Section, outline, passages};
 pub use title::title;
 pub use words::placeholder;
 
 use protocol::EtcdRelease;
+use references::Reference;
 use std::collections::{BTreeMap, BTreeSet};
 use workplace::Workplace;
 
@@ -48,8 +54,10 @@ pub struct Page {
     pub needs: BTreeMap<usize, BTreeSet<String>>,
     /// In reading order.
     pub commands: Vec<Command>,
-    /// The anchors and the words of its sections.
-    pub sections: Vec<(String, String)>,
+    /// The first is that of the title.
+    pub sections: Vec<Section>,
+    /// All that may name a file, in reading order.
+    pub references: Vec<Reference>,
 }
 
 /// What a button does.
@@ -80,7 +88,8 @@ impl Page {
         let title = title::split(path, &text);
         let mut spans = spans::of_file(path, title.body, title.first_line);
         let workplace = Workplace::new(library, path, manifests::name(&mut spans, path, library));
-        Self { title: title.words, ..render::page(path, &spans, library, workplace) }
+        let sections = outline::sections(&title.words, &spans);
+        Self { title: title.words, ..render::page(path, &spans, sections, library, workplace) }
     }
 
     /// A sentence about its commands; `None` if it has none.

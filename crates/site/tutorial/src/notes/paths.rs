@@ -26,6 +26,8 @@ pub(super) struct Mention {
     /// Its bytes in the command.
     pub place: Range<usize>,
     pub usage: Use,
+    /// Whether the program reads all that is in it, if it is a folder.
+    pub is_read_whole: bool,
 }
 
 impl Mention {
@@ -58,7 +60,8 @@ pub(super) fn mentions(command: &str) -> Vec<Mention> {
             let path = item.trim_matches(['"', '\'']).replace("\\ ", " ").replace('\\', "/");
             if let Some(usage) = usage(&call, flag, &path) {
                 let path = path.trim_start_matches("./").trim_end_matches("/.").to_owned();
-                all.push(Mention { path, place: start..start + item.len(), usage });
+                let is_read_whole = usage == Use::Applied || usage == Use::Other && reads_folders(&call, flag);
+                all.push(Mention { path, place: start..start + item.len(), usage, is_read_whole });
             }
             start += item.len() + 1;
         }
@@ -69,6 +72,11 @@ pub(super) fn mentions(command: &str) -> Vec<Mention> {
         }
     }
     all
+}
+
+/// Whether the path after these words may be a chart, an overlay, the context of an image, or the files of a ConfigMap.
+fn reads_folders(call: &[&str], flag: &str) -> bool {
+    flag.starts_with("--from-file") || call.iter().any(|word| is_among(word, "helm kustomize build"))
 }
 
 /// `None` for a word that is not a path. `call` has the words before it.

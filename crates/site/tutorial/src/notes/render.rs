@@ -1,17 +1,17 @@
 //! Turns the parts of a page into HTML. All text is escaped, and all tags come from here, from `tags` and from the
 //! Markdown renderer.
 
-use super::address::{Address, anchor, decoded, heading_id};
+use super::address::{anchor, decoded, heading_id};
 use super::commands::{self, Found};
+use super::references::Reference;
 use super::spans::{Block, Manifest, Span, is_object};
 use super::workplace::{Located, Workplace};
-use super::{Action, Command, Library, Outdated, PICTURE, Page, components, intake};
+use super::{Action, Command, Library, Outdated, PICTURE, Page, Section, components, intake};
 use crate::render::is_on_the_web;
 use crate::scenario::ACTION;
 use crate::scripts;
 use lesson::{html::escape, wrapping};
 use pulldown_cmark::{Event, Tag, TagEnd};
-use std::collections::BTreeMap;
 
 /// The most bytes between `[[` and `]]`.
 const WIKI_LINK_MAX: usize = 300;
@@ -26,32 +26,36 @@ struct Renderer<'a> {
     /// The tag that ends the open link. Its text has no buttons and no further links.
     link_end: Option<&'static str>,
     is_in_heading: bool,
-    /// The levels of the headings above the present place, as they are written.
-    headings: Vec<usize>,
-    /// How many headings have had each anchor.
-    anchors: BTreeMap<String, usize>,
+    /// The index of the present section among those of the page.
+    section: usize,
     /// The components that the present paragraph has named. Only the first mention is a link.
     named: Vec<&'static str>,
     /// The remarks on outdated commands, which wait for the end of their line.
     remarks: Vec<String>,
 }
 
-pub(super) fn page<'a>(path: &'a str, spans: &[(usize, Span)], library: &'a Library, workplace: Workplace<'a>) -> Page {
+pub(super) fn page<'a>(
+    path: &'a str,
+    spans: &[(usize, Span)],
+    sections: Vec<Section>,
+    library: &'a Library,
+    workplace: Workplace<'a>,
+) -> Page {
     let mut renderer = Renderer {
         path,
         library,
         workplace,
-        page: Page::default(),
+        page: Page { sections, ..Page::default() },
         events: Vec::new(),
         line: 1,
         link_end: None,
         is_in_heading: false,
-        headings: Vec::new(),
-        anchors: BTreeMap::new(),
+        section: 0,
         named: Vec::new(),
         remarks: Vec::new(),
     };
 
+    renderer.push(panel_offer(&renderer.page.sections[0]));
     for (index, (line, span)) in spans.iter().enumerate() {
         renderer.line = *line;
         let html = match span {
@@ -67,7 +71,7 @@ pub(super) fn page<'a>(path: &'a str, spans: &[(usize, Span)], library: &'a Libr
             Span::Html(tag) => tag.clone(),
             Span::Other(Event::SoftBreak) if is_beside_command(spans, index) => renderer.end_line(),
             Span::Other(event) => {
-                renderer.other(event.clone(), &spans[index + 1..]);
+                renderer.other(event.clone());
                 continue;
             }
         };
@@ -107,13 +111,24 @@ fn web_link(address: &str) -> String {
     format!("<a href=\"{}\" target=\"_blank\" rel=\"noopener noreferrer\">", escape(address))
 }
 
+fn component_link(id: &str, html: &str) -> String {
+    format!("<a class=\"component\" data-component=\"{id}\" href=\"cluster#{id}\">{html}</a>")
+}
+
+/// What takes the place of the text below a heading that only names a component.
+fn panel_offer(section: &Section) -> String {
+    match section.named.filter(|_| section.is_empty) {
+        Some(id) => format!("<p class=\"own-offer\">{}</p>", component_link(id, &format!("Open the panel of {id}"))),
+        None => String::new(),
+    }
+}
+
 impl Renderer<'_> {
     fn push(&mut self, html: String) {
         self.events.push(Event::InlineHtml(html.into()));
     }
 
-    /// `following` are the spans after the event.
-    fn other(&mut self, event: Event<'static>, following: &[(usize, Span)]) {
+    fn other(&mut self, event: Event<'static>) {
         let is_inline = matches!(
             event,
             Event::SoftBreak
@@ -128,11 +143,8 @@ impl Renderer<'_> {
 
         let html = match event {
             Event::HardBreak => self.end_line(),
-            Event::Start(Tag::Heading { level, .. }) => self.start_heading(level as usize, following),
-            Event::End(TagEnd::Heading(_)) => {
-                self.is_in_heading = false;
-                format!("</h{}>", self.heading_level())
-            }
+            Event::Start(Tag::Heading { .. }) => self.start_heading(),
+            Event::End(TagEnd::Heading(_)) => self.end_heading(),
             Event::TaskListMarker(is_done) => (if is_done { "☑ " } else { "☐ " }).to_owned(),
             // Alignments would become inline styles.
             Event::Start(Tag::Table(_)) => {
@@ -148,36 +160,17 @@ impl Renderer<'_> {
         self.push(html);
     }
 
-    /// The title is the first level, and no level is left out.
-    fn heading_level(&self) -> usize {
-        self.headings.len().min(5) + 1
+    fn start_heading(&mut self) -> String {
+        self.is_in_heading = true;
+        self.section += 1;
+        let section = &self.page.sections[self.section];
+        format!("<h{} id=\"{}\" tabindex=\"-1\">", section.heading_level(), heading_id(&section.anchor))
     }
 
-    fn start_heading(&mut self, level: usize, following: &[(usize, Span)]) -> String {
-        let mut words = String::new();
-        for (_, span) in following {
-            match span {
-                Span::Text(text) | Span::Code(text) => words += text,
-                Span::Other(Event::End(TagEnd::Heading(_))) => break,
-                _ => {}
-            }
-        }
-
-        // GitHub numbers repeated headings in the same way.
-        let mut anchor = anchor(&words);
-        let earlier = self.anchors.entry(anchor.clone()).and_modify(|count| *count += 1).or_insert(0);
-        if *earlier > 0 {
-            anchor += &earlier.to_string();
-        }
-
-        self.is_in_heading = true;
-        self.headings.retain(|above| *above < level);
-        self.headings.push(level);
-        let tag = format!("<h{} id=\"{}\" tabindex=\"-1\">", self.heading_level(), heading_id(&anchor));
-        if self.headings.len() == 1 && !anchor.is_empty() {
-            self.page.sections.push((anchor, words));
-        }
-        tag
+    fn end_heading(&mut self) -> String {
+        self.is_in_heading = false;
+        let section = &self.page.sections[self.section];
+        format!("</h{}>{}", section.heading_level(), panel_offer(section))
     }
 
     fn end_line(&mut self) -> String {
@@ -205,6 +198,7 @@ impl Renderer<'_> {
 
     /// Unlike a `<button>`, this element wraps with the text around it.
     fn put_button(&mut self, command: &str, shown: &str, class: &str) -> String {
+        self.page.references.push(Reference::Command(command.to_owned()));
         let located = self.workplace.locate(command);
         let action = self.located_action(located, Action::Put);
         format!("<code class=\"{class}\" role=\"button\" tabindex=\"0\" {action}>{}</code>", wrapping::to_html(shown))
@@ -345,10 +339,10 @@ impl Renderer<'_> {
             return self.picture(name, if label.starts_with(|c: char| c.is_ascii_digit()) { name } else { label });
         }
 
+        self.page.references.push(Reference::Name(name.trim().to_owned()));
         let path = if name.is_empty() { Some(self.path) } else { self.library.named(self.path, name.trim()) };
         let Some(path) = path else { return escape(label) };
-        let address = Address::Path { path: path.to_owned(), anchor: anchor(heading) };
-        format!("<a href=\"{}\">{}</a>", address.href(), escape(label))
+        format!("<a href=\"{}\">{}</a>", self.library.href(path, &anchor(heading)), escape(label))
     }
 
     /// Text in which bare addresses become links.
@@ -383,19 +377,19 @@ impl Renderer<'_> {
             return html;
         }
         self.named.push(id);
-        format!("<a class=\"component\" data-component=\"{id}\" href=\"cluster#{id}\">{html}</a>")
+        component_link(id, &html)
     }
 
     /// A link that leads nowhere is only its text.
     fn start_link(&mut self, address: &str) -> String {
         let (file, heading) = address.split_once('#').unwrap_or((address, ""));
+        self.page.references.push(Reference::Link(file.to_owned()));
         let path = if file.is_empty() { Some(self.path) } else { self.library.linked(self.path, file) };
 
         let start = match path {
             _ if is_on_the_web(address) => web_link(address),
             Some(path) if !address.is_empty() => {
-                let address = Address::Path { path: path.to_owned(), anchor: anchor(&decoded(heading)) };
-                format!("<a href=\"{}\">", address.href())
+                format!("<a href=\"{}\">", self.library.href(path, &anchor(&decoded(heading))))
             }
             _ => return String::new(),
         };
@@ -408,6 +402,7 @@ impl Renderer<'_> {
     }
 
     fn picture(&mut self, address: &str, words: &str) -> String {
+        self.page.references.push(Reference::Picture(address.to_owned()));
         let name = decoded(address.rsplit(['/', '\\']).next().unwrap_or(address));
         let description = escape(if words.is_empty() { &name } else { words });
 

@@ -506,3 +506,17 @@ fn the_marks_of_notion_and_hugo_and_long_dashes_are_understood() {
     assert_eq!(commands("Run kubectl get pods —all-namespaces."), ["kubectl get pods —all-namespaces"]);
     assert_eq!(commands("- kubectl get pods — lists them"), ["kubectl get pods"]);
 }
+
+#[test]
+fn a_loose_file_updates_its_namesake_in_the_open_folder() {
+    let stored = ["cka/1/README.md", "cka/1/pod.yaml", "cka/README.md", "other/b.md"].map(str::to_owned);
+    let updated = |name: &str, open: &str| {
+        intake::updated_by(&[File { path: name.to_owned(), size: 1 }], open, &stored).map(|paths| paths.concat())
+    };
+
+    assert_eq!(updated("README.md", "cka/1/README.md").as_deref(), Some("cka/1/README.md"));
+    assert_eq!(updated("pod.yaml", "cka").as_deref(), Some("cka/1/pod.yaml"));
+    for (name, open) in [("README.md", "cka"), ("b.md", "cka/README.md"), ("new/pod.yaml", "cka")] {
+        assert_eq!(updated(name, open), None, "{name}");
+    }
+}
