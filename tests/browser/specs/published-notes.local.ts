@@ -24,7 +24,8 @@ const test = base.extend({
 });
 
 test('published notes open below a path, and are readable before the wasm', { tag: '@gate' }, async ({ site, page }) => {
-  const { promise: isAllowed, resolve: allow } = Promise.withResolvers<void>();
+  let allow = () => {};
+  const isAllowed = new Promise<void>((resolve) => (allow = resolve));
   await page.route('**/*.wasm', (route) => isAllowed.then(() => route.continue()));
 
   await page.goto('', { waitUntil: 'domcontentloaded' });
