@@ -46,7 +46,7 @@ function readable(link: string): string {
 
 test('a search through a folder puts none of its files into a link', async ({ site, page, browser, baseURL }) => {
   const others = Object.fromEntries([1, 2, 3, 4, 5].map((number) => [`course/data/${number}.csv`, 'unused']));
-  await site.ready('playground');
+  await site.ready('tour');
   await addToHome(page, {
     'course/diary.md': 'dear journal\n',
     'course/.env': 'PASSWORD=hunter2\n',
