@@ -70,8 +70,8 @@ test('a search through a folder puts none of its files into a link', async ({ si
   expect(readable(link)).not.toMatch(/diary|dear|journal|\.env|PASSWORD|hunter2|unused/);
 
   const elsewhere = new Site(await (await browser.newContext({ baseURL })).newPage());
-  await elsewhere.ready(link);
-  await expect(about(elsewhere.page)).toContainText(/shared without some of its files.*grep -r/);
+  await elsewhere.open(link);
+  await expect(about(elsewhere.page)).toContainText(/shared without some of its files.*grep -r/, SLOW);
   expect(await elsewhere.outputOf('kubectl get configmap menu -o name', SLOW.timeout)).toEqual(['configmap/menu']);
   await elsewhere.page.context().close();
 });
@@ -79,15 +79,15 @@ test('a search through a folder puts none of its files into a link', async ({ si
 test('later drops neither replace your version nor add copies of earlier drops', async ({ site, page }) => {
   await site.ready();
   for (const version of ['first', 'second']) {
-    await site.outputOf(`echo my-${version} > app.yaml`);
-    await addToHome(page, { 'app.yaml': `${version}\n` });
+    await site.outputOf(`mkdir -p a; echo my-${version} > a/app.yaml`);
+    await addToHome(page, { 'a/app.yaml': `${version}\n` });
     await site.answers();
-    await addToHome(page, { 'app.yaml': `${version} again\n` });
+    await addToHome(page, { 'a/app.yaml': `${version} again\n` });
     await site.answers();
   }
 
-  const expected = ['app.yaml:second again', 'earlier/app.yaml:my-second', 'earlier/app.yaml.1:my-first'];
-  expect(await site.outputOf('grep . app.yaml earlier/*')).toEqual(expected);
+  const expected = ['a/app.yaml:second again', 'earlier/a/app.yaml:my-second', 'earlier/a/app.yaml.1:my-first'];
+  expect(await site.outputOf('grep . a/* earlier/a/*')).toEqual(expected);
 });
 
 test('a changed file of your notes reaches a cluster that was closed during the drop', async ({ site, page }) => {
@@ -139,5 +139,5 @@ test('a name cannot reverse the words of the page', async ({ site, page }) => {
   await site.ready('');
   await site.outputOf(`kubectl create role $'a\\u202ebc' --verb=get --resource=pods > /dev/null`, SLOW.timeout);
   await site.lookInside('kube-apiserver');
-  await expect(page.locator('.in-sentence').first()).toContainText(String.raw`a\u{202e}bc`, SLOW);
+  await expect(page.getByText(String.raw`the Role a\u{202e}bc`).first()).toBeVisible(SLOW);
 });
