@@ -1,4 +1,4 @@
-//! The address of an inside: `?inside=scheduler`, or `?inside=kubelet/worker1`.
+//! The address of an inside: `?inside=scheduler`, or `?inside=kubelet/worker1`. After a link, it also has that link's write.
 
 use crate::base::router::{HistoryEntry, Parameter, Router};
 use crate::base::shown::{Closeup, ShownEvent, ShownLink};
@@ -10,10 +10,10 @@ fn addressed(router: Router) -> Option<Target> {
     Target::parse(&js_sys::decode_uri_component(&router.parameter(Parameter::Inside)?).ok()?.as_string()?)
 }
 
-/// A focus has no address. It belongs to the replay of a command, or to a link in the inside that has one.
-fn open(shown: &ShownLink) -> Option<Target> {
+/// The inside that belongs in the address. Reactive.
+pub fn open(shown: &ShownLink) -> Option<Target> {
     shown.inside.track();
-    untrack(|| shown.with(|shown| shown.trail().find(|target| target.focus.is_none()).cloned()))
+    untrack(|| shown.with(|shown| shown.addressed_inside().cloned()))
 }
 
 /// Opens the inside that the address names, or closes one that it does not name.

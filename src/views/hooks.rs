@@ -1,6 +1,7 @@
 //! Timers and observers that end with their owner. In an effect, its next run cancels them.
 
-use leptos::prelude::*;
+use crate::base::dom;
+use leptos::{html, prelude::*};
 use leptos_use_intersection_observer::use_intersection_observer;
 use leptos_use_resize_observer::use_resize_observer;
 use std::time::Duration;
@@ -82,4 +83,27 @@ impl<T: Clone + Default + Send + Sync> Overridable<T> {
             T::default()
         })
     }
+}
+
+/// How far from its end, in pixels, a table still counts as scrolled to the end.
+const END_TOLERANCE: i32 = 8;
+
+/// Scrolls the table of writes in `host` to its end whenever `events` changes, as a terminal does. It leaves the table
+/// alone while you have scrolled up or opened a row. `events` is `None` without a watch.
+pub fn follow_newest_row(host: NodeRef<html::Div>, events: Signal<Option<u64>>) {
+    // Where it has last scrolled to. Anything above that is your doing.
+    let followed_to = StoredValue::new(0);
+
+    Effect::new(move || {
+        let Some(host) = host.get().filter(|_| events.get().is_some()) else { return followed_to.set_value(0) };
+        in_next_frame(move || {
+            let Some(table) = dom::query(&host, ".writes-table") else { return };
+            let end = table.scroll_height() - table.client_height();
+            let has_scrolled_up = table.scroll_top() + END_TOLERANCE < followed_to.get_value().min(end);
+            if !has_scrolled_up && dom::query(&table, ".is-open").is_none() {
+                table.set_scroll_top(end);
+                followed_to.set_value(end);
+            }
+        });
+    });
 }

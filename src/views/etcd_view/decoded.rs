@@ -4,12 +4,9 @@ use crate::base::button::is_second_click;
 use crate::base::layout::{Layout, Pane};
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::{takes_as_press, use_painter};
-use crate::base::{
-    dom,
-    shown::{Closeup, ShownEvent},
-};
+use crate::base::shown::{Closeup, ShownEvent};
 use crate::link::world_link::InsidesFacet;
-use crate::views::{closeup::CloseupFrame, hooks::in_next_frame};
+use crate::views::{closeup::CloseupFrame, hooks::follow_newest_row};
 use leptos::{either::Either, html, prelude::*};
 use picture::insides::{self, Action};
 use protocol::ToWorld;
@@ -65,16 +62,7 @@ fn Watched(watched: Memo<Option<Box<Revisions>>>) -> impl IntoView {
     let host = NodeRef::<html::Div>::new();
     let painted =
         use_painter(host, move || Some(vec![insides::watch(watched.read().as_ref()?, selection.read().as_deref())]));
-    // Like the terminal, it follows the latest event, unless you have opened one.
-    let count = Memo::new(move |_| Some(watched.read().as_ref()?.table.other_count));
-    Effect::new(move || {
-        if count.get().is_some() && untrack(|| host.get().and_then(|host| dom::query(&host, ".is-open"))).is_none() {
-            in_next_frame(move || {
-                let table = host.get_untracked().and_then(|host| dom::query(&host, ".writes-table"));
-                table.inspect(|table| table.set_scroll_top(table.scroll_height()));
-            });
-        }
-    });
+    follow_newest_row(host, Memo::new(move |_| Some(watched.read().as_ref()?.table.other_count)).into());
 
     let press = move |event: &web_sys::Event| match painted.pressed(event) {
         Some(Action::Select(id)) => selection.set(Some(id)),

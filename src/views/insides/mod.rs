@@ -63,7 +63,8 @@ fn Insides() -> impl IntoView {
         inside.target.read().as_ref().map(|target| target.component).or(last.copied()).unwrap_or(Component::Etcd)
     });
     let is_latest = Memo::new(move |_| inside.target.read().as_ref().is_some_and(|target| target.focus.is_none()));
-    let is_linked = Memo::new(move |_| world.shown.with(|shown| shown.trail().count() > 1));
+    let is_linked =
+        Memo::new(move |_| world.shown.with(|shown| shown.addressed_inside().is_some_and(|it| it.focus.is_some())));
     // Any other inside with a focus is a step of a story, which has its own player.
     let setting =
         Signal::derive(move || if is_latest.get() || is_linked.get() { Setting::Alone } else { Setting::InStory });

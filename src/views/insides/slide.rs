@@ -207,6 +207,9 @@ fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoV
         Some(marked(vec![picture], &|action| Some(world.shown.is_selected(&selection_of(action)?))))
     });
 
+    let events = Memo::new(move |_| picture::insides::watched_events(inside.report.read().as_ref()?));
+    crate::views::hooks::follow_newest_row(host, events.into());
+
     // The table of writes scrolls by itself, and a figure must not scroll its note.
     let show_open_row = move || {
         let row = dom::query(&host.get_untracked()?.into(), ".writes-row.is-open")?;

@@ -32,7 +32,7 @@ pub fn reader() -> impl Fn() -> Viewpoint + Copy + Send + Sync + use<> {
         let followed =
             world.shown.followed.with(|story| story.as_ref().map(|story| Playing::Command(Followed::of(story))));
         let playing = followed.or(layout.shown.story.get().map(Playing::Story));
-        let inside = layout.shown.inside.get().filter(|target| target.focus.is_none());
+        let inside = crate::base::inside::open(layout.shown);
 
         let view = match playing {
             Some(Playing::Command(_)) => None,

@@ -135,7 +135,7 @@ fn use_continued(world: PlayerFacet, first: Arc<Story>) -> RwSignal<Arc<Story>> 
 
     let is_asked = StoredValue::new(false);
     let ask = move || {
-        if story.read_untracked().awaits.is_some() && !is_asked.get_value() {
+        if !story.read_untracked().is_final && !is_asked.get_value() {
             is_asked.set_value(true);
             world.send(&ToWorld::Continue(command));
         }
@@ -146,8 +146,11 @@ fn use_continued(world: PlayerFacet, first: Arc<Story>) -> RwSignal<Arc<Story>> 
         is_asked.set_value(false);
         let known = story.get_untracked();
         // Once its details are gone, a story ends with what it has.
-        let next =
-            continued.read_untracked().open().flatten().unwrap_or_else(|| Story { awaits: None, ..(*known).clone() });
+        let next = continued.read_untracked().open().flatten().unwrap_or_else(|| Story {
+            awaits: None,
+            is_final: true,
+            ..(*known).clone()
+        });
         if next.command == command && next != *known {
             story.set(Arc::new(next));
         }

@@ -25,7 +25,7 @@ test('each write shows who made it and who acted next, in a watch, in Follow and
   await button(page, `Follow: ${SCALE}`).click();
   const follow = player(page, /^Follow kubectl scale/);
   await ended(follow);
-  expect(await playToEnd(follow)).toMatch(/Nobody called the kubelet.*kube-proxy on three nodes adds a rule/s);
+  expect(await playToEnd(follow)).toMatch(/Nobody called the kubelet.*kube-proxy on every node adds a rule/s);
   await expect(page.locator('.diagram .follow-event')).toContainText('watch: EndpointSlice changed');
   await page.keyboard.press('Escape');
 

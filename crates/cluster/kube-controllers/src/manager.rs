@@ -114,6 +114,8 @@ const ACCOUNTS: &str = "attachdetach-controller bootstrap-signer certificate-con
 /// A key in progress.
 #[derive(Clone, Debug)]
 struct WorkItem {
+    /// The number of its pass in the record of decisions.
+    pass: u64,
     steps: VecDeque<Step>,
     open: usize,
     has_failed: bool,
@@ -359,6 +361,7 @@ impl ControllerManager {
                 let mut request = call.request.clone();
                 request.options.controller = options::controller_name(index);
                 let id = self.client.call_as(now, user, request, out);
+                self.passes[index].record_call(work.pass, id);
                 self.calls.insert(id, (index, key.clone(), call));
             }
             return;
@@ -418,11 +421,12 @@ impl ControllerManager {
                 let (memory, ranges, monitoring) = (&mut state.memory, self.ranges, self.monitoring);
                 let mut view = View { client: &self.client, now, memory, error, trust, ranges, monitoring };
                 let plan = (controller.sync)(&mut view, &key);
-                self.passes[index].record(now, controller.kind, &key, &plan);
+                let pass = self.passes[index].record(now, controller.kind, &key, &plan);
                 let Plan { steps, requeue_after, events, failed, takes, .. } = plan;
                 state.items.insert(
                     key.clone(),
                     WorkItem {
+                        pass,
                         steps: steps.into(),
                         open: 0,
                         has_failed: failed,

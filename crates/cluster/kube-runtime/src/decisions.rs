@@ -32,6 +32,23 @@ pub struct Inquiry {
     pub has_hindsight: bool,
     /// Asks a component of the control plane for its [`Exemplar`]s instead of its latest decisions.
     pub wants_example: bool,
+    /// Asks a scheduler or a controller manager for the decision behind one of its requests.
+    pub request: Option<SentRequest>,
+}
+
+/// A request that a component has sent to an API server.
+pub struct SentRequest {
+    /// Its id in the component's client.
+    pub call: u64,
+    /// The object that it has written.
+    pub object: ObjectName,
+}
+
+impl Inquiry {
+    /// Asks for the latest decisions up to a time.
+    pub fn new(component: Component, now: Time) -> Self {
+        Self { component, now, has_hindsight: false, wants_example: false, request: None }
+    }
 }
 
 /// Asks an API server what an identity may do. It changes nothing.

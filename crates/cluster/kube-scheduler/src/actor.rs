@@ -374,6 +374,7 @@ impl Scheduler {
                 }
             };
             let id = self.client.call(now, request, out);
+            self.cycles.add_volume_call(id, pod);
             self.calls.insert(id, Call::Nothing);
         }
 

@@ -5,7 +5,7 @@ use crate::nodes::{Node, Nodes};
 use crate::resources::{Amounts, requests};
 use crate::scores::Scores;
 use kube_api::Object;
-use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, remember};
+use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, SentRequest, remember};
 use protocol::decisions::{FeasibleNode, NodeLoad, ObjectName, Placement, RejectedNode, Resources, SchedulingCycle};
 use sim::Time;
 use sorted::SortedMap;
@@ -22,6 +22,8 @@ const NODES_MAX: usize = 3;
 pub(super) struct Cycles {
     /// Oldest first.
     latest: VecDeque<SchedulingCycle>,
+    /// The ids of the latest requests about claims and volumes, each with the pod that they were for.
+    volume_calls: VecDeque<(u64, ObjectName)>,
     /// A cycle that has bound its pod, preferably one in which nodes were scored, and one of them has won.
     example: Exemplar<SchedulingCycle, (Familiarity, (bool, bool))>,
 }
@@ -32,7 +34,27 @@ impl Cycles {
     }
 
     pub(super) fn report(&self, inquiry: &Inquiry) -> Vec<SchedulingCycle> {
-        if inquiry.wants_example { self.example.get().cloned().into_iter().collect() } else { self.until(inquiry.now) }
+        match &inquiry.request {
+            Some(request) => self.behind(request, inquiry.now).cloned().into_iter().collect(),
+            None if inquiry.wants_example => self.example.get().cloned().into_iter().collect(),
+            None => self.until(inquiry.now),
+        }
+    }
+
+    /// Records that a request about a claim or a volume belongs to the cycle of a pod.
+    pub(super) fn add_volume_call(&mut self, call: u64, pod: &Object) {
+        remember(&mut self.volume_calls, CYCLES_MAX, (call, name_of(pod)));
+    }
+
+    /// The cycle that has led to a request: the last one for its pod, or with that pod as a victim, before it was sent.
+    fn behind(&self, request: &SentRequest, sent_at: Time) -> Option<&SchedulingCycle> {
+        let volume_call = self.volume_calls.iter().rfind(|(call, _)| *call == request.call);
+        let pod = volume_call.map_or(&request.object, |(_, pod)| pod);
+        let is_about_pod = |cycle: &SchedulingCycle| match &cycle.outcome {
+            Placement::Preempts { victims, .. } if victims.iter().any(|(victim, _)| victim == pod) => true,
+            _ => cycle.pod == *pod,
+        };
+        self.latest.iter().rfind(|cycle| cycle.at <= sent_at.as_micros() && is_about_pod(cycle))
     }
 
     /// The last cycles up to a time. A retry replaces a fruitless cycle, so that it does not push out other pods.

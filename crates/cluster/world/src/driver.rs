@@ -356,7 +356,7 @@ impl Driver {
     pub fn pump(&mut self, wall: u64, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromWorld>) {
         self.progress.pass(wall, self.is_behind());
         self.hidden = self.hidden.map(|time| time.saturating_add(wall));
-        if self.help.is_active() {
+        if self.help.is_active() || self.help.has_binaries(&self.world) {
             self.continue_help(wall, out);
         }
         if self.replay.is_some() {

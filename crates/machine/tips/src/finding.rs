@@ -69,7 +69,7 @@ impl Finding {
 
 impl From<Finding> for Tip {
     fn from(Finding { text, place, command, alias, explanation, note, search, .. }: Finding) -> Self {
-        Self { text, place, command, alias, explanation, note, search, binary: None }
+        Self { text, place, command, alias, explanation, note, search, binaries: Vec::new() }
     }
 }
 

@@ -49,8 +49,8 @@ pub struct Tip {
     pub note: Option<String>,
     /// A question in words, for the search of the site.
     pub search: Option<String>,
-    /// An object that the line has printed as Protobuf, and that the page can show as YAML.
-    pub binary: Option<crate::writes::KeyVersion>,
+    /// The objects that the line has printed as Protobuf, and that the page can show as YAML.
+    pub binaries: Vec<crate::writes::KeyVersion>,
 }
 
 /// Where a mistake is.

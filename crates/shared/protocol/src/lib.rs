@@ -19,6 +19,7 @@ mod kubernetes;
 mod lab;
 mod machines;
 pub mod mechanisms;
+pub mod naming;
 mod nodes;
 pub mod objects;
 mod part;
@@ -55,7 +56,9 @@ pub use release::EtcdRelease;
 pub use revision::{Quirk, Revision};
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
 pub use store::{KeysQuery, KeysView};
-pub use story::{Leg, LegKind, STEPS_MAX, StepChange, StepEvent, StepWrite, Story, StoryStep};
+pub use story::{
+    Leg, LegKind, STEPS_MAX, StepChange, StepEvent, StepWrite, Story, StoryStep, Summary, WRITE_STEPS_MAX, WorkState,
+};
 pub use view::{
     CommandState, CommandView, ConsoleChunk, Details, Elsewhere, Fact, Frame, Gist, LogEntry, MemberView, PeerView,
     Power, PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage, press_targets,

@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 
 /// The most steps in a story; more would be hard to follow.
 pub const STEPS_MAX: usize = 10;
+/// The most steps for a command that changes objects. A rollout needs them for one pod that comes and one that goes.
+pub const WRITE_STEPS_MAX: usize = 16;
 
 /// A command and its effects. No step shows an effect whose cause is in a later one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,10 +25,35 @@ pub struct Story {
     pub before: KubernetesNews,
     /// All objects before the command, without traffic. It does not open in a world with only etcd.
     pub objects: Packed<ObjectsView>,
-    /// The steps in order: at least one, and at most [`STEPS_MAX`].
+    /// The steps in order: at least one, and at most [`WRITE_STEPS_MAX`].
     pub steps: Vec<StoryStep>,
-    /// What the story waits for, in a sentence without a full stop; `None` once it has ended.
+    /// What the story waits for, in a sentence without a full stop; `None` once it has ended, or while it is stuck.
     pub awaits: Option<String>,
+    /// Set if the last step sums up the command's work, because the others do not show how it has ended.
+    pub summary: Option<Summary>,
+    /// Whether later events can no longer change it. Work that is stuck may recover, and a new pod may crash.
+    pub is_final: bool,
+}
+
+/// What has become of a command's work.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Summary {
+    pub state: WorkState,
+    /// The sentences below the caption.
+    pub details: String,
+}
+
+/// How far a command's work has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum WorkState {
+    Done,
+    GoesOn,
+    /// A pod keeps failing, or cannot be created or placed.
+    Stuck,
+    /// A Job or a pod has ended with an error, and nothing tries again.
+    Failed,
+    /// A later command has changed or deleted an object that was not ready yet.
+    Superseded,
 }
 
 /// One step of a [`Story`].

@@ -18,6 +18,8 @@ pub struct WriteTable {
     pub other_count: u64,
     /// Whether the record has dropped the first writes.
     pub is_cut: bool,
+    /// Whether there are too many writes for all of them to be in the chain.
+    pub is_partial: bool,
 }
 
 /// Where a [`WriteTable`] begins.
@@ -52,6 +54,8 @@ pub struct WriteRow {
     pub next: Vec<Reaction>,
     /// The number of similar writes that it stands for, such as those of a pod's siblings.
     pub similar: u32,
+    /// What those writes have in common with it. Only a row of a chain has this.
+    pub common: Option<Common>,
     /// Whether etcd has compacted this revision.
     pub is_compacted: bool,
 }
@@ -64,6 +68,19 @@ impl WriteRow {
     }
 }
 
+/// What is true of all the writes that share a row.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Common {
+    /// Whether they are to one object. Otherwise, they are to pods with the same owner.
+    pub is_one_object: bool,
+    /// Their change, without the values in which they differ.
+    pub headline: Headline,
+    /// The number of different values that they have written.
+    pub value_count: usize,
+    /// The number of different authors, which are all the same program.
+    pub author_count: usize,
+}
+
 /// What a component has done first because of a write.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reaction {
@@ -71,6 +88,8 @@ pub struct Reaction {
     /// The world time and the revision of its own write. kube-proxy makes none, and has the revision that it has seen.
     pub at: u64,
     pub revision: i64,
+    /// On how many of the writes in the row its program or controller has acted.
+    pub write_count: u32,
 }
 
 /// Who has asked for a write.
@@ -93,6 +112,14 @@ pub enum Author {
 }
 
 impl Author {
+    /// Whether two authors only differ in the node on which they run.
+    pub fn has_role_of(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Process(Part::Process(own, _)), Self::Process(Part::Process(other, _))) => own == other,
+            _ => self == other,
+        }
+    }
+
     /// The part of the diagram that it is or runs in.
     pub fn part(&self) -> Option<Part> {
         match self {

@@ -53,7 +53,7 @@ impl ShownTips {
     /// Adds a tip, and returns whether it repeats an earlier one. The same cause in another command is a repeat too.
     pub fn repeats(&mut self, tip: &Tip) -> bool {
         // Different questions can get the same words, each with its own search, and so can the versions of a key.
-        if tip.search.is_some() || tip.binary.is_some() {
+        if tip.search.is_some() || !tip.binaries.is_empty() {
             return false;
         }
 

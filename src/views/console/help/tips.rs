@@ -23,6 +23,7 @@ use page::help::{ShownTips, WantsTips, place, subject_of, subscription};
 use page::reading::{Discretion, Fold};
 use protocol::Part;
 use protocol::help::{LineTips, Tip};
+use protocol::writes::KeyVersion;
 use std::ops::Range;
 use web_sys::Element;
 
@@ -143,8 +144,10 @@ impl Tips {
         }
     }
 
-    pub fn show(self, found: LineTips) {
-        if let Some(log) = self.output.of(found.terminal).filter(|_| self.are_on.get_untracked()) {
+    /// Without tips, it only offers binary values as YAML, because nothing else makes them readable.
+    pub fn show(self, mut found: LineTips) {
+        found.tips.retain(|tip| self.are_on.get_untracked() || !tip.binaries.is_empty());
+        if let Some(log) = self.output.of(found.terminal).filter(|_| !found.tips.is_empty()) {
             log.after_output(Box::new(move |root, rows| self.insert(root, rows, &found)));
         }
     }
@@ -200,6 +203,31 @@ impl Tips {
     }
 }
 
+/// The button that decodes a binary value. If the line has printed several, a menu chooses among them.
+#[component]
+fn ShowAsYaml(world: ConsoleFacet, versions: Vec<KeyVersion>) -> impl IntoView {
+    let chosen = RwSignal::new(0_usize);
+    let choose = move |event| chosen.set(event_target_value(&event).parse().unwrap_or(0));
+    let option = |(index, version): (usize, &KeyVersion)| {
+        let label = format!("{} at revision {}", version.key.trim_start_matches("/registry/"), version.revision);
+        view! { <option value=index>{label}</option> }
+    };
+    let options = (versions.len() > 1).then(|| versions.iter().enumerate().map(option).collect_view());
+    let menu = options.map(|options| {
+        view! { <select class="tip-values" aria-label="Value" translate="no" on:change=choose>{options}</select> }
+    });
+
+    let open = move |_| {
+        if let Some(version) = versions.get(chosen.get_untracked()) {
+            world.shown.open(Closeup::Decoded(version.clone()));
+        }
+    };
+    view! {
+        {menu}
+        <button type="button" class="tip-more" on:click=open>"Show as YAML"</button>
+    }
+}
+
 /// A tip in the log, which is hidden behind its summary if it has one.
 #[component]
 fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoView {
@@ -211,10 +239,8 @@ fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoVi
         view! { <button type="button" class="tip-more" title=title on:click=fill>"Define an alias"</button> }
     });
 
-    let yaml = tip.binary.clone().map(|version| {
-        let open = move |_| tips.world.shown.open(Closeup::Decoded(version.clone()));
-        view! { <button type="button" class="tip-more" on:click=open>"Show as YAML"</button> }
-    });
+    let versions = tip.binaries.clone();
+    let yaml = (!versions.is_empty()).then(|| view! { <ShowAsYaml world=tips.world versions /> });
 
     // An answer to a question and a binary value have no error to leave in view.
     let is_brief = summary.is_none() && tip.search.is_none() && yaml.is_none();

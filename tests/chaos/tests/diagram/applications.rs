@@ -22,7 +22,7 @@ const COMMANDS: [&str; 8] = [
     "kubectl scale deployment api --replicas=8",
 ];
 /// What each of them creates or changes; a Namespace has no row.
-const ROWS: [&str; 8] = ["api", "api", "settings", "", "shop/checkout", "shop/checkout", "shop/migrate", "api"];
+const ROWS: [&str; 8] = ["api", "api", "settings", "", "shop/checkout", "shop/checkout", "shop/migrate", "default/api"];
 
 fn draw(session: &Session, size: Point) -> Drawing {
     let spotlight = Spotlight::default();

@@ -95,12 +95,7 @@ impl Reader<'_> {
                 self.present_example(self.decisions(actor, process)?)
             }
             Some(_) => {
-                let inquiry = Inquiry {
-                    component: self.target.component,
-                    now: Time(self.now),
-                    has_hindsight: false,
-                    wants_example: true,
-                };
+                let inquiry = Inquiry { wants_example: true, ..Inquiry::new(self.target.component, Time(self.now)) };
                 kept_example(self.cluster.sim.actor(actor)?.component()?.decisions(&inquiry)?)
             }
         }

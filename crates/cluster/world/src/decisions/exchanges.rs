@@ -2,7 +2,6 @@
 
 use super::Reader;
 use crate::writes::{Sheet, Trigger, Write};
-use calendar::micros::SECOND;
 use protocol::decisions::{
     ApiOutcome, Decisions, Exchange, ObjectName, Reconciliation, Report, SchedulingCycle, Source, Topic,
 };
@@ -10,8 +9,6 @@ use protocol::writes::{Headline, WriteRow, WrittenObject};
 use protocol::{Program, Subject};
 use sim::NodeId;
 
-/// The requests of a decision leave within this time.
-const DISPATCH_MAX: u64 = 4 * SECOND;
 /// The most writes before a pass that are searched for changes to its object.
 const CHANGES_MAX: usize = 200;
 
@@ -94,9 +91,15 @@ fn pod_key(pod: &ObjectName) -> String {
     format!("/registry/pods/{}/{}", pod.namespace, pod.name)
 }
 
-/// Whether the request for a write has left soon after a decision.
+/// Whether the request for a write has left since a decision.
 fn follows(write: &Write, decided_at: u64) -> bool {
-    write.origin.as_ref().is_some_and(|origin| (decided_at..decided_at + DISPATCH_MAX).contains(&origin.sent_at))
+    write.origin.as_ref().is_some_and(|origin| origin.sent_at >= decided_at)
+}
+
+/// Whether a pass has sent the request for a write.
+fn is_sent_by(write: &Write, pass: &Reconciliation) -> bool {
+    let call = write.origin.as_ref().and_then(|origin| origin.call);
+    follows(write, pass.at) && call.is_some_and(|call| pass.calls.contains(&call))
 }
 
 /// Whether a write is to the object of a pass, or to something that this object owns.
@@ -140,13 +143,22 @@ impl<'a> Record<'a> {
 
     fn of_request(&self, outcome: &ApiOutcome) -> Option<Exchange> {
         let ApiOutcome::Stored { revision } = *outcome else { return None };
-        Some(self.exchange(Topic::Request(revision), Source::Unknown, self.sheet.writes?.at(revision)))
+        let writes = self.sheet.writes?;
+        // A request such as an eviction makes several writes, and its outcome only has one of them.
+        let request_of = |write: &Write| write.origin.as_ref().and_then(|origin| origin.path.get(1).copied());
+        let stored = writes.at(revision);
+        let focused = self.focus.and_then(|focus| writes.at(focus));
+        let focused =
+            focused.filter(|write| request_of(write).is_some() && request_of(write) == stored.and_then(request_of));
+        Some(self.exchange(Topic::Request(revision), Source::Unknown, focused.or(stored)))
     }
 
     fn of_cycle(&self, cycle: &SchedulingCycle, own: &[&'a Write]) -> Exchange {
         let key = pod_key(&cycle.pod);
         let is_of_pod = |write: &&Write| *write.key == *key.as_bytes();
-        let written = own.iter().copied().filter(is_of_pod).find(|write| follows(write, cycle.at));
+        // For one of its writes, a scheduler only reports the cycle behind it.
+        let focused = own.iter().copied().find(|write| self.is_focused(write));
+        let written = focused.or_else(|| own.iter().copied().filter(is_of_pod).find(|write| follows(write, cycle.at)));
 
         // A cycle that finds nothing new writes nothing, and so has no recorded cause.
         let creation = || {
@@ -160,7 +172,8 @@ impl<'a> Record<'a> {
     fn of_pass(&self, controller: &str, pass: &Reconciliation, own: &[&'a Write]) -> Exchange {
         let is_author = |write: &&Write| write.origin.as_ref().is_some_and(|origin| origin.name == controller);
         let own = own.iter().copied().filter(is_author);
-        let actions = own.clone().filter(|write| follows(write, pass.at) && is_action(write, pass));
+        let sent = own.clone().filter(|write| is_sent_by(write, pass));
+        let actions = sent.filter(|write| self.is_focused(write) || is_action(write, pass));
         let written = actions.min_by_key(|write| (!self.is_focused(write), !concerns(write, pass)));
 
         // The changes by others since it has last written about this object.

@@ -9,10 +9,14 @@ mod revisions;
 pub(crate) use revisions::watched;
 
 use crate::history::{History, SAMPLE};
+use crate::writes::Write;
 use crate::{Kubernetes, World, cluster::Cluster, view};
 use calendar::micros::SECOND;
-use kube_runtime::decisions::Inquiry;
-use protocol::decisions::{Companion, Comparison, Component, Decisions, Process, Report, ServiceRules, Target};
+use kube_runtime::decisions::{Inquiry, SentRequest};
+use protocol::decisions::{
+    Companion, Comparison, Component, Decisions, ObjectName, Process, Report, ServiceRules, Target,
+};
+use protocol::naming::Naming;
 use protocol::objects::Packed;
 use protocol::{FromWorld, Inside, Nodes, Part, Power, Program, Subject};
 use sim::{NodeId, Time};
@@ -106,7 +110,7 @@ fn credit_setup(decisions: &mut Decisions, history: &History) {
 
 /// The answer of an actor, which may hold the state of two components.
 pub(crate) fn ask(cluster: &Cluster, actor: NodeId, component: Component, now: u64) -> Option<Decisions> {
-    let inquiry = Inquiry { component, now: Time(now), has_hindsight: false, wants_example: false };
+    let inquiry = Inquiry::new(component, Time(now));
     cluster.sim.actor(actor)?.component()?.decisions(&inquiry)
 }
 
@@ -148,7 +152,10 @@ impl<'a> Reader<'a> {
         let processes = self.processes();
         let chosen = match &self.target.instance {
             Some(instance) => processes.iter().find(|(_, process)| process.instance == *instance),
-            None => processes.iter().rev().max_by_key(|(actor, process)| self.relevance(*actor, process)),
+            None => processes
+                .iter()
+                .rev()
+                .max_by_key(|(actor, process)| (self.has_passed_on_focus(*actor), self.relevance(*actor, process))),
         };
 
         let mut decisions = match self.target.component {
@@ -164,6 +171,7 @@ impl<'a> Reader<'a> {
             now: self.now.next_multiple_of(SECOND),
             prepared_at: self.history.map_or(0, |history| history.prepared_at),
             is_past: self.is_past,
+            naming: self.naming(),
             instances: processes.iter().map(|(_, process)| process.instance.clone()).collect(),
             process: chosen.map(|(_, process)| process.clone()),
             decisions,
@@ -184,6 +192,17 @@ impl<'a> Reader<'a> {
         }
         self.add_surroundings(&mut report);
         Report { example, ..report }
+    }
+
+    fn naming(&self) -> Naming {
+        let store = crate::kubernetes::store(self.cluster);
+        store.map_or(Naming::Plain, |store| crate::kubernetes::naming(store, []))
+    }
+
+    /// Whether a process has asked for the focused write, or has stored it as an API server.
+    fn has_passed_on_focus(&self, actor: NodeId) -> bool {
+        let origin = self.focused_write().and_then(|write| write.origin.as_ref());
+        origin.is_some_and(|origin| origin.sender == actor || origin.server == Some(actor))
     }
 
     /// Adds what a picture shows around the decisions.
@@ -271,12 +290,27 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The decisions up to the one that has led to the focused write. Others may have followed while etcd stored it.
+    /// The decisions with the one that has led to the focused write, if the process still has that one.
     fn ask_for_focus(&self, actor: NodeId) -> Option<Decisions> {
-        let write = self.world.write_log.of_kubernetes()?.at(self.focused_revision()?)?;
-        let now = Time(write.origin.as_ref().filter(|origin| origin.sender == actor)?.sent_at);
-        let inquiry = Inquiry { component: self.target.component, now, has_hindsight: true, wants_example: false };
-        self.cluster.sim.actor(actor)?.component()?.decisions(&inquiry)
+        let write = self.focused_write()?;
+        let origin = write.origin.as_ref().filter(|origin| origin.sender == actor)?;
+        let (call, subject) = (origin.call?, &exchanges::object_of(write)?.subject);
+        let inquiry = Inquiry {
+            has_hindsight: true,
+            request: Some(SentRequest { call, object: ObjectName::new(&subject.namespace, &subject.name) }),
+            ..Inquiry::new(self.target.component, Time(origin.sent_at))
+        };
+
+        let mut decisions = self.cluster.sim.actor(actor)?.component()?.decisions(&inquiry)?;
+        if let Decisions::Controllers(manager) = &mut decisions {
+            // The node lifecycle controller has two loops, and a picture shows the first one with a name.
+            manager.loops.sort_by_key(|it| !it.pass.as_ref().is_some_and(|pass| pass.calls.contains(&call)));
+        }
+        Some(decisions)
+    }
+
+    fn focused_write(&self) -> Option<&'a Write> {
+        self.world.write_log.of_kubernetes()?.at(self.focused_revision()?)
     }
 
     fn focused_revision(&self) -> Option<i64> {

@@ -57,6 +57,7 @@ impl Reader<'_> {
         Some(Revisions {
             revision,
             table: self.table(&sheet),
+            naming: self.naming(),
             has_kubernetes: sheet.writes.is_some_and(|writes| writes.has_kubernetes),
             pending: self.pending_write(name, &members).filter(|_| self.target.focus.is_none()),
             members,

@@ -31,8 +31,9 @@ pub(super) struct Help {
     /// By the ids of the lines.
     examined: SortedMap<u64, Examined>,
     told: Told,
-    /// The number of the last binary value that has had its turn for a tip.
-    explained_read: u64,
+    /// The commands with binary values that have no tip yet, and the number of the last value that it knows of.
+    unexplained: Vec<u64>,
+    last_read: u64,
     /// Tips that wait for the output of their lines to be sent, each with the id of the latest line in its `repeats`.
     found: Vec<(u64, LineTips)>,
     /// How long code has been loading, in microseconds of wall time.
@@ -57,7 +58,8 @@ impl Help {
             wants_tips: None,
             examined: SortedMap::new(),
             told: Told::default(),
-            explained_read: 0,
+            unexplained: Vec::new(),
+            last_read: 0,
             found: Vec::new(),
             loading_time: None,
         }
@@ -65,6 +67,12 @@ impl Help {
 
     pub fn is_active(&self) -> bool {
         !self.is_deferred && (self.wants_tips == Some(true) || !self.requests.is_empty())
+    }
+
+    /// Whether a line has printed binary values that it has to offer as YAML, which it also does while tips are off.
+    pub fn has_binaries(&self, world: &World) -> bool {
+        let is_new = world.etcd_calls.binaries().next_back().is_some_and(|read| read.number > self.last_read);
+        !self.is_deferred && self.wants_tips.is_some() && (is_new || !self.unexplained.is_empty())
     }
 
     /// Whether objects say what "Why?" finds. Like a tip, that can call any code, and would give an exercise away.
@@ -124,25 +132,34 @@ impl Help {
 
     /// Explains the bytes of Kubernetes' objects that a line has printed, once it has ended.
     fn offer_yaml(&mut self, world: &World, output: &Scrollback) {
-        let Some(read) = world.etcd_calls.latest_binary().filter(|read| read.number > self.explained_read) else {
-            return;
-        };
-        let lines = world.typed_lines(0);
-        let line = lines.iter().rfind(|line| line.command == read.command && line.started_at <= read.at);
-        if line.is_some_and(|line| line.state == LineState::Running) {
-            return;
+        for read in world.etcd_calls.binaries().filter(|read| read.number > self.last_read) {
+            if !self.unexplained.contains(&read.command) {
+                self.unexplained.push(read.command);
+            }
         }
-        self.explained_read = read.number;
+        self.last_read = world.etcd_calls.binaries().next_back().map_or(0, |read| read.number);
 
-        let is_wanted = |line: &&TypedLine| self.wants_tips == Some(true) && line.started_at >= self.ready_at;
-        let Some((line, terminal)) = line.filter(is_wanted).and_then(|line| Some((line, line.terminal?))) else {
-            return;
-        };
-        // A pipe or a file may have taken the bytes, and `--keys-only` leaves them out.
-        if output.last_output(terminal).any(|text| text.contains("k8s\0") || text.contains("k8s:enc:")) {
-            let tips = vec![binary_tip(&read.pair)];
-            self.found.push((line.id, LineTips { terminal, repeats: 0, line: line.text.clone(), tips }));
-            self.count_repeats(&lines);
+        for command in std::mem::take(&mut self.unexplained) {
+            let lines = world.typed_lines(0);
+            let reads = || world.etcd_calls.binaries().filter(|read| read.command == command);
+            let Some(last) = reads().next_back() else { continue };
+            let Some(line) = lines.iter().rfind(|line| line.command == command && line.started_at <= last.at) else {
+                continue;
+            };
+            if line.state == LineState::Running {
+                self.unexplained.push(command);
+                continue;
+            }
+
+            let is_wanted = self.wants_tips.is_some() && line.started_at >= self.ready_at;
+            let Some(terminal) = line.terminal.filter(|_| is_wanted) else { continue };
+            // A pipe or a file may have taken the bytes, and `--keys-only` leaves them out.
+            if output.last_output(terminal).any(|text| text.contains("k8s\0") || text.contains("k8s:enc:")) {
+                let pairs: Vec<_> = reads().filter(|read| read.at >= line.started_at).map(|read| &read.pair).collect();
+                let tips = Vec::from_iter(binary_tip(&pairs));
+                self.found.push((line.id, LineTips { terminal, repeats: 0, line: line.text.clone(), tips }));
+                self.count_repeats(&lines);
+            }
         }
     }
 

@@ -11,6 +11,7 @@ mod failures;
 mod flows;
 mod graph;
 mod names;
+mod naming;
 mod objects;
 mod outages;
 mod registry;
@@ -27,6 +28,7 @@ mod witness;
 use crate::history::Recorder;
 use crate::{World, cluster::Cluster, quiet::written, view};
 pub(crate) use failures::{failed_calls, ways};
+pub(crate) use naming::naming;
 use protocol::{
     ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Program, ServiceView, Session,
 };

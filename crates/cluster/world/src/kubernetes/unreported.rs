@@ -92,8 +92,7 @@ impl Corrections {
 
 fn sandboxes(cluster: &Cluster, now: Time, node: &str) -> Option<Vec<SandboxState>> {
     let kubelet = cluster.node(&Program::Kubelet.on(node).to_string())?;
-    let inquiry =
-        Inquiry { component: Component::Program(Program::Runtime), now, has_hindsight: false, wants_example: false };
+    let inquiry = Inquiry::new(Component::Program(Program::Runtime), now);
 
     match cluster.sim.actor(kubelet)?.component()?.decisions(&inquiry)? {
         Decisions::Runtime(state) => Some(state.sandboxes),

@@ -11,7 +11,8 @@ use crate::{
 use kube_runtime::{Msg, Note};
 use protocol::objects::{ObjectsView, Packed};
 use protocol::{
-    CommandView, Leg, STEPS_MAX, StepChange, StepEvent, StepWrite, Story, StoryStep, Subject, WireKind, WireMessage,
+    CommandView, Leg, StepChange, StepEvent, StepWrite, Story, StoryStep, Subject, WRITE_STEPS_MAX, WireKind,
+    WireMessage,
 };
 use sim::Record;
 
@@ -96,7 +97,7 @@ pub(crate) fn finish(
     before: protocol::KubernetesNews,
     news: Vec<protocol::KubernetesNews>,
 ) -> Option<Story> {
-    debug_assert!(steps.len() == news.len() && steps.len() <= STEPS_MAX, "each step has its picture");
+    debug_assert!(steps.len() == news.len() && steps.len() <= WRITE_STEPS_MAX, "each step has its picture");
     let mut last = 0;
     for step in &mut steps {
         step.wire.sort_by_key(|message| message.id);
@@ -127,6 +128,8 @@ pub(crate) fn finish(
         objects: Packed::default(),
         steps: story_steps.collect(),
         awaits: None,
+        summary: None,
+        is_final: true,
     };
     (!story.steps.is_empty()).then_some(story)
 }

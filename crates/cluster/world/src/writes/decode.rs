@@ -44,14 +44,24 @@ impl World {
     }
 }
 
-/// The tip for a line that has printed the bytes of an object.
-pub(crate) fn binary_tip(pair: &KeyValue) -> Tip {
-    let key = pair.key.to_lossy();
-    if encoding(&pair.value) == Encoding::Encrypted {
-        let text = format!("The value of `{key}` is encrypted, so only an API server with the right key can read it.");
-        return Tip { text, ..Tip::default() };
+/// The tip for a line that has printed the bytes of some objects; `None` without any.
+pub(crate) fn binary_tip(pairs: &[&KeyValue]) -> Option<Tip> {
+    let mut binaries: Vec<KeyVersion> = Vec::new();
+    for pair in pairs.iter().filter(|pair| encoding(&pair.value) == Encoding::Protobuf) {
+        let version = KeyVersion { key: pair.key.to_lossy(), revision: pair.mod_revision };
+        if !binaries.contains(&version) {
+            binaries.push(version);
+        }
     }
 
-    let text = format!("The value of `{key}` is protobuf, the binary format in which Kubernetes stores most objects.");
-    Tip { text, binary: Some(KeyVersion { key, revision: pair.mod_revision }), ..Tip::default() }
+    let format = "protobuf, the binary format in which Kubernetes stores most objects";
+    let text = match &binaries[..] {
+        [] => {
+            let key = pairs.last()?.key.to_lossy();
+            format!("The value of `{key}` is encrypted, so only an API server with the right key can read it.")
+        }
+        [only] => format!("The value of `{}` is {format}.", only.key),
+        _ => format!("These values are {format}."),
+    };
+    Some(Tip { text, binaries, ..Tip::default() })
 }

@@ -3,10 +3,13 @@
 //! The world adds to it after each event, from the new part of the trace. Only views read it, so it never changes what
 //! happens, and it keeps what etcd has compacted.
 
+mod chain;
 mod decode;
 mod difference;
 mod fields;
+mod kubelet;
 mod origin;
+mod received;
 mod table;
 #[cfg(test)]
 mod tests;
@@ -62,8 +65,10 @@ pub(crate) struct Write {
     pub origin: Option<Origin>,
     /// The kube-proxies that have changed their rules once they knew it, sorted by process.
     pub rule_updates: Vec<RuleUpdate>,
-    /// Whether a kubelet has reported that it has started the pod that this write asks for.
-    is_carried_out: bool,
+    /// The revision of the key's previous version; 0 for a new key.
+    previous_revision: i64,
+    /// The revision of the last write that it has caused; 0 for none.
+    last_reaction: i64,
     /// Most writes are never looked at, so their values are only parsed on demand.
     description: OnceCell<Box<Description>>,
 }
@@ -117,6 +122,7 @@ pub(crate) struct WriteLog {
     clusters: Vec<ClusterWrites>,
     serials: u64,
     open: VecDeque<OpenRequest>,
+    received: received::Received,
 }
 
 impl Write {
@@ -190,6 +196,18 @@ impl ClusterWrites {
         self.since(revision).take_while(|write| write.revision == revision).find(|write| *write.key == *key)
     }
 
+    /// The earlier versions of a write's key that the record has, the latest first.
+    fn versions_before<'a>(&'a self, write: &'a Write) -> impl Iterator<Item = &'a Write> {
+        let previous = move |later: &&Write| self.find(&later.key, later.previous_revision);
+        std::iter::successors(previous(&write), previous)
+    }
+
+    /// The writes that a write has caused, oldest first.
+    fn reactions_to<'a>(&'a self, write: &'a Write) -> impl Iterator<Item = &'a Write> {
+        let later = self.since(write.revision + 1).take_while(|later| later.revision <= write.last_reaction);
+        later.filter(|later| later.cause() == Some(write.revision) && !later.is_routine())
+    }
+
     fn all_at(&mut self, revision: i64) -> impl Iterator<Item = &mut Write> {
         let halves = [&mut self.older, &mut self.recent].into_iter();
         let later = halves.flat_map(move |half| {
@@ -215,7 +233,8 @@ impl ClusterWrites {
                 lease: before.map_or(0, |before| before.kv.lease),
                 origin: None,
                 rule_updates: Vec::new(),
-                is_carried_out: false,
+                previous_revision: before.map_or(0, |before| before.kv.mod_revision),
+                last_reaction: 0,
                 description: OnceCell::new(),
             });
         }
@@ -297,6 +316,7 @@ impl WriteLog {
                 Kind::Note(Note::Etcd(EtcdNote::Applied { before, revision, .. })) if revision > before => {
                     self.note_applied(cluster, record, *before);
                 }
+                Kind::Delivered { sent, .. } => self.received.note(cluster, record, *sent),
                 Kind::Sent { to, msg, .. } => match &**msg {
                     Msg::Net(net::Message::Call { id, request: net::Request::Etcd(request), .. })
                         if may_write(request) =>
@@ -393,7 +413,10 @@ impl WriteLog {
         }
 
         let writes = &mut self.clusters[index];
-        let origin = origin::find(cluster, writes, request, reply, revision);
+        let origin = origin::find(cluster, writes, &mut self.received, request, reply, revision);
+        if let Trigger::Write { revision: cause, .. } = origin.trigger {
+            writes.all_at(cause).for_each(|cause| cause.last_reaction = cause.last_reaction.max(revision));
+        }
         writes.has_kubernetes |= origin.server.is_some();
         for write in writes.all_at(revision).filter(|write| write.origin.is_none()) {
             if revoked.is_none_or(|lease| write.lease == lease && write.after.is_none()) {

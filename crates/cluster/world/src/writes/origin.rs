@@ -1,20 +1,29 @@
 //! Who has asked for a write, and why. Both are found by following the causes in the trace back from the request to etcd.
 
+use super::kubelet::Order;
+use super::received::Received;
 use super::{ClusterWrites, Write};
 use crate::cluster::Cluster;
-use calendar::micros::SECOND;
 use kube_api::{EventKind, Request, Verb, Words, built_in, find as find_resource};
 use kube_runtime::{Msg, Note};
 use machine_api::LEARNER;
 use protocol::writes::{Author, WriteCause};
 use protocol::{Part, Program};
-use sim::{EventId, Kind, NodeId, Record};
+use sim::{EventId, Kind, Micros, NodeId, Record, Time};
 use std::sync::Arc;
 
 /// The most causes to follow.
 const CAUSES_MAX: usize = 200;
-/// A controller that acts this long after an event has waited for a timer, such as a toleration's or a schedule's.
-const REACTION_MAX: u64 = 4 * SECOND;
+/// The controllers that work by the clock. Each of their timers carries the cause of the one before, which does not explain
+/// the next round. Any other timer, such as a toleration's or a retry's, only delays the reaction to an event.
+const PERIODIC: [&str; 4] = [
+    "cronjob-controller",
+    "horizontal-pod-autoscaler-controller",
+    "node-lifecycle-controller",
+    "pod-garbage-collector-controller",
+];
+/// How long a reaction of such a controller can wait for its worker. All of their periods are longer.
+const QUEUEING_MAX: Micros = Micros::secs(1);
 
 /// The request behind a write.
 #[derive(Clone, Debug)]
@@ -23,6 +32,8 @@ pub(crate) struct Origin {
     pub sender: NodeId,
     /// The controller in that process, or the user agent of an HTTP client; otherwise empty.
     pub name: Words,
+    /// The id of a component's request in its client.
+    pub call: Option<u64>,
     /// The API server between the sender and etcd.
     pub server: Option<NodeId>,
     pub member: NodeId,
@@ -36,6 +47,8 @@ pub(crate) struct Origin {
     pub answered_at: u64,
     /// The messages from the request to etcd back to the trigger.
     pub path: Vec<EventId>,
+    /// Set for a kubelet's write to a pod.
+    pub(super) order: Option<Order>,
 }
 
 /// What has made a sender ask.
@@ -58,6 +71,7 @@ pub(crate) enum Trigger {
 struct Message<'a> {
     sent: &'a Record<Msg, Note>,
     content: &'a Msg,
+    arrives_at: Time,
 }
 
 /// The messages that have led to a record, the latest first.
@@ -65,12 +79,19 @@ fn messages_before<'a>(
     cluster: &'a Cluster,
     record: &Record<Msg, Note>,
 ) -> impl Iterator<Item = Message<'a>> + use<'a> {
-    let trace = cluster.sim.trace();
-    let causes = std::iter::successors(trace.get(record.cause.event), |record| trace.get(record.cause.event));
-    causes.take(CAUSES_MAX).filter_map(|sent| match &sent.kind {
-        Kind::Sent { msg, .. } => Some(Message { sent, content: msg }),
+    causes(cluster, record).filter_map(|sent| match &sent.kind {
+        Kind::Sent { msg, deliver_at, .. } => Some(Message { sent, content: msg, arrives_at: *deliver_at }),
         _ => None,
     })
+}
+
+/// The records that have led to a record, the latest first, as far as the trace has them.
+fn causes<'a>(
+    cluster: &'a Cluster,
+    record: &Record<Msg, Note>,
+) -> impl Iterator<Item = &'a Record<Msg, Note>> + use<'a> {
+    let trace = cluster.sim.trace();
+    std::iter::successors(trace.get(record.cause.event), |record| trace.get(record.cause.event)).take(CAUSES_MAX)
 }
 
 /// The revision in the watch event that has led to a record, and the record of that event.
@@ -94,7 +115,8 @@ fn is_forwarded(message: &Msg, earlier: &Msg) -> bool {
 /// The origin of the writes with a revision.
 pub(super) fn find(
     cluster: &Cluster,
-    writes: &mut ClusterWrites,
+    writes: &ClusterWrites,
+    received: &mut Received,
     request: &Record<Msg, Note>,
     reply: &Record<Msg, Note>,
     revision: i64,
@@ -102,6 +124,7 @@ pub(super) fn find(
     let mut origin = Origin {
         sender: request.node,
         name: Words::default(),
+        call: None,
         server: cluster.api_servers.contains(&request.node).then_some(request.node),
         member: reply.node,
         command: request.cause.root,
@@ -110,16 +133,30 @@ pub(super) fn find(
         asked_at: request.at.as_micros(),
         answered_at: reply.at.as_micros(),
         path: vec![request.id],
+        order: None,
     };
 
     match origin.server.and_then(|_| origin.find_client(cluster, request)) {
-        Some(Message { sent, content: Msg::Call { request, .. } }) => {
-            origin.name = controller_of(request);
-            origin.trigger = match writes.at(revision).is_some_and(Write::is_heartbeat) {
+        Some(Message { sent, content: Msg::Call { id, request }, .. }) => {
+            (origin.name, origin.call) = (controller_of(request), Some(*id));
+            let write = writes.at(revision);
+            origin.trigger = match write.is_some_and(Write::is_heartbeat) {
                 true => Trigger::Timer,
-                false => origin.find_trigger(cluster, sent, request),
+                false => origin.find_trigger(cluster, received, sent, request),
             };
-            origin.review_trigger(writes, request);
+
+            if request.agent == Program::ControllerManager.name() || request.agent == Program::Scheduler.name() {
+                received.add_process(origin.sender);
+            }
+            if origin.is_periodic() && origin.trigger == Trigger::Timer {
+                origin.command = 0;
+            }
+            if let Some(write) =
+                write.filter(|_| request.agent == Program::Kubelet.name() && request.resource == "pods")
+            {
+                origin.follow_order(writes, write, request);
+                return origin;
+            }
         }
         Some(Message { content: Msg::Net(net::Message::Call { request: net::Request::Http(http), .. }), .. }) => {
             let agent = http.header("User-Agent").unwrap_or_default();
@@ -155,13 +192,6 @@ fn is_same_object(earlier: &Request, request: &Request) -> bool {
     matches!(earlier.verb, Verb::Update | Verb::Patch(_))
         && (&earlier.resource, &earlier.namespace, &earlier.name)
             == (&request.resource, &request.namespace, &request.name)
-}
-
-/// Whether a kubelet's request reports a pod that is ready, or whose containers have run before.
-fn reports_start(request: &Request) -> bool {
-    let Some(pod) = request.body.as_ref().filter(|pod| !pod.is_terminating()) else { return false };
-    pod.list("/status/conditions").iter().any(|it| it["type"] == "Ready" && it["status"] == "True")
-        || pod.list("/status/containerStatuses").iter().any(|it| it["state"]["terminated"].is_object())
 }
 
 impl Origin {
@@ -200,22 +230,34 @@ impl Origin {
         earlier.unwrap_or(message)
     }
 
+    fn is_periodic(&self) -> bool {
+        PERIODIC.contains(&&*self.name)
+    }
+
     /// What has made a component send a request. The responses to its own earlier requests only continue that work,
     /// but a controller that a timer has woken goes on from its own write to the same object, as with a lost node's taints.
-    fn find_trigger(&mut self, cluster: &Cluster, call: &Record<Msg, Note>, asked: &Request) -> Trigger {
+    fn find_trigger(
+        &mut self,
+        cluster: &Cluster,
+        received: &Received,
+        call: &Record<Msg, Note>,
+        asked: &Request,
+    ) -> Trigger {
         let mut answered = None;
         let mut own_write = None;
+        let mut next_sent_at = call.at;
         for message in messages_before(cluster, call) {
-            let has_waited = message.sent.at.as_micros() + REACTION_MAX < self.asked_at;
+            let has_waited = message.sent.node != self.sender && message.arrives_at + QUEUEING_MAX < next_sent_at;
+            next_sent_at = message.sent.at;
             match message.content {
-                _ if has_waited && !self.name.is_empty() => break,
-                Msg::Event { kind: EventKind::Bookmark, .. } => break,
+                _ if has_waited && self.is_periodic() => return Trigger::after(own_write),
+                Msg::Event { kind: EventKind::Bookmark, .. } => return Trigger::after(own_write),
                 Msg::Event { kind, object, .. } => {
                     self.add_to_path(cluster, message);
                     return Trigger::Write { revision: object.revision(), event: Some(*kind) };
                 }
                 Msg::Answer { result, .. } => answered = result.as_ref().ok().map(kube_api::Object::revision),
-                Msg::Call { request, .. } if request.resource == "leases" => break,
+                Msg::Call { request, .. } if request.resource == "leases" => return Trigger::after(own_write),
                 Msg::Call { request, .. } if request.options.controller.is_some_and(|other| other != self.name) => {
                     if let Some(revision) = answered.filter(|revision| *revision > 0) {
                         return Trigger::Write { revision, event: None };
@@ -226,29 +268,21 @@ impl Origin {
                 }
                 Msg::Call { .. } => {}
                 // Nothing before it has reached the component.
-                _ => break,
+                _ => return Trigger::after(own_write),
             }
         }
-        own_write.map_or(Trigger::Timer, |revision| Trigger::Write { revision, event: None })
+
+        // The trace may have dropped the beginning of the chain, or just the message of its first record.
+        let first = causes(cluster, call).last().unwrap_or(call);
+        let remembered = received.revision(first.cause.event).or_else(|| received.revision(first.id));
+        Trigger::after(remembered.filter(|_| !self.is_periodic()).or(own_write))
     }
+}
 
-    /// A kubelet keeps the event that has brought it a pod as the cause of all its work on that pod. Once the pod has
-    /// started, further news come from the node.
-    fn review_trigger(&mut self, writes: &mut ClusterWrites, request: &Request) {
-        if request.agent != Program::Kubelet.name() || request.resource != "pods" {
-            return;
-        }
-        let Trigger::Write { revision, .. } = self.trigger else {
-            self.trigger = Trigger::Node;
-            return;
-        };
-
-        if let Some(cause) = writes.all_at(revision).next() {
-            if cause.is_carried_out {
-                (self.trigger, self.command) = (Trigger::Node, cause.command());
-            }
-            cause.is_carried_out |= reports_start(request);
-        }
+impl Trigger {
+    /// The trigger of a request that follows a write without its watch event, or else a timer.
+    fn after(revision: Option<i64>) -> Self {
+        revision.map_or(Self::Timer, |revision| Self::Write { revision, event: None })
     }
 }
 

@@ -1,5 +1,6 @@
 //! Makes a table of recorded writes: the chain that tells what has happened, and the others.
 
+use super::chain::{Chain, common};
 use super::{ClusterWrites, Write, difference};
 use crate::World;
 use crate::cluster::Cluster;
@@ -10,13 +11,12 @@ use protocol::record::{Effect, LineRecord};
 use protocol::store::{Span, WriteVerb};
 use protocol::writes::{Author, Headline, Reaction, Since, WriteCause, WriteRow, WriteTable};
 use protocol::{Part, Subject};
-use sorted::{SortedMap, SortedSet};
+use sorted::SortedSet;
 
-/// The most rows of a chain, and the most other rows.
-const CHAIN_MAX: usize = 24;
+/// The most rows for a store without Kubernetes.
+const LATEST_MAX: usize = 24;
+/// The most rows beside a chain.
 const OTHERS_MAX: usize = 100;
-/// The most writes that are examined for a chain.
-const EXAMINED_MAX: usize = 800;
 
 /// The last time up to `now` that you have changed something. A command that only looks around does not count.
 pub(crate) fn last_change(world: &World, now: u64) -> Option<(u64, Since)> {
@@ -51,37 +51,6 @@ pub(crate) struct Sheet<'a> {
     pub prepared_at: u64,
 }
 
-/// What writes have in common that only differ in the pod that they are about.
-#[derive(PartialEq)]
-struct Likeness<'a> {
-    author: Option<&'a str>,
-    /// The kind, and the name of the object or of a pod's workload.
-    family: (&'a str, &'a str),
-    change: String,
-}
-
-impl<'a> Likeness<'a> {
-    fn of(write: &'a Write) -> Self {
-        let difference = &write.description().difference;
-        let family = match &difference.object {
-            Some(object) => {
-                let owner = object.owner.as_ref().filter(|owner| object.subject.kind == "Pod" && owner.kind != "Node");
-                (object.subject.kind.as_str(), owner.unwrap_or(&object.subject).name.as_str())
-            }
-            None => ("", difference.key.as_str()),
-        };
-        let change = match &difference.headline {
-            Headline::Bound(_) => "bound".to_owned(),
-            Headline::Field(line) if line.name == "replicas" => line.name.clone(),
-            // The field of an endpoint is named after its address.
-            Headline::Field(line) if family.0 == "EndpointSlice" => (line.after.as_deref() == Some("true")).to_string(),
-            Headline::Field(line) => format!("{} {:?}", line.name, line.after),
-            other => format!("{other:?}"),
-        };
-        Self { author: write.origin.as_ref().map(|origin| &*origin.name), family, change }
-    }
-}
-
 impl<'a> Sheet<'a> {
     /// Oldest first.
     pub fn all(&self) -> impl DoubleEndedIterator<Item = &'a Write> {
@@ -112,12 +81,20 @@ impl<'a> Sheet<'a> {
 
     /// The table of a store without Kubernetes, in which each write counts.
     pub fn latest(&self) -> WriteTable {
-        let mut writes: Vec<&Write> = self.all().rev().filter(|write| !write.is_heartbeat()).take(CHAIN_MAX).collect();
+        let mut writes: Vec<&Write> = self.all().rev().filter(|write| !write.is_heartbeat()).take(LATEST_MAX).collect();
         writes.reverse();
 
         let chain = writes.iter().map(|write| self.row(write, Vec::new())).collect();
         let began_at = writes.last().map_or(0, |write| write.at);
-        WriteTable { since: Since::Start, began_at, chain, others: Vec::new(), other_count: 0, is_cut: false }
+        WriteTable {
+            since: Since::Start,
+            began_at,
+            chain,
+            others: Vec::new(),
+            other_count: 0,
+            is_cut: false,
+            is_partial: false,
+        }
     }
 
     /// The creation of the most familiar workload, with all that has followed from it.
@@ -157,35 +134,58 @@ impl<'a> Sheet<'a> {
             others,
             other_count: count,
             is_cut: false,
+            is_partial: false,
         }
     }
 
     /// `count` includes the heartbeats that the record has dropped.
     fn table(&self, since: Since, writes: &[&'a Write], count: u64) -> WriteTable {
-        let chain = chain(writes);
-        let row = |write: &Write| WriteRow {
-            similar: chain.get(&write.number).copied().unwrap_or(0),
-            ..self.row(write, self.next(write, &chain))
+        let chain = Chain::of(writes, &|write| self.author(write));
+        let row = |write: &Write| match chain.similar_to(write) {
+            Some(similar @ [_, ..]) => self.shared_row(write, similar, &chain),
+            _ => self.row(write, self.next(write, &chain)),
         };
-        let (first, others): (Vec<&Write>, Vec<&Write>) = writes.iter().partition(|it| chain.contains_key(&it.number));
+        let (first, mut others): (Vec<&Write>, Vec<&Write>) = writes.iter().partition(|it| chain.contains(it));
+
+        // The table of a link ends with the write that the link names.
+        let linked = others.pop_if(|last| self.has_hindsight && last.revision == self.revision);
+        others.truncate(OTHERS_MAX);
+        others.extend(linked);
 
         WriteTable {
             since,
             began_at: 0,
             other_count: count - first.len() as u64,
             chain: first.into_iter().map(row).collect(),
-            others: others.into_iter().take(OTHERS_MAX).map(row).collect(),
+            others: others.into_iter().map(row).collect(),
             is_cut: false,
+            is_partial: chain.is_partial,
         }
     }
 
     /// The row of a write outside of a chain.
     pub fn lone_row(&self, write: &Write) -> WriteRow {
-        self.row(write, self.next(write, &SortedMap::new()))
+        self.row(write, self.next(write, &Chain::default()))
+    }
+
+    /// The row of a write that stands for similar ones. The reactions to that write come first, so that links follow it.
+    fn shared_row(&self, write: &Write, similar: &[&Write], chain: &Chain) -> WriteRow {
+        let all = || [write].into_iter().chain(similar.iter().copied());
+        let each: Vec<Vec<Reaction>> = all().map(|write| self.next(write, chain)).collect();
+        let mut next = without_repeats(each.iter().flatten().cloned());
+        for reaction in &mut next {
+            let has_role = |others: &&Vec<Reaction>| others.iter().any(|it| it.author.has_role_of(&reaction.author));
+            reaction.write_count = each.iter().filter(has_role).count() as u32;
+        }
+        WriteRow { similar: similar.len() as u32, common: Some(common(write, similar)), ..self.row(write, next) }
+    }
+
+    fn author(&self, write: &Write) -> Author {
+        write.author(self.cluster, self.prepared_at)
     }
 
     fn row(&self, write: &Write, next: Vec<Reaction>) -> WriteRow {
-        let author = write.author(self.cluster, self.prepared_at);
+        let author = self.author(write);
         WriteRow {
             revision: write.revision,
             at: write.at,
@@ -195,6 +195,7 @@ impl<'a> Sheet<'a> {
             author,
             next,
             similar: 0,
+            common: None,
             is_compacted: write.revision <= self.compacted,
         }
     }
@@ -217,82 +218,50 @@ impl<'a> Sheet<'a> {
             cause: WriteCause::Unknown,
             next: Vec::new(),
             similar: 0,
+            common: None,
             is_compacted: event.kv.mod_revision <= self.compacted,
         }
     }
 
     /// Who has acted because of a write. Those who have only updated a status count if nobody has done more.
-    fn next(&self, write: &Write, chain: &SortedMap<u64, u32>) -> Vec<Reaction> {
+    fn next(&self, write: &Write, chain: &Chain) -> Vec<Reaction> {
         if write.is_routine() {
             return Vec::new();
         }
         let (last_revision, end) = if self.has_hindsight { (i64::MAX, u64::MAX) } else { (self.revision, self.now) };
-        let later = self.writes.into_iter().flat_map(|writes| writes.since(write.revision + 1)).take(EXAMINED_MAX);
-        let later = later.take_while(|later| later.revision <= last_revision && later.at <= end);
-        let reactions = later.filter(|later| later.cause() == Some(write.revision) && !later.is_routine());
+        let reactions = self.writes.into_iter().flat_map(|writes| writes.reactions_to(write));
+        let reactions = reactions.take_while(|later| later.revision <= last_revision && later.at <= end);
         let (main, minor): (Vec<&Write>, Vec<&Write>) =
-            reactions.partition(|later| later.description().is_telling || chain.contains_key(&later.number));
+            reactions.partition(|later| later.description().is_telling || chain.contains(later));
 
-        let author = |write: &Write| write.author(self.cluster, self.prepared_at);
-        let reaction = |later: &Write| Reaction { author: author(later), at: later.at, revision: later.revision };
+        let reaction = |later: &Write| Reaction {
+            author: self.author(later),
+            at: later.at,
+            revision: later.revision,
+            write_count: 1,
+        };
         let mut next: Vec<Reaction> = main.into_iter().map(reaction).collect();
         if write.description().is_telling {
             for update in write.rule_updates.iter().filter(|update| update.at <= end) {
                 let author = Author::Process(Part::from(self.cluster.name_of(update.proxy)));
-                next.push(Reaction { author, at: update.at, revision: write.revision });
+                next.push(Reaction { author, at: update.at, revision: write.revision, write_count: 1 });
             }
         }
         if next.is_empty() {
-            let own = author(write);
+            let own = self.author(write);
             next.extend(minor.into_iter().map(reaction).filter(|other| other.author != own));
         }
-
-        let mut distinct: Vec<Reaction> = Vec::new();
-        for reaction in next {
-            if distinct.iter().all(|earlier| earlier.author != reaction.author) {
-                distinct.push(reaction);
-            }
-        }
-        distinct
+        without_repeats(next)
     }
 }
 
-/// The numbers of the writes that tell what has happened, each with how many similar ones it stands for.
-fn chain(writes: &[&Write]) -> SortedMap<u64, u32> {
-    let examined: Vec<&Write> = writes.iter().copied().filter(|it| !it.is_routine()).take(EXAMINED_MAX).collect();
-    let cause_of = |write: &Write| {
-        let revision = write.cause()?;
-        let first = examined.partition_point(|other| other.revision < revision);
-        examined.get(first).copied().filter(|other| other.revision == revision)
-    };
-
-    let mut groups: Vec<(Likeness, Vec<&Write>)> = Vec::new();
-    for (index, write) in examined.iter().enumerate() {
-        // The API server writes a Service's address along with it.
-        let is_request = write.is_yours() && (index == 0 || examined[index - 1].revision != write.revision);
-        if write.description().is_telling || is_request {
-            let likeness = Likeness::of(write);
-            match groups.iter_mut().find(|(other, _)| *other == likeness) {
-                Some((_, group)) => group.push(write),
-                None => groups.push((likeness, vec![write])),
-            }
+/// The first reaction of each author.
+fn without_repeats(reactions: impl IntoIterator<Item = Reaction>) -> Vec<Reaction> {
+    let mut distinct: Vec<Reaction> = Vec::new();
+    for reaction in reactions {
+        if distinct.iter().all(|earlier| earlier.author != reaction.author) {
+            distinct.push(reaction);
         }
     }
-
-    // Of similar writes, the one that continues the chain stands for all, so that you follow one pod.
-    let mut chain = SortedMap::new();
-    let mut keys = Vec::new();
-    for (_, group) in groups.iter().take(CHAIN_MAX) {
-        let has_key = |write: &&&Write| keys.contains(&&write.key);
-        let has_cause = |write: &&&Write| cause_of(write).is_some_and(|cause| chain.contains_key(&cause.number));
-        let write = group.iter().find(has_cause).or_else(|| group.iter().find(has_key)).unwrap_or(&group[0]);
-        keys.push(&write.key);
-        chain.insert(write.number, group.len() as u32 - 1);
-
-        // A status tells nothing by itself, but it is a link if it has led to a write that does.
-        if let Some(cause) = cause_of(write).filter(|cause| !cause.description().is_telling) {
-            chain.entry(cause.number).or_insert(0);
-        }
-    }
-    chain
+    distinct
 }

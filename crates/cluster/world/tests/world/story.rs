@@ -1,7 +1,7 @@
 //! The story of a command: a few steps with captions, derived from the causes in the trace.
 
 use crate::stored::Page;
-use protocol::{Fault, FromWorld, Input, KubernetesNews, Nodes, STEPS_MAX, Session, Setup, Story, ToWorld};
+use protocol::{Fault, FromWorld, Input, KubernetesNews, Nodes, Session, Setup, Story, ToWorld, WRITE_STEPS_MAX};
 use std::collections::BTreeMap;
 
 /// Runs a command, waits until the cluster is idle, and requests the story.
@@ -24,13 +24,13 @@ fn check(page: &mut Page, line: &str, expected: &[&str]) {
 
 /// Checks that no step shows a pod in a state that the previous steps do not allow.
 fn check_order(story: &Story) {
-    assert!((1..=STEPS_MAX).contains(&story.steps.len()), "{}", story.text);
+    assert!((1..=WRITE_STEPS_MAX).contains(&story.steps.len()), "{}", story.text);
     let mut pods: BTreeMap<protocol::Part, (bool, bool)> = BTreeMap::new();
     let mut take = |news: &KubernetesNews, begins: bool| {
         for pod in &news.pods {
             let now = (!pod.node.is_empty(), pod.status == "Running");
             let (bound, _) = pods.insert(pod.part(), now).unwrap_or((begins, begins));
-            let is_rest = story.steps.iter().any(|step| step.caption.starts_with("These steps repeat"));
+            let is_rest = story.summary.is_some();
             assert!(begins || is_rest || bound || !now.1, "{} runs before it has a node: {}", pod.name, story.text);
         }
     };
@@ -65,7 +65,7 @@ fn the_story_of_kubectl_leads_from_the_request_to_the_containers() {
             "kubectl asks the API server to create the Service api",
             "etcd stores it, and the API server answers",
             "The EndpointSlice controller finds two ready pods for the Service api",
-            "kube-proxy on three nodes adds rules for two pods",
+            "kube-proxy on every node adds rules for two pods",
         ],
     );
     check(
@@ -107,7 +107,39 @@ fn a_story_waits_for_a_stopped_scheduler_and_ends_with_the_new_rule() {
     let events: Vec<_> = ended.steps.iter().filter_map(|step| Some(step.event.as_ref()?.kind.as_str())).collect();
     assert_eq!(events, ["Deployment", "ReplicaSet", "Pod", "Pod", "Pod", "EndpointSlice"]);
     let last = &ended.steps.last().expect("it has steps").caption;
-    assert!(ended.awaits.is_none() && last.starts_with("kube-proxy on three nodes adds a rule for 10.244."), "{last}");
+    assert!(ended.awaits.is_none() && last.starts_with("kube-proxy on every node adds a rule for 10.244."), "{last}");
+}
+
+#[test]
+fn the_last_step_says_whether_the_work_goes_on_is_stuck_or_has_ended() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    let last_caption = |page: &mut Page, command: u64| {
+        let story = story_of(page, command).expect("it has written");
+        story.steps.last().expect("it has steps").caption.clone()
+    };
+    let container = r#"{"name":"shy","image":"nginx","readinessProbe":{"tcpSocket":{"port":81}}}"#;
+    let [long, failing, crashing, shy] = [
+        "kubectl create job long --image=busybox -- sleep 70",
+        "kubectl run failing --image=busybox --restart=Never -- false",
+        "kubectl run crashing --image=busybox -- sh -c 'sleep 4; exit 1'",
+        &format!(r#"kubectl run shy --image=nginx --overrides='{{"spec":{{"containers":[{container}]}}}}'"#),
+    ]
+    .map(|line| story(&mut page, line).expect("it has written").command);
+
+    page.wait(32_000_000);
+    assert!(last_caption(&mut page, long).starts_with("The work still goes on: the pod long-"));
+    assert_eq!(
+        last_caption(&mut page, failing),
+        "The work has failed: the pod failing has ended with the status Error"
+    );
+    assert_eq!(last_caption(&mut page, shy), "The work is stuck: the pod shy does not become ready");
+
+    assert!(last_caption(&mut page, crashing).starts_with("The work is stuck: the pod crashing has "));
+
+    page.run("kubectl delete pod shy");
+    page.wait(40_000_000);
+    assert_eq!(last_caption(&mut page, long), "The Job controller marks the Job long as Complete");
+    assert_eq!(last_caption(&mut page, shy), "A later command took over before the work was done");
 }
 
 #[test]

@@ -100,6 +100,17 @@ fn many_pods_fold_into_the_chain_of_one() {
 }
 
 #[test]
+fn a_large_rollout_is_counted_exactly() {
+    let mut page = cluster();
+    chain_after(&mut page, "kubectl scale deployment web --replicas=100", 30);
+    let chain = chain_after(&mut page, "kubectl rollout restart deployment web", 90);
+    for change in ["CreatedWithoutNode", "Ready=True", "Deleted"] {
+        assert!(chain.iter().any(|row| row.starts_with(&format!("Pod {change} ×100,"))), "{chain:#?}");
+    }
+    assert!(!table(&page).is_partial && !table(&page).is_cut);
+}
+
+#[test]
 fn a_timer_and_a_node_are_causes_too() {
     let mut page = cluster();
     page.run("kubectl run short --image=busybox --restart=Never -- sleep 5");
@@ -169,12 +180,28 @@ fn a_binary_value_can_be_read_as_it_was_at_its_revision() {
     }
 
     page.run("kubectl scale deployment web --replicas=7");
-    let yaml = page.driver.world().decode(tip.binary.clone().expect("it has a button")).yaml;
+    let yaml = page.driver.world().decode(tip.binaries[0].clone()).yaml;
     assert!(yaml.as_ref().is_ok_and(|yaml| yaml.contains("\n  replicas: 3\n")), "{yaml:?}");
 
     page.run(&format!("{ETCDCTL} put /registry/secrets/other/a k8s:enc:aescbc:v1:key1:abc"));
     let tips = tips_of(&mut page, &format!("{ETCDCTL} get /registry/secrets/other/a"));
-    assert!(matches!(&tips[..], [tip] if tip.text.contains("is encrypted") && tip.binary.is_none()), "{tips:?}");
+    assert!(matches!(&tips[..], [tip] if tip.text.contains("is encrypted") && tip.binaries.is_empty()), "{tips:?}");
+}
+
+#[test]
+fn each_binary_value_can_be_read_while_tips_are_off() {
+    let mut page = cluster();
+    page.send(ToWorld::Help(Packed::of(&Request::Tips(false))));
+    let pods = format!("{ETCDCTL} get --prefix /registry/pods/default/");
+    let watch = format!("timeout 1 {ETCDCTL} watch --prefix /registry/pods/default/ --rev=2");
+
+    for (line, least) in [(pods, 3), (watch, 9)] {
+        let [tip] = &tips_of(&mut page, &line)[..] else { panic!("no tip follows {line}") };
+        assert!(tip.binaries.len() >= least, "{tip:?}");
+        for version in &tip.binaries {
+            assert!(page.driver.world().decode(version.clone()).yaml.is_ok_and(|yaml| yaml.contains("kind: Pod")));
+        }
+    }
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The decisions of the API server, etcd, the scheduler and the controllers.
 
 use super::{FieldChange, ObjectName};
+use crate::naming::Naming;
 use crate::writes::WriteTable;
 use crate::{MemberView, Part};
 use serde::{Deserialize, Serialize};
@@ -88,6 +89,7 @@ pub enum ApiOutcome {
 pub struct Revisions {
     pub revision: i64,
     pub table: WriteTable,
+    pub naming: Naming,
     /// Whether an API server keeps its objects there.
     pub has_kubernetes: bool,
     /// The members of its cluster that have been started, and the number of all that vote.
@@ -235,6 +237,8 @@ pub struct Reconciliation {
     /// What it has gone by, if the numbers do not say: `cpu is at 120% of the requests, and the target is 50%`.
     pub reason: Option<String>,
     pub actions: Vec<Action>,
+    /// The ids of all its requests, which link it to their writes.
+    pub calls: Vec<u64>,
     /// Why the API server has refused one of the actions.
     pub error: Option<String>,
 }

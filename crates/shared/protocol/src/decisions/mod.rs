@@ -9,6 +9,7 @@ pub use control_plane::*;
 pub use exchange::*;
 pub use node::*;
 
+use crate::naming::Naming;
 use crate::{Part, Power, Program, Subject};
 use serde::{Deserialize, Serialize};
 
@@ -51,19 +52,24 @@ impl Target {
         Self { component, instance: None, focus: None }
     }
 
-    /// Reads `scheduler` or `kubelet/worker1`; `None` for an unknown component.
+    /// Reads `scheduler`, `kubelet/worker1`, or either with a focus after `@`; `None` for an unknown component.
     pub fn parse(address: &str) -> Option<Self> {
-        let mut segments = address.split('/');
+        let (process, focus) = address.split_once('@').unwrap_or((address, ""));
+        let mut segments = process.split('/');
         let name = segments.next()?;
         let (component, _) = COMPONENTS.into_iter().find(|(_, known)| *known == name)?;
         let instance = segments.find(|instance| !instance.is_empty()).map(str::to_owned);
-        Some(Self { component, instance, focus: None })
+        Some(Self { component, instance, focus: Focus::parse(focus) })
     }
 
-    /// The text that [`Self::parse`] reads. It leaves out the focus.
+    /// The text that [`Self::parse`] reads.
     pub fn address(&self) -> String {
         let name = COMPONENTS.iter().find(|(component, _)| *component == self.component).map(|(_, name)| *name);
-        name.into_iter().chain(self.instance.as_deref()).collect::<Vec<_>>().join("/")
+        let process = name.into_iter().chain(self.instance.as_deref()).collect::<Vec<_>>().join("/");
+        match &self.focus {
+            Some(focus) => format!("{process}@{}", focus.address()),
+            None => process,
+        }
     }
 }
 
@@ -74,8 +80,26 @@ pub struct Focus {
     pub at: u64,
     /// The pod or, for kube-proxy, the Service that it was about.
     pub object: Option<ObjectName>,
-    /// The revision that it has led to or, for kube-proxy, the one that it has seen.
+    /// The revision that it has led to or, for kube-proxy, the one that it has seen. The record of that write identifies
+    /// the process, the controller and the object.
     pub revision: Option<i64>,
+}
+
+impl Focus {
+    /// Reads `TIME,REVISION,NAMESPACE/NAME`, of which only the time is required.
+    fn parse(address: &str) -> Option<Self> {
+        let mut fields = address.split(',');
+        let at = fields.next()?.parse().ok()?;
+        let revision = fields.next().and_then(|revision| revision.parse::<u32>().ok()).map(i64::from);
+        let object = fields.next().and_then(|object| object.split_once('/'));
+        Some(Self { at, object: object.map(|(namespace, name)| ObjectName::new(namespace, name)), revision })
+    }
+
+    fn address(&self) -> String {
+        let revision = self.revision.map(|revision| revision.to_string()).unwrap_or_default();
+        let object = self.object.as_ref().map(|it| format!("{}/{}", it.namespace, it.name)).unwrap_or_default();
+        format!("{},{revision},{object}", self.at).trim_end_matches(',').to_owned()
+    }
 }
 
 /// The state of an inside, in answer to [`crate::ToWorld::Insides`].
@@ -88,6 +112,7 @@ pub struct Report {
     pub prepared_at: u64,
     /// Whether the timeline or the focus selects an earlier time.
     pub is_past: bool,
+    pub naming: Naming,
     /// The possible values of [`Target::instance`].
     pub instances: Vec<String>,
     /// `None` if the cluster has no such process, and for CoreDNS, which runs in pods.

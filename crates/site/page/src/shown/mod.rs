@@ -282,6 +282,13 @@ impl Shown {
             .map_while(|it| if let Closeup::Inside(target) = it { Some(target) } else { None })
     }
 
+    /// The inside that the page's address names. The address has the step of a story instead of that step's inside.
+    pub fn addressed_inside(&self) -> Option<&Target> {
+        let is_playing = self.opened.story.is_some() || self.opened.followed.is_some();
+        let is_of_step = |target: &&Target| is_playing && target.focus.is_some() && self.trail().count() == 1;
+        self.inside().filter(|target| !is_of_step(target))
+    }
+
     pub fn selection(&self) -> Option<&Selection> {
         self.opened.selection.as_ref()
     }

@@ -41,7 +41,18 @@ fn closeups() -> [Closeup; 4] {
 fn follow(has_kubernetes: bool) -> Event {
     let (text, before, objects, steps) = Default::default();
     Event::FollowBegun {
-        story: Story { command: 1, number: Some(1), text, before, objects, steps, awaits: None }.into(),
+        story: Story {
+            command: 1,
+            number: Some(1),
+            text,
+            before,
+            objects,
+            steps,
+            awaits: None,
+            summary: None,
+            is_final: true,
+        }
+        .into(),
         has_kubernetes,
     }
 }

@@ -3,6 +3,7 @@
 use crate::press::Fold;
 use lesson::spotlight::{Cast, Spotlight};
 use page::cluster::Scene;
+use protocol::naming::Naming;
 use protocol::objects::{Card, CardRole, LinkState, ObjectsView, Space, Workload};
 use protocol::{Flow, Part, Power, Program, ServiceView};
 
@@ -28,8 +29,15 @@ pub struct Sight<'a> {
     pub selected: Option<&'a Part>,
     /// The number between − and +; `None` for a picture without them.
     pub replicas: Option<u32>,
+    /// Whether the name of an object in `default` has its namespace too.
+    pub naming: Naming,
     cards: Vec<&'a Card>,
     troubled: Vec<&'a Card>,
+}
+
+fn namespaces_with_workloads<'a>(scene: &'a Scene, objects: &'a ObjectsView) -> impl Iterator<Item = &'a str> {
+    let spaces = objects.spaces.iter().filter(|space| space.apps.iter().any(|app| !app.workloads.is_empty()));
+    scene.known.pods.iter().map(|pod| pod.namespace.as_str()).chain(spaces.map(|space| space.name.as_str()))
 }
 
 impl<'a> Sight<'a> {
@@ -55,6 +63,7 @@ impl<'a> Sight<'a> {
             is_brief: false,
             selected: None,
             replicas: None,
+            naming: Naming::among(namespaces_with_workloads(scene, objects)),
             troubled: cards.iter().copied().filter(|card| !card.trouble.is_empty()).collect(),
             cards,
         }

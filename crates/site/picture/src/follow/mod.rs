@@ -9,6 +9,7 @@ pub use writes::Written;
 
 use crate::component::target_of;
 use crate::element::{Node, el};
+use crate::insides::without_hashes;
 use crate::labels::cut;
 use page::follow::hops;
 use page::player::{Script, Step};
@@ -45,9 +46,10 @@ pub fn request_in(report: Report, story: &Story) -> Option<ApiRequest> {
 pub fn script(story: &Story, request: Option<&ApiRequest>) -> Script {
     let mut steps = Vec::new();
     for (index, step) in story.steps.iter().enumerate() {
+        let summary = story.summary.as_ref().filter(|_| index + 1 == story.steps.len());
         steps.push(Step {
-            title: step.caption.clone(),
-            text: reasons::of(story, index, request),
+            title: if summary.is_some() { without_hashes(&step.caption) } else { step.caption.clone() },
+            text: summary.map_or_else(|| reasons::of(story, index, request), |summary| summary.details.clone()),
             actor: step.about.first().cloned(),
             ..Step::default()
         });

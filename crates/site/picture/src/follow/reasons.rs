@@ -19,7 +19,7 @@ pub(super) fn of(story: &Story, index: usize, request: Option<&ApiRequest>) -> S
         return of_leg(&leg.kind).into();
     }
     if let Some(request) = request.filter(|_| index + 1 == story.steps.len()) {
-        return api_server::sentence(request);
+        return api_server::sentence(request, protocol::naming::Naming::Plain);
     }
 
     match (&step.about[..], step.change.as_ref().map(|change| &change.difference)) {
@@ -39,9 +39,6 @@ pub(super) fn of(story: &Story, index: usize, request: Option<&ApiRequest>) -> S
             "The object is only marked for now. It stays in etcd until the cluster has cleaned up after it."
         }
         ([Part::Member(_), ..], _) => "A change only counts once etcd has it. So far, nothing else has happened.",
-        ([first, others @ ..], _) if others.iter().any(|other| other.program() != first.program()) => {
-            "Each write wakes the component that watches for it. This is the first of the remaining writes."
-        }
         ([actor, ..], Some(change @ Difference { object: Some(object), .. })) => {
             return of_component(actor, change, object);
         }
@@ -93,6 +90,7 @@ fn of_controller(change: &Difference, object: &WrittenObject) -> String {
             "It never touches a pod itself. To get what the Deployment wants, it changes what a ReplicaSet wants."
                 .into()
         }
+        ("Job", WriteVerb::Change, _) => "It watches the pods of the Job, and counts how they have ended.".into(),
         ("Pod", WriteVerb::Create, Some(owner)) => {
             format!("It counts fewer pods than the {owner} wants. A new pod is only a record, so nothing runs yet.")
         }

@@ -142,7 +142,7 @@ impl Stop {
             Role::Service,
             Some(Control::Part(view.part())),
             "Service",
-            qualified(&view.namespace, &view.name),
+            qualified(&view.namespace, &view.name, sight.naming),
         );
         stop.marks.extend(repeat_n(Mark::Ready, receivers.min(MARKS_MAX)));
         stop.marks.extend(view.routing.iter().flat_map(|routing| routing.dead_addresses()).map(|_| Mark::Failing));

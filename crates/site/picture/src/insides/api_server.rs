@@ -9,6 +9,7 @@ use page::shown::Brief;
 use protocol::decisions::{
     ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, ObjectName, Report, Topic,
 };
+use protocol::naming::Naming;
 use protocol::{Part, Program};
 
 const MUTATIONS_MAX: usize = 4;
@@ -32,7 +33,12 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
     let asked = vec![
         client_chip(&request.client, &client_name(&request.client)),
         pressable(
-            el("code", "").text(&format!("{} {} {}", request.verb, request.resource, request.object.name)),
+            el("code", "").text(&format!(
+                "{} {} {}",
+                request.verb,
+                request.resource,
+                object_name(request, report.naming)
+            )),
             open(request),
         ),
     ];
@@ -63,7 +69,8 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
         ApiOutcome::Answered | ApiOutcome::Stored { .. } => ("in-good", "Success".to_owned()),
     };
     let response = el("p", &format!("in-response {tone} {}", stage.class(lead_in.len()))).kids(prose(&response));
-    let name = if request.object.name.is_empty() { &request.resource } else { &request.object.name };
+    let name =
+        if request.object.name.is_empty() { request.resource.clone() } else { object_name(request, report.naming) };
     let stations = track("in-long", stations, stage, &format!("{} {name}", request.verb), open(request).as_ref());
 
     let next =
@@ -76,7 +83,7 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: 
         body: div("in-api", vec![asked, stations, div("in-outcome", vec![response]).kids_after(next)]),
         undone: None,
         lead_in,
-        sentence: sentence(request) + peers,
+        sentence: sentence(request, report.naming) + peers,
         is_trouble: tone == "in-bad",
         decided_at: Some(request.at),
         shown: Some(pages[index].clone()),
@@ -264,24 +271,31 @@ fn watchers(request: &ApiRequest) -> Station {
     Station::new(WORDS, Verdict::Passed, told(request).iter().map(|(name, part)| client_chip(part, name)).collect())
 }
 
+/// The name of a request's object. For authorization, a namespace lies within itself.
+fn object_name(request: &ApiRequest, naming: Naming) -> String {
+    if request.kind == "Namespace" { request.object.name.clone() } else { naming.object(&request.object) }
+}
+
 /// What a request asks for: `create the Pod web`, `list pods`.
-fn purpose(ApiRequest { verb, resource, kind, object, .. }: &ApiRequest) -> String {
-    if object.name.is_empty() {
+fn purpose(request: &ApiRequest, naming: Naming) -> String {
+    let ApiRequest { verb, resource, kind, .. } = request;
+    let name = object_name(request, naming);
+    if name.is_empty() {
         format!("{verb} {resource}")
     } else if kind.is_empty() || resource.contains('/') {
-        format!("{verb} {resource} for {}", object.name)
+        format!("{verb} {resource} for {name}")
     } else {
-        format!("{verb} the {kind} {}", object.name)
+        format!("{verb} the {kind} {name}")
     }
 }
 
-pub fn sentence(request: &ApiRequest) -> String {
+pub fn sentence(request: &ApiRequest, naming: Naming) -> String {
     let ApiRequest { verb, resource, .. } = request;
     let Some(user) = &request.user else {
         return "The API server does not accept the credentials, so it looks no further.".into();
     };
     let awaited = if request.stage == ApiStage::Storage { "etcd" } else { "an admission webhook" };
-    let purpose = purpose(request);
+    let purpose = purpose(request, naming);
 
     match (&request.outcome, request.stage) {
         (ApiOutcome::Stored { revision }, _) if request.watchers.is_empty() => {

@@ -76,7 +76,7 @@ impl<'a> Assembly<'a> {
             self.shelf(),
             self.pod(),
         ];
-        self.frame().around(div("in-assembly", drawing))
+        self.frame().around(div("in-assembly", drawing), self.report.naming)
     }
 
     fn has_done(&self, step: PodStep) -> bool {
@@ -226,7 +226,7 @@ impl<'a> Assembly<'a> {
             Some(_) => ("", "sandbox in the node's network".to_owned()),
             None => ("is-missing", "no sandbox".to_owned()),
         };
-        let name = with_icon(card("in-pod-name", &self.pod.name, &network), "Pod");
+        let name = with_icon(card("in-pod-name", &self.report.naming.object(self.pod), &network), "Pod");
         let name = pressable(name, Action::Open(part("Pod", self.pod)));
 
         let now = if self.step == Some(PodStep::Sandbox) { "is-now" } else { "" };
@@ -323,7 +323,7 @@ pub fn departed(report: &Report, pages: &[String], selection: Option<&str>) -> O
 
     (selection == Some(&id) && !pages.contains(&id)).then(|| Picture {
         body: Assembly::new(report, pod, &[], Stage::new(0, &[])).draw(),
-        sentence: format!("The containers and the sandbox of {} have left this node.", pod.name),
+        sentence: format!("The containers and the sandbox of {} have left this node.", report.naming.object(pod)),
         shown: Some(id),
         ..Picture::default()
     })

@@ -61,7 +61,7 @@ pub fn draw(service: &NameService, report: &Report, selection: Option<&str>, sta
     let named = service.records.iter().map(|(service, _)| service).find(is_named);
 
     Picture {
-        body: frame(report, named, stage).around(drawing),
+        body: frame(report, named, stage).around(drawing, report.naming),
         undone: None,
         lead_in,
         sentence,
@@ -112,7 +112,7 @@ fn records(service: &NameService, report: &Report, selection: Option<&str>, stag
     let stations = track("", stations, stage, name, Some(&open));
 
     Picture {
-        body: frame(report, Some(known), stage).around(div("in-records in-own", vec![stations])),
+        body: frame(report, Some(known), stage).around(div("in-records in-own", vec![stations]), report.naming),
         lead_in,
         sentence: format!("No lookup is on record. A pod that asks for {name}.{namespace} gets the answer {address}."),
         shown: Some(pages[index].clone()),

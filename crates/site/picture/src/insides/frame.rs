@@ -9,6 +9,7 @@ use crate::component::Family;
 use crate::element::el;
 use crate::icon::Icon;
 use protocol::decisions::{Exchange, Report, Source, Topic};
+use protocol::naming::Naming;
 use protocol::writes::WriteRow;
 use protocol::{Part, Program};
 
@@ -86,20 +87,20 @@ impl<'a> Frame<'a> {
         Self { sight: Sight::Missed(&backlog.write), output, ..self }
     }
 
-    pub fn around(self, drawing: Node) -> Node {
+    pub fn around(self, drawing: Node, naming: Naming) -> Node {
         let server = Program::ApiServer.all();
         let server = pressable(tile(&server, "in-server", Program::ApiServer.name()), Action::Open(server));
         let class = if matches!(self.output, Output::Never) { "in-frame is-reading" } else { "in-frame" };
-        let writes = self.writes();
-        div(class, vec![server, self.sees(), div("in-drawing", vec![drawing])]).kids_after(writes)
+        let writes = self.writes(naming);
+        div(class, vec![server, self.sees(naming), div("in-drawing", vec![drawing])]).kids_after(writes)
     }
 
-    fn sees(&self) -> Node {
+    fn sees(&self, naming: Naming) -> Node {
         let title = if self.names_kubelet { "kubelet sees" } else { "Sees" };
         let (class, lines) = match &self.sight {
-            Sight::Write(row) => ("", write_lines(title, row, "written by", vec![links::author(row)])),
+            Sight::Write(row) => ("", write_lines(title, row, naming, "written by", vec![links::author(row)])),
             Sight::Missed(row) => {
-                ("is-missed", write_lines("Has not seen", row, "written by", vec![links::author(row)]))
+                ("is-missed", write_lines("Has not seen", row, naming, "written by", vec![links::author(row)]))
             }
             Sight::Local { icon: drawing, name, news } => {
                 let source = div("in-origin", vec![icon(drawing), el("b", "").text(name)]);
@@ -121,10 +122,10 @@ impl<'a> Frame<'a> {
             .with("aria-label", "Sees")
     }
 
-    fn writes(&self) -> Option<Node> {
+    fn writes(&self, naming: Naming) -> Option<Node> {
         let title = if self.names_kubelet { "kubelet writes" } else { "Writes" };
         let (class, lines) = match self.output {
-            Output::Write(row) => ("", write_lines(title, row, "acted next", links::next(row))),
+            Output::Write(row) => ("", write_lines(title, row, naming, "acted next", links::next(row))),
             Output::Nothing => ("is-empty", vec![heading(title, None), span("in-note", "nothing")]),
             Output::Never => return None,
         };
@@ -147,11 +148,12 @@ fn heading(title: &str, row: Option<&WriteRow>) -> Node {
 }
 
 /// The object of a write, its change, and the links that lead on from it.
-fn write_lines(title: &str, row: &WriteRow, relation: &str, links: Vec<Node>) -> Vec<Node> {
+fn write_lines(title: &str, row: &WriteRow, naming: Naming, relation: &str, links: Vec<Node>) -> Vec<Node> {
     let difference = &row.difference;
     let object = match &difference.object {
         Some(object) => {
-            let name = el("b", "in-clipped").with("title", &object.subject.name).text(&object.subject.name);
+            let name = naming.subject(&object.subject);
+            let name = el("b", "in-clipped").with("title", &name).text(&name);
             let line = div("in-object", vec![span("", &object.subject.kind), name]);
             pressable(line, Action::Open(Part::of(&object.subject)))
         }

@@ -31,7 +31,8 @@ pub fn draw(kubelet: &PodWorkers, report: &Report, selection: Option<&str>, stag
         );
     };
 
-    let lead_in = lead_in(shown);
+    let name = report.naming.object(&shown.pod);
+    let lead_in = lead_in(shown, &name);
     let assembly = Assembly::new(report, &shown.pod, &STEPS[..lead_in.len()], Stage::new(stage, &lead_in));
 
     Picture {
@@ -39,7 +40,7 @@ pub fn draw(kubelet: &PodWorkers, report: &Report, selection: Option<&str>, stag
         undone: None,
         lead_in,
         sentence: if kubelet.has_runtime {
-            sentence(pods[index])
+            sentence(pods[index], &name)
         } else {
             "The kubelet cannot reach the container runtime, so it cannot start or stop containers.".into()
         },
@@ -72,10 +73,10 @@ fn activity(step: PodStep) -> &'static str {
 }
 
 /// A sentence for each step before the one that the pod has reached.
-fn lead_in(pod: &PodProgress) -> Vec<String> {
+fn lead_in(pod: &PodProgress, name: &str) -> Vec<String> {
     let source = if pod.is_static { "has a manifest on this node" } else { "is assigned to this node" };
     let sentences = [
-        format!("The kubelet sees that the pod {} {source}. It first mounts the pod's volumes.", pod.pod.name),
+        format!("The kubelet sees that the pod {name} {source}. It first mounts the pod's volumes."),
         "The kubelet asks the runtime for a sandbox, which gives the pod's containers one network.".into(),
         "Each container needs its image on this node. The runtime pulls an image that is missing.".into(),
         "The kubelet asks the runtime to start the containers, and then keeps an eye on them.".into(),
@@ -84,8 +85,7 @@ fn lead_in(pod: &PodProgress) -> Vec<String> {
     passed.map(|(_, sentence)| sentence).collect()
 }
 
-fn sentence(pod: &PodProgress) -> String {
-    let name = &pod.pod.name;
+fn sentence(pod: &PodProgress, name: &str) -> String {
     match (&pod.obstacle, failing_probe(pod), pod.step) {
         (Some(obstacle), probe, _) if obstacle.reason == "CrashLoopBackOff" => {
             let cause =

@@ -34,7 +34,7 @@ fn link(author: &Author, name: &str, inside: Option<Target>) -> Node {
 
 pub fn author(row: &WriteRow) -> Node {
     let inside = inside_of(&row.author, row.at, row.revision).filter(|_| !row.is_direct);
-    link(&row.author, &words::name(&row.author), inside)
+    link(&row.author, &words::authors(row), inside)
 }
 
 /// Those who have acted next, or the words for nobody.
@@ -43,7 +43,16 @@ pub fn next(row: &WriteRow) -> Vec<Node> {
     if actors.is_empty() {
         return vec![el("span", "").text(words::nobody(row))];
     }
-    actors.into_iter().map(|(name, it)| link(&it.author, &name, inside_of(&it.author, it.at, it.revision))).collect()
+
+    let writes = row.common.as_ref().map_or(1, |_| row.similar + 1);
+    let mut links = Vec::new();
+    for (name, reaction) in actors {
+        links.push(link(&reaction.author, &name, inside_of(&reaction.author, reaction.at, reaction.revision)));
+        if reaction.write_count < writes {
+            links.push(el("span", "writes-share").text(&format!("({} of {writes})", reaction.write_count)));
+        }
+    }
+    links
 }
 
 /// The revision of a write, which leads to its row inside etcd.

@@ -25,6 +25,7 @@ mod tests;
 pub use elements::{add_status_dots, split_at_names};
 pub use etcd::watch;
 pub use lesson::Lesson;
+pub(crate) use names::without_hashes;
 
 use crate::element::{self, el};
 use page::{
@@ -110,6 +111,14 @@ impl Picture {
         Self::idle("No decision is recorded up to that moment", "Go forward in time to see its latest decisions.")
     }
 
+    /// The picture for a link to a write whose decision its component, or the record of writes, has dropped.
+    fn dropped(revision: i64) -> Self {
+        Self::idle(
+            &format!("The decision behind revision {revision} is no longer kept"),
+            "Kubarium only keeps the latest decisions of a component, and none from before it was restarted.",
+        )
+    }
+
     fn standby() -> Self {
         Self::idle(
             "Standing by",
@@ -129,6 +138,7 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
         Decisions::Kubelet(_) | Decisions::Runtime(_) | Decisions::Proxy(_) if report.process.as_ref()?.is_node_off => {
             return None;
         }
+        _ if let Some(revision) = dropped_revision(report) => Picture::dropped(revision),
         Decisions::Scheduler(scheduling) if is_live && !scheduling.is_leader => Picture::standby(),
         Decisions::Controllers(loops) if is_live && !loops.is_leader && report.backlog.is_none() => Picture::standby(),
         Decisions::ApiServer(log) if report.is_past && log.requests.is_empty() => Picture::forgotten(),
@@ -151,6 +161,27 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
     Some(picture)
 }
 
+/// The revision that the focus of a report names, if the report has no decision with it.
+fn dropped_revision(report: &Report) -> Option<i64> {
+    let revision = report.target.focus.as_ref()?.revision?;
+    let is_kept = match report.decisions.as_ref()? {
+        // The table ends at that revision, and says itself which writes it lacks.
+        Decisions::Etcd(_) => true,
+        // The example of an API server is from before the record of writes, if a cluster has started from its disks.
+        Decisions::ApiServer(log) if log.requests.iter().any(|it| it.outcome == ApiOutcome::Stored { revision }) => {
+            true
+        }
+        _ => report.exchanges.iter().any(|exchange| exchange.is_focused),
+    };
+    (!is_kept).then_some(revision)
+}
+
+/// The number of events of your running watch, if a report shows that.
+pub fn watched_events(report: &Report) -> Option<u64> {
+    let Decisions::Etcd(store) = report.decisions.as_ref()? else { return None };
+    matches!(store.table.since, protocol::writes::Since::Watch(_)).then_some(store.table.other_count)
+}
+
 /// What etcd has last stored. The last sentence of its picture is about the whole table.
 pub fn latest_write(report: &Report) -> Option<String> {
     let Some(Decisions::Etcd(store)) = &report.decisions else { return None };
@@ -170,7 +201,8 @@ fn focused_id(report: &Report, focus: &Focus) -> Option<String> {
 
     match decisions {
         Decisions::ApiServer(log) => {
-            let outcome = ApiOutcome::Stored { revision: focus.revision? };
+            let revision = if let Some(Topic::Request(revision)) = topic { *revision } else { focus.revision? };
+            let outcome = ApiOutcome::Stored { revision };
             log.requests.iter().rfind(|request| request.outcome == outcome).map(api_server::id)
         }
         Decisions::Scheduler(state) => state.cycles.iter().rfind(|cycle| Some(&cycle.pod) == object).map(scheduler::id),

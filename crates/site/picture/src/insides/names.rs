@@ -23,18 +23,19 @@ fn shorten_texts(node: &mut Node) {
     node.kids.iter_mut().for_each(shorten_texts);
 }
 
-fn without_hashes(text: &str) -> String {
+/// A text with the short names of its pods.
+pub fn without_hashes(text: &str) -> String {
     text.split_inclusive(' ').map(|word| short_name(word).unwrap_or_else(|| word.to_owned())).collect()
 }
 
-/// A key or a path stays whole, because you may type it.
+/// A key or a path stays whole, because you may type it. A name can have its namespace in front.
 fn short_name(word: &str) -> Option<String> {
     let (rest, ending) = word.rsplit_once('-')?;
     let (owner, hash) = rest.rsplit_once('-')?;
     let suffix = ending.trim_end_matches([' ', '.', ',', ':']);
 
     let is_generated = hash.chars().chain(suffix.chars()).all(|letter| GENERATED.contains(letter));
-    let is_pod = is_generated && (6..=10).contains(&hash.len()) && suffix.len() == 5 && !owner.contains('/');
+    let is_pod = is_generated && (6..=10).contains(&hash.len()) && suffix.len() == 5 && owner.matches('/').count() <= 1;
     is_pod.then(|| format!("{owner}…{ending}"))
 }
 

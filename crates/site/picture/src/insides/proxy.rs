@@ -6,6 +6,7 @@ use super::stages::{Stage, Wire, fork, traveler};
 use super::{Node, Picture, selected};
 use crate::element::el;
 use protocol::decisions::{Backend, ObjectName, Report, ServicePort, ServiceRules, Source, Topic};
+use protocol::naming::Naming;
 use protocol::writes::{Headline, WriteRow};
 use protocol::{Power, Program};
 use std::cmp::Reverse;
@@ -51,9 +52,9 @@ pub fn draw(rules: &ServiceRules, report: &Report, selection: Option<&str>, stag
     let added = news.as_ref().filter(|news| news.is_ready);
     let added = added.and_then(|news| port.backends.iter().find(|backend| backend.address == news.address));
 
-    let lead_in = lead_in(port, added);
+    let lead_in = lead_in(port, added, report.naming);
     let stage = Stage::new(stage, &lead_in);
-    let (rows, hidden) = rows(port, added, stage);
+    let (rows, hidden) = rows(port, added, stage, report.naming);
     let legend = port.backends.iter().any(|backend| backend.connections > 0).then(|| {
         let words = span("in-swatch", "recent connections, since the rules changed");
         div(&format!("in-legend {}", stage.class(stage.last())), vec![words])
@@ -64,9 +65,9 @@ pub fn draw(rules: &ServiceRules, report: &Report, selection: Option<&str>, stag
     let frame = Frame { output: Output::Never, ..Frame::new("all Services and EndpointSlices", exchange, stage) };
     let frame = if is_behind { frame.with_backlog(report) } else { frame };
     Picture {
-        body: frame.around(div("in-proxy", drawing)),
+        body: frame.around(div("in-proxy", drawing), report.naming),
         lead_in,
-        sentence: sentence(port),
+        sentence: sentence(port, report.naming),
         is_trouble: port.backends.is_empty(),
         undone: is_behind.then(|| "The kernel still forwards connections, but by rules that are out of date.".into()),
         decided_at: None,
@@ -106,7 +107,7 @@ fn kernel(port: &ServicePort, report: &Report, news: Option<&News>, stage: Stage
         _ if port.is_sticky => ("", "keep a client on one pod".to_owned()),
         choices => ("", format!("pick 1 of {choices} at random")),
     };
-    let rules = card(&format!("in-rules {tone}"), &port.service.name, &id(port)).kid(span("", &rule));
+    let rules = card(&format!("in-rules {tone}"), &report.naming.object(&port.service), &id(port)).kid(span("", &rule));
 
     // The dots move on with each connection.
     let total: usize = port.backends.iter().map(|backend| backend.connections).sum();
@@ -122,7 +123,7 @@ fn kernel(port: &ServicePort, report: &Report, news: Option<&News>, stage: Stage
 }
 
 /// A branch for some of the pods, and the number of the others.
-fn rows(port: &ServicePort, added: Option<&Backend>, stage: Stage) -> (Vec<(Wire, Vec<Node>)>, usize) {
+fn rows(port: &ServicePort, added: Option<&Backend>, stage: Stage, naming: Naming) -> (Vec<(Wire, Vec<Node>)>, usize) {
     let room = ROWS_MAX - usize::from(!port.omitted.is_empty());
     let is_notable = |backend: &Backend| backend.is_stale || [added, picked(port)].contains(&Some(backend));
     let mut backends: Vec<(usize, &Backend)> = port.backends.iter().enumerate().collect();
@@ -130,12 +131,12 @@ fn rows(port: &ServicePort, added: Option<&Backend>, stage: Stage) -> (Vec<(Wire
     backends.truncate(room);
     backends.sort_by_key(|(index, _)| *index);
 
-    let row = |(_, backend): (usize, &Backend)| backend_row(port, backend, added == Some(backend), stage);
+    let row = |(_, backend): (usize, &Backend)| backend_row(port, backend, added == Some(backend), stage, naming);
     let mut rows: Vec<_> = backends.into_iter().map(row).collect();
     let omitted = port.omitted.iter().take(ROWS_MAX - rows.len());
     rows.extend(omitted.map(|(pod, is_ready)| {
         let reason = if *is_ready { "ready, but no rule here" } else { "not ready, so no rule" };
-        (Wire::Cut, vec![of_pod(card("in-off", pod, reason), port, pod)])
+        (Wire::Cut, vec![of_pod(card("in-off", &naming.name(&port.service.namespace, pod), reason), port, pod)])
     }));
 
     let hidden = port.backends.len() + port.omitted.len() - rows.len();
@@ -164,7 +165,13 @@ fn of_pod(card: Node, port: &ServicePort, name: &str) -> Node {
     of_object(card, "Pod", &ObjectName::new(&port.service.namespace, name))
 }
 
-fn backend_row(port: &ServicePort, backend: &Backend, is_added: bool, stage: Stage) -> (Wire, Vec<Node>) {
+fn backend_row(
+    port: &ServicePort,
+    backend: &Backend,
+    is_added: bool,
+    stage: Stage,
+    naming: Naming,
+) -> (Wire, Vec<Node>) {
     let (class, wire) = match (backend.is_stale, is_added) {
         (true, _) => ("in-bad", Wire::Possible),
         (false, true) if stage.has_reached(CHANGE) => ("is-now", Wire::Taken),
@@ -177,7 +184,7 @@ fn backend_row(port: &ServicePort, backend: &Backend, is_added: bool, stage: Sta
     };
     let pod = match &backend.pod {
         _ if backend.is_stale => card(class, "✕ Stale rule", &place),
-        Some(name) => of_pod(card(class, name, &place), port, name),
+        Some(name) => of_pod(card(class, &naming.name(&port.service.namespace, name), &place), port, name),
         None => card(class, "Endpoint", &place),
     };
 
@@ -191,15 +198,17 @@ fn backend_row(port: &ServicePort, backend: &Backend, is_added: bool, stage: Sta
     (wire, vec![pod, div(&format!("in-score {}", stage.class(stage.last())), score)])
 }
 
-fn lead_in(port: &ServicePort, added: Option<&Backend>) -> Vec<String> {
+/// The name of a backend's pod, or else its address.
+fn backend_name(port: &ServicePort, backend: &Backend, naming: Naming) -> String {
+    backend.pod.as_ref().map_or_else(|| backend.address.clone(), |pod| naming.name(&port.service.namespace, pod))
+}
+
+fn lead_in(port: &ServicePort, added: Option<&Backend>, naming: Naming) -> Vec<String> {
     let ServicePort { address, service, .. } = port;
-    let name = &service.name;
+    let name = naming.object(service);
     let (sight, change) = match added {
         Some(backend) => (
-            format!(
-                "kube-proxy sees that {} is now a ready endpoint of {name}.",
-                backend.pod.as_ref().unwrap_or(&backend.address)
-            ),
+            format!("kube-proxy sees that {} is now a ready endpoint of {name}.", backend_name(port, backend, naming)),
             format!(
                 "It adds a rule for {} to the kernel of its node, and then has nothing more to do.",
                 backend.address
@@ -218,12 +227,11 @@ fn lead_in(port: &ServicePort, added: Option<&Backend>) -> Vec<String> {
     vec![sight, change, call]
 }
 
-fn sentence(port: &ServicePort) -> String {
+fn sentence(port: &ServicePort, naming: Naming) -> String {
     let ServicePort { address, service, .. } = port;
-    let name = &service.name;
-    let yours = picked(port)
-        .map(|it| format!(" Yours went to {}.", it.pod.as_ref().unwrap_or(&it.address)))
-        .unwrap_or_default();
+    let name = naming.object(service);
+    let yours =
+        picked(port).map(|it| format!(" Yours went to {}.", backend_name(port, it, naming))).unwrap_or_default();
 
     match port.backends.len() {
         0 => format!(

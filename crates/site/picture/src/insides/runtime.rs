@@ -25,13 +25,14 @@ pub fn draw(runtime: &RuntimeState, report: &Report, selection: Option<&str>, st
         );
     };
 
-    let lead_in = lead_in(shown);
+    let pod = report.naming.object(&shown.pod);
+    let lead_in = lead_in(shown, &pod);
     let assembly = Assembly::new(report, &shown.pod, &STEPS[..lead_in.len()], Stage::new(stage, &lead_in));
 
     Picture {
         body: assembly.draw(),
         lead_in,
-        sentence: sentence(shown),
+        sentence: sentence(shown, &pod),
         is_trouble: shown.containers.last().and_then(|container| container.exit_code).is_some_and(|code| code != 0),
         shown: Some(pages[index].clone()),
         pages,
@@ -43,13 +44,13 @@ fn network(sandbox: &SandboxState) -> String {
     sandbox.address.as_ref().map_or("the node's network".into(), |address| format!("the address {address}"))
 }
 
-fn lead_in(sandbox: &SandboxState) -> Vec<String> {
+fn lead_in(sandbox: &SandboxState, pod: &str) -> Vec<String> {
     let Some(container) = sandbox.containers.last() else { return Vec::new() };
     let plugin = if sandbox.address.is_some() { " from the network plugin" } else { "" };
     let network = if sandbox.is_ready { format!(" It gets {}{plugin}.", network(sandbox)) } else { String::new() };
 
     vec![
-        format!("The kubelet asks for a sandbox: an empty place for the containers of {}.{network}", sandbox.pod.name),
+        format!("The kubelet asks for a sandbox: an empty place for the containers of {pod}.{network}"),
         format!(
             "The container {} needs the image {}, which holds its program and files. The node keeps a copy.",
             container.name,
@@ -58,8 +59,7 @@ fn lead_in(sandbox: &SandboxState) -> Vec<String> {
     ]
 }
 
-fn sentence(sandbox: &SandboxState) -> String {
-    let pod = &sandbox.pod.name;
+fn sentence(sandbox: &SandboxState, pod: &str) -> String {
     let network = network(sandbox);
     let running = sandbox.containers.iter().filter(|container| container.exit_code.is_none()).count();
 

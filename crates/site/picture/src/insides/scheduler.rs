@@ -8,6 +8,7 @@ use crate::element::el;
 use protocol::decisions::{
     FeasibleNode, NodeLoad, ObjectName, Placement, RejectedNode, Report, Resources, Scheduling, SchedulingCycle, Topic,
 };
+use protocol::naming::Naming;
 use protocol::{Nodes, Part};
 
 /// The stages after the first, in which the pod arrives.
@@ -38,15 +39,17 @@ pub fn draw(scheduling: &Scheduling, report: &Report, is_live: bool, selection: 
         .unwrap_or(pages.len() - 1);
     let cycle = &scheduling.cycles[index];
 
+    let pod = report.naming.object(&cycle.pod);
     let [active, backoff, unschedulable] = scheduling.queue;
     let queue = is_live
         .then(|| span("in-note", &format!("Queue: {} waiting, {unschedulable} unschedulable", active + backoff)));
-    let lead_in = lead_in(cycle);
+    let lead_in = lead_in(cycle, &pod);
     let stage = Stage::new(stage, &lead_in);
 
     let deciding = deciding_plugins(cycle);
     let rejected = &cycle.rejected[..cycle.rejected.len().min(ROWS_MAX.saturating_sub(cycle.feasible.len()))];
-    let mut rows: Vec<_> = cycle.feasible.iter().map(|node| feasible_row(cycle, node, &deciding, stage)).collect();
+    let mut rows: Vec<_> =
+        cycle.feasible.iter().map(|node| feasible_row(cycle, &pod, node, &deciding, stage)).collect();
     rows.extend(rejected.iter().map(|node| rejected_row(cycle, node, stage)));
     // In the order of their names, so that the first row does not give the winner away.
     rows.sort_by_key(|(name, _)| (Nodes::is_control_plane(name), name.len(), *name));
@@ -75,20 +78,20 @@ pub fn draw(scheduling: &Scheduling, report: &Report, is_live: bool, selection: 
 
     let drawing = vec![
         div("in-headings", headings),
-        fork(vec![of_object(pod_card(cycle, stage), "Pod", &cycle.pod)], rows),
+        fork(vec![of_object(pod_card(cycle, &pod, stage), "Pod", &cycle.pod)], rows),
         div("in-foot", queue.into_iter().chain(omitted).chain([legend]).collect()),
     ];
     let exchange = exchange(report, &Topic::Cycle { at: cycle.at, pod: cycle.pod.clone() });
     let frame = Frame::new("all pods and nodes", exchange, stage).with_backlog(report);
 
     Picture {
-        body: frame.around(div("in-scheduler in-own", drawing)),
+        body: frame.around(div("in-scheduler in-own", drawing), report.naming),
         undone: report
             .backlog
             .as_ref()
-            .map(|it| format!("Nobody picks a node for {}, so it stays Pending.", it.subject.name)),
+            .map(|it| format!("Nobody picks a node for {}, so it stays Pending.", report.naming.subject(&it.subject))),
         lead_in,
-        sentence: sentence(cycle),
+        sentence: sentence(cycle, report.naming),
         is_trouble: matches!(
             cycle.outcome,
             Placement::Unschedulable | Placement::Blocked(_) | Placement::BindingFailed(_)
@@ -118,13 +121,13 @@ fn last_without_tie(cycles: &[SchedulingCycle]) -> Option<usize> {
 }
 
 /// The pod with what it asks of a node.
-fn pod_card(cycle: &SchedulingCycle, stage: Stage) -> Node {
+fn pod_card(cycle: &SchedulingCycle, name: &str, stage: Stage) -> Node {
     // The priority only matters if the pod finds no room.
     let has_priority =
         matches!(cycle.outcome, Placement::Preempts { .. }) || cycle.priority != 0 && cycle.feasible.is_empty();
     let has_left = cycle.outcome == Placement::Bound && stage.has_reached(BIND);
 
-    card(if has_left { "in-pod in-off" } else { "in-pod in-traveler" }, &cycle.pod.name, &requests(cycle.requests))
+    card(if has_left { "in-pod in-off" } else { "in-pod in-traveler" }, name, &requests(cycle.requests))
         .kids_after(node_selector(cycle).map(|labels| span("", &format!("selects {labels}"))))
         .kids_after(cycle.has_node_affinity.then(|| span("", "has a node affinity")))
         .kids_after(has_priority.then(|| span("", &format!("priority {}", cycle.priority))))
@@ -210,7 +213,13 @@ fn node_card(class: &str, node: &NodeLoad, cycle: &SchedulingCycle, verdict: &st
     of_object(card, "Node", &ObjectName::new("", &node.name))
 }
 
-fn feasible_row<'a>(cycle: &SchedulingCycle, node: &'a FeasibleNode, deciding: &[usize], stage: Stage) -> Row<'a> {
+fn feasible_row<'a>(
+    cycle: &SchedulingCycle,
+    pod: &str,
+    node: &'a FeasibleNode,
+    deciding: &[usize],
+    stage: Stage,
+) -> Row<'a> {
     let winner = &cycle.feasible[0];
     let mut segments: Vec<(&str, i64)> =
         SHADES.into_iter().zip(deciding.iter().map(|plugin| node.scores[*plugin].1)).collect();
@@ -226,9 +235,7 @@ fn feasible_row<'a>(cycle: &SchedulingCycle, node: &'a FeasibleNode, deciding: &
 
     let binding = (node == winner && stage.has_reached(SCORE)).then(|| match cycle.outcome {
         _ if !stage.has_reached(BIND) => card("in-pod in-off", "next", ""),
-        Placement::Bound => {
-            pressable(card("in-pod in-traveler", &cycle.pod.name, "bound"), Action::Open(part("Pod", &cycle.pod)))
-        }
+        Placement::Bound => pressable(card("in-pod in-traveler", pod, "bound"), Action::Open(part("Pod", &cycle.pod))),
         Placement::BindingFailed(_) => card("in-pod in-bad", "binding failed", ""),
         _ => card("in-pod in-off", "chosen", ""),
     });
@@ -308,8 +315,8 @@ impl<'a> Advantage<'a> {
     }
 }
 
-fn lead_in(cycle: &SchedulingCycle) -> Vec<String> {
-    let arrival = format!("The pod {} has no node yet. It {}.", cycle.pod.name, requests(cycle.requests));
+fn lead_in(cycle: &SchedulingCycle, pod: &str) -> Vec<String> {
+    let arrival = format!("The pod {pod} has no node yet. It {}.", requests(cycle.requests));
     let nodes = count(cycle.feasible_count + cycle.rejected_count, "node");
     let filter = match (cycle.feasible_count, cycle.rejected_count) {
         (_, 0) => format!("Filters rule out the nodes on which the pod cannot run. Here, they leave all: {nodes}."),
@@ -334,13 +341,13 @@ fn lead_in(cycle: &SchedulingCycle) -> Vec<String> {
     vec![arrival, filter, score]
 }
 
-fn sentence(cycle: &SchedulingCycle) -> String {
-    let pod = &cycle.pod.name;
+fn sentence(cycle: &SchedulingCycle, naming: Naming) -> String {
+    let pod = naming.object(&cycle.pod);
     let choice = match (&cycle.outcome, cycle.feasible.as_slice()) {
         (Placement::Blocked(message), _) => return format!("{pod} stays Pending: {message}"),
         (Placement::BindingFailed(message), _) => return format!("The binding of {pod} has failed: {message}"),
         (Placement::Preempts { node, victims }, _) => {
-            let names: Vec<&str> = victims.iter().take(3).map(|(victim, _)| victim.name.as_str()).collect();
+            let names: Vec<String> = victims.iter().take(3).map(|(victim, _)| naming.object(victim)).collect();
             let victims = count(victims.len(), "pod");
             return format!(
                 "No node fits {pod}, so the scheduler evicts {victims} of lower priority from {node}: {}.",

@@ -36,9 +36,9 @@ pub struct Situation {
     pub is_exercise: bool,
     /// Whether a story may break the cluster: no lab and no note depends on its state.
     pub allows_stories: bool,
-    /// Whether the Deployment of the first cluster has pods, and whether it has four that stay.
+    /// Whether the Deployment of the first cluster has pods, and how many of them stay.
     has_web: bool,
-    has_four: bool,
+    replicas: usize,
     /// Whether earlier commands have left pods.
     has_leftovers: bool,
 }
@@ -52,7 +52,7 @@ impl Situation {
             is_exercise,
             allows_stories: nodes.is_some_and(|nodes| !nodes.is_plain()) && !is_prepared,
             has_web: web().next().is_some(),
-            has_four: web().filter(|pod| pod.state != PodState::Terminating).count() == 4,
+            replicas: web().filter(|pod| pod.state != PodState::Terminating).count(),
             has_leftovers: known.pods.iter().any(|pod| pod.name.starts_with(PREFIX)),
         }
     }
@@ -71,6 +71,10 @@ pub fn commands(report: &Report, controller: Option<&str>, situation: Situation)
         Some(name) => for_controller(name, report.now / SECOND, situation),
         None => for_kubernetes(report, situation.has_web),
     };
+    // Scaling to the present size would change nothing.
+    for suggestion in commands.iter_mut().filter(|(_, line)| *line == scale(situation.replicas as u32)) {
+        *suggestion = ("Scale to 3", scale(3));
+    }
     // What you try with these two leaves no pods.
     if situation.has_leftovers || matches!(controller, Some(ACCOUNTS | TOKENS)) {
         commands
@@ -82,7 +86,7 @@ pub fn commands(report: &Report, controller: Option<&str>, situation: Situation)
 /// `None` for a component whose picture would not show what stays undone, and where something depends on the cluster.
 pub fn interruption(report: &Report, situation: Situation) -> Option<Interruption> {
     let process = report.process.as_ref().filter(|_| situation.allows_stories && !situation.is_exercise)?;
-    let other_size = scale(if situation.has_four { 3 } else { 4 });
+    let other_size = scale(if situation.replicas == 4 { 3 } else { 4 });
     let command = match &report.decisions {
         Some(Decisions::Controllers(_)) => [scale(7), scale(1), other_size].join("; "),
         Some(Decisions::Proxy(rules)) if rules.ports.iter().any(|port| port.service.name == "website") => other_size,

@@ -1,6 +1,7 @@
 //! The icons, marks and words of objects, for the diagram and for the view of the objects.
 
 use protocol::facts::{Facts, JobFacts, OwnerFacts, ServiceAddress, ServiceFacts};
+use protocol::naming::Naming;
 use protocol::objects::{Card, CardRole, Health};
 use protocol::{CauseKind, PodState, PodView};
 
@@ -165,9 +166,12 @@ pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
-/// A name with its namespace, unless that is the usual one or leaves no room for the name.
-pub fn qualified(namespace: &str, name: &str) -> String {
-    if matches!(namespace, "" | "default") || namespace.len() + name.len() > 20 {
+/// A name with its namespace. While only one namespace is yours, it leaves out the usual one, and any that leaves no room
+/// for the name.
+pub fn qualified(namespace: &str, name: &str, naming: Naming) -> String {
+    if naming == Naming::WithNamespace {
+        naming.name(&crate::labels::cut(namespace, 20_usize.saturating_sub(name.len()).max(8)), name)
+    } else if matches!(namespace, "" | "default") || namespace.len() + name.len() > 20 {
         name.to_owned()
     } else {
         format!("{namespace}/{name}")

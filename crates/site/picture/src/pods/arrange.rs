@@ -153,7 +153,9 @@ impl Filling {
     pub fn ease(picture: &Picture, room: &Room, contents: &Contents) -> f32 {
         let flow = Flow { occupants: &contents.occupants, area: room.pods, picture, has_rails: room.trunk.is_some() };
         // Only the widest tiles have room for a namespace.
-        let has_namespace = contents.occupants.iter().any(|occupant| occupant.pod.namespace != "default");
+        let has_namespace = contents.occupants.iter().any(|occupant| {
+            occupant.pod.namespace != "default" || occupant.naming == protocol::naming::Naming::WithNamespace
+        });
         let attempts = ATTEMPTS.into_iter().take(if has_namespace { 1 } else { ATTEMPTS.len() });
 
         let whole = attempts.filter(|(detail, _)| *detail == Detail::Notes);

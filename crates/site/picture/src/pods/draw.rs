@@ -265,7 +265,7 @@ fn tile(occupant: &Occupant, Slot { rect: at, lines, .. }: &Slot) -> Node {
         room -= width(&restarts, SMALL) + 4.0;
     }
 
-    let (name, ending) = words::shortened(pod, occupant.shares_prefix, room);
+    let (name, ending) = words::shortened(pod, occupant.shares_prefix, occupant.naming, room);
     let mut label = text("pod-name", (at.x + INDENT, y + 4.5), "").kid(el("tspan", "").text(&name));
     if !ending.is_empty() {
         label.kids.push(el("tspan", "ending").with("dx", "4").text(ending));

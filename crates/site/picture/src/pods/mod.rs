@@ -16,11 +16,7 @@ use crate::layout::Picture;
 use protocol::{Part, PodView};
 use std::sync::Arc;
 
-/// Whether a namespace belongs to the cluster itself.
-pub fn is_system_namespace(namespace: &str) -> bool {
-    // Every tutorial's cluster has these two add-ons.
-    namespace.starts_with("kube-") || matches!(namespace, "metallb-system" | "local-path-storage")
-}
+pub use protocol::naming::is_system_namespace;
 
 /// Whether a pod belongs to the cluster itself.
 pub fn is_own(pod: &PodView) -> bool {

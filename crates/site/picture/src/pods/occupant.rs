@@ -9,6 +9,7 @@ use crate::records::{Tint, Tints};
 use crate::state::State;
 use lesson::spotlight::{Detail, Target};
 use protocol::facts::Facts;
+use protocol::naming::Naming;
 use protocol::objects::{Card, Health, LinkState};
 use protocol::{CauseKind, ContainerView, Part, PodPhase, PodState, PodView, Program, ServiceView};
 use std::sync::Arc;
@@ -41,6 +42,7 @@ pub struct Occupant {
     pub latest_revision: u32,
     /// Whether the name of another workload begins with the same word, as those of one chart do.
     pub shares_prefix: bool,
+    pub naming: Naming,
     /// Whether a NetworkPolicy selects it.
     pub is_fenced: bool,
     /// Whether a caption is about this very pod.
@@ -162,6 +164,7 @@ impl<'a> Census<'a> {
             notes: if has_notes { self.notes(&pod) } else { Vec::new() },
             latest_revision: if self.rolling.iter().any(|other| are_siblings(other, &pod)) { latest } else { 0 },
             shares_prefix: has_notes && self.workloads.iter().any(is_namesake),
+            naming: self.sight.naming,
             is_named: self.sight.is_step && self.sight.spotlight.targets.contains(&Target::Part(pod.part())),
             is_fenced: self.policy_of(&pod).is_some(),
             ..Occupant::plain(pod.clone(), Kind::Pod, mark)
@@ -315,6 +318,7 @@ impl Occupant {
             notes,
             latest_revision: 0,
             shares_prefix: false,
+            naming: Naming::Plain,
             is_fenced: false,
             is_named: false,
         }

@@ -232,7 +232,7 @@ fn with_summary(grid: &Grid, area: Rect, mut guests: Vec<Guest>, seating: &mut S
 /// What a tile says besides its name: the status of a pod that does not run, or else what matters most about it.
 fn line(occupant: &Occupant, seat: Rect) -> Option<(String, Health)> {
     let is_low = seat.h < TWO_LINES;
-    let room = if is_low { words::room_beside(&occupant.pod, seat.w) } else { seat.w - 2.0 * MARGIN };
+    let room = if is_low { words::room_beside(&occupant.pod, occupant.naming, seat.w) } else { seat.w - 2.0 * MARGIN };
     let fits = |words: &str| width(words, SMALL) <= room;
 
     let trouble = occupant.trouble();

@@ -2,6 +2,7 @@
 
 use super::is_own;
 use crate::labels::{REGULAR, SMALL, STRONG, first_fitting, fit, width};
+use protocol::naming::Naming;
 use protocol::objects::Health;
 use protocol::{PodState, PodView};
 
@@ -39,8 +40,9 @@ pub fn without_hash(pod: &PodView) -> Option<String> {
 }
 
 /// A pod's name for a width: that of its workload, and the ending that tells it from its siblings. Omits the namespace
-/// first, then the ending, and then the first words if another workload shares them.
-pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> (String, &str) {
+/// first, then the ending, and then the first words if another workload shares them. Among several namespaces of yours,
+/// the ending goes before the namespace.
+pub fn shortened(pod: &PodView, shares_prefix: bool, naming: Naming, room: f32) -> (String, &str) {
     let PodView { name, workload, namespace, .. } = pod;
     let is_generated = name.len() >= workload.len() + ENDING && name.starts_with(workload.as_str());
     let ending = name.get(name.len().saturating_sub(ENDING)..).and_then(|ending| ending.strip_prefix('-'));
@@ -52,7 +54,12 @@ pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> (String, &str
     // A narrow ending counts as a usual one, so that the pods of one workload look alike.
     let usual = 0.56 * SMALL * ending.len() as f32;
     let beside = room - usual.max(width(ending, REGULAR)) - if ending.is_empty() { 0.0 } else { 3.0 };
-    let whole = if namespace == "default" || is_own(pod) { own.to_owned() } else { format!("{namespace}/{own}") };
+    let needs_namespace = naming == Naming::WithNamespace && !is_own(pod);
+    let is_plain = is_own(pod) || namespace == "default" && !needs_namespace;
+    let whole = if is_plain { own.to_owned() } else { format!("{namespace}/{own}") };
+    if needs_namespace && (beside..=room).contains(&width(&whole, STRONG)) {
+        return (whole, "");
+    }
     if let Some(start) = [whole.as_str(), own].into_iter().find(|start| width(start, STRONG) <= beside) {
         return (start.to_owned(), ending);
     }
@@ -66,8 +73,8 @@ pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> (String, &str
 }
 
 /// The width that a tile of one line has after the name of its pod's workload.
-pub fn room_beside(pod: &PodView, tile_width: f32) -> f32 {
-    tile_width - super::arrange::INDENT - width(&shortened(pod, false, tile_width).0, STRONG) - 10.0
+pub fn room_beside(pod: &PodView, naming: Naming, tile_width: f32) -> f32 {
+    tile_width - super::arrange::INDENT - width(&shortened(pod, false, naming, tile_width).0, STRONG) - 10.0
 }
 
 /// The columns READY, STATUS and RESTARTS of `kubectl get pods`, as far as they fit.
@@ -113,7 +120,7 @@ mod tests {
     fn a_shortened_pod_name_keeps_its_workload() {
         let name = |namespace, room| {
             let pod = pod(namespace, "web-85d558b9c4-2cxyz", "");
-            let (own, ending) = shortened(&pod, false, room);
+            let (own, ending) = shortened(&pod, false, Naming::Plain, room);
             format!("{own} {ending}")
         };
         assert_eq!(name("default", 200.0), "web 2cxyz");
@@ -121,7 +128,7 @@ mod tests {
         assert_eq!(name("shop", 84.0), "web 2cxyz");
         assert_eq!(name("shop", 50.0), "web ");
         let of_chart = |name: &str, workload: &str| {
-            shortened(&PodView { workload: workload.into(), ..pod("default", name, "") }, true, 104.0).0
+            shortened(&PodView { workload: workload.into(), ..pod("default", name, "") }, true, Naming::Plain, 104.0).0
         };
         assert_eq!(of_chart("argo-argocd-repo-server-85d558b9c4-989dx", "argo-argocd-repo-server"), "…repo-server");
         assert_eq!(of_chart("argo-argocd-redis-85d558b9c4-989dx", "argo-argocd-redis"), "…argocd-redis");

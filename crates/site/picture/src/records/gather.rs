@@ -3,8 +3,10 @@
 use super::memory::Tints;
 use super::record::{Rank, Record};
 use crate::diagram::Sight;
+use crate::objects::look::qualified;
 use crate::pods::is_system_namespace;
 use protocol::facts::Facts;
+use protocol::naming::Naming;
 use protocol::objects::{App, Card, CardRole, Health, Workload};
 use protocol::{Part, PodState};
 
@@ -67,6 +69,10 @@ impl Gatherer<'_> {
     /// Adds a record, unless it is there already or has no place in this picture.
     fn add(&mut self, mut record: Record) {
         let (sight, part) = (self.sight, record.head.part().cloned());
+        if let Some(subject) = part.as_ref().and_then(Part::subject).filter(|_| sight.naming == Naming::WithNamespace) {
+            record.head.name = qualified(&subject.namespace, &subject.name, sight.naming);
+        }
+
         let rows = || record.inner.iter().map(|(_, row)| row).chain([&record.head]);
         let is_named = rows().filter_map(|row| row.part()).any(|part| sight.names(part));
 

@@ -3,9 +3,11 @@
 use super::gather::{Scope, gather};
 use super::record::{Rank, Record};
 use crate::diagram::Sight;
+use crate::objects::look::qualified;
 use crate::pods::is_system_namespace;
 use crate::seating::{Guest, Seating, Weight};
 use fnv1a::Fnv64;
+use protocol::naming::Naming;
 use protocol::objects::Health;
 
 /// The CSS classes of the tints. No more can be told apart with color blindness, so further owners have none.
@@ -42,7 +44,10 @@ pub struct Memory {
 }
 
 fn hashes(record: &Record) -> (u64, u64) {
-    let name = Fnv64::of(format!("{} {}", record.head.kind, record.head.name).as_bytes());
+    // A record has not changed when its name gains a namespace.
+    let subject = record.head.part().and_then(protocol::Part::subject);
+    let name = subject.map_or_else(|| record.head.name.clone(), |it| qualified(&it.namespace, &it.name, Naming::Plain));
+    let name = Fnv64::of(format!("{} {name}", record.head.kind).as_bytes());
     (name, Fnv64::of(record.intent.as_bytes()))
 }
 

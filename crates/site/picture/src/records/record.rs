@@ -6,6 +6,7 @@ use crate::labels::cut;
 use crate::objects::look::{self, Mark, count, qualified};
 use crate::press::Control;
 use protocol::facts::{Facts, OwnerFacts, PodFacts, ServiceFacts};
+use protocol::naming::Naming;
 use protocol::objects::{Card, CardRole, Health, OwnKey, PodGroup, Workload};
 use protocol::{CauseKind, Part, PodCause, PodView};
 use std::iter::repeat_n;
@@ -84,7 +85,11 @@ impl Row {
 
     fn of(card: &Card) -> Self {
         let protocol::Subject { kind, namespace, name } = &card.subject;
-        Self::new(Some(Control::Part(Part::of(&card.subject))), look::short_kind(kind), qualified(namespace, name))
+        Self::new(
+            Some(Control::Part(Part::of(&card.subject))),
+            look::short_kind(kind),
+            qualified(namespace, name, Naming::Plain),
+        )
     }
 
     pub(super) fn note(words: String, health: Health) -> Self {

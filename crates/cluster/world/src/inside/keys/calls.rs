@@ -22,8 +22,11 @@ const COMMANDS_MAX: usize = 16;
 const DEEDS_MAX: usize = 32;
 /// The most calls that wait for responses.
 const OPEN_MAX: usize = 1_024;
-/// The most claims of locks, tokens, and binary values.
+/// The most claims of locks, and the most tokens.
 const REMEMBERED_MAX: usize = 64;
+/// The most binary values of one command, and of all.
+const OWN_BINARIES_MAX: usize = 200;
+const BINARIES_MAX: usize = 2 * OWN_BINARIES_MAX;
 /// The most events of a watch.
 const EVENTS_MAX: usize = 60;
 /// A part of the paths of kubeadm's pods for etcd.
@@ -45,7 +48,7 @@ pub(crate) struct EtcdCalls {
     binaries: VecDeque<BinaryRead>,
 }
 
-/// The last value in a response that is an object of Kubernetes in a binary form.
+/// A value in a response that is an object of Kubernetes in a binary form.
 pub(crate) struct BinaryRead {
     /// Counts from 1.
     pub number: u64,
@@ -278,12 +281,17 @@ impl EtcdCalls {
                 call.event_count += 1;
             }
         }
-        if let Some(pair) = result.ok().filter(|_| call.terminal.is_some()).and_then(last_binary) {
+        let pairs = result.ok().filter(|_| call.terminal.is_some()).map(binary_pairs).unwrap_or_default();
+        for pair in pairs.iter().skip(pairs.len().saturating_sub(OWN_BINARIES_MAX)) {
             let number = self.binaries.back().map_or(1, |last| last.number + 1);
             let (command, at) = (call.command, cluster.sim.now().as_micros());
             // A watch must not push out what other commands have read.
-            self.binaries.pop_back_if(|last| last.command == command && matches!(result, Ok(Response::Watch(_))));
-            push_bounded(&mut self.binaries, BinaryRead { number, command, at, pair: pair.clone() }, REMEMBERED_MAX);
+            if self.binaries.iter().filter(|read| read.command == command).count() == OWN_BINARIES_MAX
+                && let Some(oldest) = self.binaries.iter().position(|read| read.command == command)
+            {
+                self.binaries.remove(oldest);
+            }
+            push_bounded(&mut self.binaries, BinaryRead { number, command, at, pair: (*pair).clone() }, BINARIES_MAX);
         }
 
         let Some((request, server)) = call.request.as_ref().zip(cluster.server(call.to)) else { return };
@@ -340,8 +348,9 @@ impl EtcdCalls {
         })
     }
 
-    pub fn latest_binary(&self) -> Option<&BinaryRead> {
-        self.binaries.back()
+    /// The binary values that terminals have got, oldest first.
+    pub fn binaries(&self) -> impl DoubleEndedIterator<Item = &BinaryRead> {
+        self.binaries.iter()
     }
 
     /// A binary value that a terminal has got, as it was then.
@@ -401,14 +410,15 @@ impl EtcdCalls {
     }
 }
 
-fn last_binary(response: &Response) -> Option<&rpc::KeyValue> {
-    let is_binary = |pair: &&rpc::KeyValue| crate::writes::encoding(&pair.value) != Encoding::Plain;
-    match response {
-        Response::Range(range) => range.kvs.iter().rfind(is_binary),
-        Response::DeleteRange(deletion) => deletion.prev_kvs.iter().rfind(is_binary),
-        Response::Watch(news) => news.events.iter().map(|event| &event.kv).rfind(is_binary),
-        _ => None,
-    }
+fn binary_pairs(response: &Response) -> Vec<&rpc::KeyValue> {
+    let mut pairs: Vec<&rpc::KeyValue> = match response {
+        Response::Range(range) => range.kvs.iter().collect(),
+        Response::DeleteRange(deletion) => deletion.prev_kvs.iter().collect(),
+        Response::Watch(news) => news.events.iter().flat_map(|event| event.prev_kv.iter().chain([&event.kv])).collect(),
+        _ => Vec::new(),
+    };
+    pairs.retain(|pair| crate::writes::encoding(&pair.value) != Encoding::Plain);
+    pairs
 }
 
 fn has_ended_by(world: &World, command: u64, time: u64) -> bool {

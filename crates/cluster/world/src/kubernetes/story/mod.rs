@@ -1,9 +1,12 @@
 //! The story of a command that reaches the API server. Every write to etcd that it causes belongs to a step, and a
-//! step's caption describes what its writes changed.
+//! step's caption describes what its writes changed. Work that repeats is shown once, and a last step sums up the rest.
 
+mod grouping;
+mod progress;
 mod reads;
 mod requests;
 mod rules;
+mod summary;
 mod words;
 mod writes;
 
@@ -17,31 +20,17 @@ use crate::{
     story::{Step, finish, is_learner, number, program, sentence},
     writes::{ClusterWrites, Trigger, Write, difference},
 };
-use etcd::{Bytes, rpc::KeyValue, store::Store};
+use etcd::{rpc::KeyValue, store::Store};
+use grouping::{Grouping, StepDraft};
 use kube_api::EventKind;
+use protocol::naming::Naming;
 use protocol::store::WriteVerb;
-use protocol::{
-    CommandView, KubernetesNews, Part, PodView, STEPS_MAX, ServiceView, StepChange, StepEvent, Story, Subject,
-};
-use sorted::SortedMap;
+use protocol::{CommandView, KubernetesNews, Part, PodView, ServiceView, StepChange, StepEvent, Story, Subject};
 use words::{Action, ObjectChange};
-use writes::EtcdWrite;
+use writes::{Course, EtcdWrite};
 
 /// The most objects that a step names.
 const SUBJECTS_MAX: usize = 12;
-
-/// Writes that form one step.
-struct StepDraft {
-    /// The component without its node, and its controller or user agent.
-    actor: (String, String),
-    action: Action,
-    changes: Vec<ObjectChange>,
-    nodes: Vec<String>,
-    /// Its writes, and whether the caption mentions them. The others only change the diagram.
-    writes: Vec<(usize, bool)>,
-    /// Whether it contains everything that is left once the maximum number of chapters is reached.
-    is_rest: bool,
-}
 
 /// The story of a command; `None` if it reached no component, or its details are gone.
 pub(super) fn of(world: &World, command: &CommandView) -> Option<Story> {
@@ -51,19 +40,21 @@ pub(super) fn of(world: &World, command: &CommandView) -> Option<Story> {
     if record.lacks_until >= Some(command.started_at) {
         return None;
     }
-    let writes::Course { writes, awaits } = writes::of(record, command, world.now());
-    let drafts = group_writes(cluster, &writes);
-    if drafts.is_empty() {
+    let course = Course::of(record, command, world.now());
+    let Some(first) = course.writes.first() else { return without_writes(world, command) };
+    let present = store(cluster).or_else(|| world.history.as_ref()?.last_store())?;
+    let store = &writes::store_before(present, record, first.recorded.revision);
+    let naming = super::naming(store, course.writes.iter().filter_map(|it| Some(it.object.as_ref()?.namespace())));
+
+    let grouping = Grouping::of(cluster, &course.writes, naming);
+    if grouping.drafts.is_empty() {
         return without_writes(world, command);
     }
-
-    let present = store(cluster).or_else(|| world.history.as_ref()?.last_store())?;
-    let store = &writes::store_before(present, record, writes.first()?.recorded.revision);
-    let story = of_writes(cluster, command, record, store, &drafts, &writes)?;
+    let story = of_writes(cluster, command, record, store, &course, &grouping, naming)?;
     // In a lab, finding out which component does not act is your task.
     let is_lab = world.history.as_ref().is_some_and(|history| history.is_lab);
-    let awaits = awaits.map(|words| if is_lab { writes::REACTION } else { words });
-    Some(Story { awaits: awaits.map(str::to_owned), ..story })
+    let awaits = course.awaits().map(|words| if is_lab { writes::REACTION } else { words });
+    Some(Story { awaits: awaits.map(str::to_owned), is_final: course.is_final, ..story })
 }
 
 /// The story of a command that reads objects, calls an application, or calls etcd itself.
@@ -86,9 +77,11 @@ fn of_writes(
     command: &CommandView,
     record: &ClusterWrites,
     store: &Store,
-    drafts: &[StepDraft],
-    writes: &[EtcdWrite],
+    course: &Course,
+    Grouping { drafts, rest }: &Grouping,
+    naming: Naming,
 ) -> Option<Story> {
+    let writes = &course.writes;
     let mut registry = Registry::default();
     let mut stored = stored_objects(store, 0);
     // The trace does not have the rules. Those of a working kube-proxy have followed the endpoints.
@@ -96,6 +89,17 @@ fn of_writes(
     let before = update(&mut registry, stored.clone(), store, &rules);
     let mut stock = Stock::at(store, 0);
     let objects = graph::still(&stock, &rules);
+
+    // Gives a step the objects as some writes have left them, and returns the changes for the diagram.
+    let mut apply = |step: &mut Step, registry: &mut Registry, indexes: &mut dyn Iterator<Item = usize>| {
+        for write in indexes.map(|index| writes[index].recorded) {
+            put(&mut stored, write);
+            // What the story creates is newer than all that the copy of the store has.
+            stock.put(&write.key, write.after.as_ref(), store.revision() + write.revision);
+        }
+        step.objects = graph::still(&stock, &rules);
+        update(registry, stored.clone(), store, &rules)
+    };
 
     let (mut steps, mut news, mut deleted) = (Vec::new(), Vec::new(), Vec::new());
     for draft in drafts {
@@ -107,8 +111,6 @@ fn of_writes(
             let agent = if draft.actor.1.is_empty() { program(&command.text) } else { &draft.actor.1 };
             step.caption = format!("{agent} asks the API server to {}", words::request_phrase(&draft.changes));
             step.add_component(LEARNER_NAME);
-        } else if draft.is_rest {
-            step.caption = "These steps repeat until the current state matches the desired state".into();
         } else {
             let actor = words::subject(&draft.actor.0, &draft.actor.1, &draft.nodes);
             step.event = own().next().and_then(|write| heard_by(cluster, record, write));
@@ -134,13 +136,7 @@ fn of_writes(
             step = Step { subjects: subjects(draft), ..storage_step(cluster, command, own()) };
         }
         step.change = change(&own().collect::<Vec<_>>());
-        for write in draft.writes.iter().filter_map(|(write, _)| Some(writes.get(*write)?.recorded)) {
-            put(&mut stored, write);
-            // What the story creates is newer than all that the copy of the store has.
-            stock.put(&write.key, write.after.as_ref(), store.revision() + write.revision);
-        }
-        step.objects = graph::still(&stock, &rules);
-        let changes = update(&mut registry, stored.clone(), store, &rules);
+        let changes = apply(&mut step, &mut registry, &mut draft.writes.iter().map(|(write, _)| *write));
         if by_learner {
             let is_named = |pod: &&PodView| step.subjects.iter().any(|subject| Part::of(subject) == pod.part());
             deleted.extend(registry.ending.iter().filter(is_named).cloned());
@@ -149,11 +145,24 @@ fn of_writes(
         steps.push(step);
         news.push(KubernetesNews { deleted: deleted.clone(), ..changes });
     }
-    if let Some(step) = rules::step(cluster, writes) {
+    let shown = writes.iter().enumerate().filter(|(index, _)| rest.binary_search(index).is_err());
+    if let Some(step) = rules::step(cluster, &shown.map(|(_, write)| write).collect::<Vec<_>>(), naming) {
         steps.push(step);
-        news.push(KubernetesNews { deleted, ..KubernetesNews::default() });
+        news.push(KubernetesNews { deleted: deleted.clone(), ..KubernetesNews::default() });
     }
-    finish(cluster, command, steps, before, news).map(|story| Story { objects, ..story })
+
+    let mut summary = None;
+    if let Some(last) = writes.last().filter(|_| !rest.is_empty() || course.needs_summary()) {
+        let (caption, words) = summary::of(course, naming, !rest.is_empty());
+        // The step is about etcd, whose inside has all the writes.
+        let mut step = Step { caption, write: Some(last.summary()), until: last.origin.answered_at, ..Step::default() };
+        step.add_component(cluster.name_of(last.origin.member));
+        let changes = apply(&mut step, &mut registry, &mut rest.iter().copied());
+        steps.push(step);
+        news.push(KubernetesNews { deleted, ..changes });
+        summary = Some(words);
+    }
+    finish(cluster, command, steps, before, news).map(|story| Story { objects, summary, ..story })
 }
 
 /// What the writes of a step have done to the first of their keys.
@@ -204,7 +213,7 @@ fn subjects(draft: &StepDraft) -> Vec<Subject> {
     let mut subjects = Vec::new();
     for ObjectChange { action, kind, namespace, name, .. } in &draft.changes {
         // The change of an EndpointSlice has the name of its Service.
-        let kind = if *action == Action::Leads { "Service" } else { kind };
+        let kind = if matches!(action, Action::Leads | Action::Drops) { "Service" } else { kind };
         let subject = Subject { kind: kind.into(), namespace: namespace.clone(), name: name.clone() };
         if subjects.len() < SUBJECTS_MAX && !subjects.contains(&subject) {
             subjects.push(subject);
@@ -259,69 +268,4 @@ fn put((folders, _): &mut StoredObjects, write: &Write) {
         }
         (Err(_), None) => {}
     }
-}
-
-/// Groups the writes by component and action. A write belongs to a later step than the write that triggered it, and
-/// never to an earlier one than the previous write to the same object.
-fn group_writes(cluster: &Cluster, writes: &[EtcdWrite]) -> Vec<StepDraft> {
-    let mut drafts: Vec<StepDraft> = Vec::new();
-    // The step of each revision, and that of the last write to each key.
-    let mut places: SortedMap<i64, Option<usize>> = SortedMap::default();
-    let mut objects: SortedMap<Bytes, Option<usize>> = SortedMap::default();
-    for (index, write) in writes.iter().enumerate() {
-        let touched = objects.get(&write.recorded.key).copied().flatten();
-        let cause = write.recorded.cause().and_then(|cause| *places.get(&cause)?);
-        let old = write.recorded.before.as_ref().and_then(|value| super::objects::object(value));
-        let change = words::compare(old.as_ref(), write.object.as_ref());
-        let is_told = change.is_some();
-        let place = change.map_or_else(
-            || cause.max(touched),
-            |change| Some(place(cluster, &mut drafts, write, change, cause, touched)),
-        );
-        // Writes that the captions do not mention still change the diagram.
-        if let Some(draft) = drafts.get_mut(place.unwrap_or(0)) {
-            draft.writes.push((index, is_told));
-        }
-        places.entry(write.recorded.revision).or_insert(place);
-        objects.insert(write.recorded.key.clone(), place);
-    }
-    drafts
-}
-
-/// The step of a write, which may be a new one. When the maximum is reached, the last step takes the rest.
-fn place(
-    cluster: &Cluster,
-    drafts: &mut Vec<StepDraft>,
-    write: &EtcdWrite,
-    change: ObjectChange,
-    cause: Option<usize>,
-    touched: Option<usize>,
-) -> usize {
-    let name = cluster.name_of(write.origin.sender);
-    let (program, node) = name.split_once(' ').unwrap_or((name, ""));
-    let actor = (program.to_owned(), write.origin.name.to_string());
-    let fits = |draft: &StepDraft| draft.actor == actor && draft.action == change.action;
-    // A component that continues the same work with another object stays in the same step.
-    let after = |cause: usize| if drafts.get(cause).is_some_and(fits) { cause } else { cause + 1 };
-    let earliest = cause.map_or(0, after).max(touched.unwrap_or(0));
-    let found = (earliest..drafts.len()).find(|at| fits(&drafts[*at]));
-    // The learner's first request takes two steps, and the last one is kube-proxy's.
-    let at = found.unwrap_or_else(|| {
-        if drafts.len() < STEPS_MAX - 2 {
-            let (changes, nodes, writes) = (Vec::new(), Vec::new(), Vec::new());
-            drafts.push(StepDraft { actor, action: change.action, changes, nodes, writes, is_rest: false });
-        } else if let Some(last) = drafts.last_mut() {
-            last.is_rest = true;
-        }
-        drafts.len() - 1
-    });
-    let draft = &mut drafts[at];
-    if found.is_some() || draft.changes.is_empty() {
-        draft.changes.push(change);
-        if program == "kubelet" && !draft.nodes.iter().any(|other| other == node) {
-            draft.nodes.push(node.to_owned());
-            draft.nodes.sort_unstable();
-        }
-    }
-    at
 }

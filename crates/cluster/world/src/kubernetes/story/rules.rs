@@ -1,26 +1,30 @@
-//! The last step of a story: kube-proxy follows the Services and their endpoints, and writes nothing to etcd.
+//! The step of kube-proxy, which follows the Services and their endpoints, and writes nothing to etcd.
 
 use super::writes::EtcdWrite;
 use super::{super::objects::object, event_of, words};
 use crate::cluster::Cluster;
 use crate::story::{Step, number};
 use kube_api::Object;
+use protocol::naming::Naming;
 use protocol::{Part, Subject};
 use sorted::SortedSet;
 
 /// The step in which the nodes get new rules; `None` if none has.
-pub(super) fn step(cluster: &Cluster, writes: &[EtcdWrite]) -> Option<Step> {
-    let routed: Vec<&EtcdWrite> = writes.iter().filter(|write| write.rule_updates().next().is_some()).collect();
+pub(super) fn step(cluster: &Cluster, writes: &[&EtcdWrite], naming: Naming) -> Option<Step> {
+    let routed: Vec<&EtcdWrite> =
+        writes.iter().copied().filter(|write| write.rule_updates().next().is_some()).collect();
     let last = routed.last()?;
     let proxies: SortedSet<_> = routed.iter().flat_map(|write| write.rule_updates()).map(|it| it.proxy).collect();
     let parts: Vec<Part> = proxies.iter().map(|proxy| cluster.name_of(*proxy).into()).collect();
 
     let place = match &parts[..] {
         [only] => only.node()?.to_owned(),
+        // The diagram folds the control plane's own kube-proxy away, so a number would not match it.
+        all if all.len() == cluster.setup().nodes.count() as usize => "every node".to_owned(),
         all => format!("{} nodes", number(all.len())),
     };
     let mut step = Step { subjects: services(&routed), ..Step::default() };
-    step.caption = format!("kube-proxy on {place} {}", deed(&routed, &step.subjects));
+    step.caption = format!("kube-proxy on {place} {}", deed(&routed, &step.subjects, naming));
     step.event = Some(event_of(last.recorded, parts.last()?.clone(), None));
 
     proxies.iter().for_each(|proxy| step.add_component(cluster.name_of(*proxy)));
@@ -46,7 +50,7 @@ fn services(writes: &[&EtcdWrite]) -> Vec<Subject> {
 }
 
 /// What has become of the rules, by the ready addresses in the EndpointSlices.
-fn deed(writes: &[&EtcdWrite], services: &[Subject]) -> String {
+fn deed(writes: &[&EtcdWrite], services: &[Subject], naming: Naming) -> String {
     let ready = |slice: Option<&Object>| slice.into_iter().flat_map(words::ready_addresses).collect::<Vec<_>>();
     let (mut added, mut removed) = (Vec::new(), Vec::new());
     for write in writes {
@@ -68,7 +72,7 @@ fn deed(writes: &[&EtcdWrite], services: &[Subject]) -> String {
     match (&added[..], &removed[..], services) {
         ([_, ..], [], _) => format!("adds {}", rules(&added, "a rule")),
         ([], [_, ..], _) => format!("removes {}", rules(&removed, "the rule")),
-        (.., [service]) => format!("updates the rules for the Service {}", service.name),
+        (.., [service]) => format!("updates the rules for the Service {}", naming.subject(service)),
         _ => format!("updates the rules for {} Services", number(services.len())),
     }
 }

@@ -55,7 +55,12 @@ pub fn draw(manager: &ControlLoops, report: &Report) -> Picture {
     if lost.is_none() {
         frame.output = Output::Nothing;
     }
-    Picture { body: frame.around(drawing), sentence, is_trouble: late.or(lost).is_some(), ..Picture::default() }
+    Picture {
+        body: frame.around(drawing, report.naming),
+        sentence,
+        is_trouble: late.or(lost).is_some(),
+        ..Picture::default()
+    }
 }
 
 fn row(heartbeat: &Heartbeat, grace_period: u64, now: u64) -> Node {

@@ -13,6 +13,7 @@ use drawing::{Deed, Finding, Loop, WayBack};
 use protocol::decisions::{
     Action, Backlog, Comparison, ControlLoop, ControlLoops, Exchange, ObjectName, Reconciliation, Report, Source, Topic,
 };
+use protocol::naming::Naming;
 use protocol::{Part, Power};
 use std::cmp::Ordering;
 
@@ -86,14 +87,18 @@ pub fn draw(manager: &ControlLoops, report: &Report, selection: Option<&str>, st
         None => {
             let state = el("p", "in-empty").text(if shown.is_enabled { "Waiting for work" } else { "Disabled" });
             let frame = Frame::new(watched(shown), None, Stage::new(stage, &[]));
-            Picture { body: frame.around(state), sentence: sentence(shown), ..Picture::default() }
+            Picture {
+                body: frame.around(state, report.naming),
+                sentence: sentence(shown, report.naming),
+                ..Picture::default()
+            }
         }
     };
     Picture { body: div("in-loops", vec![choices, picture.body]), shown: Some(id(shown)), ..picture }
 }
 
 fn draw_pass(control_loop: &ControlLoop, pass: &Reconciliation, report: &Report, stage: usize) -> Picture {
-    let lead_in = lead_in(control_loop, pass);
+    let lead_in = lead_in(control_loop, pass, report.naming);
     let stage = Stage::new(stage, &lead_in);
     let comparison = telling_comparison(pass);
     let returned = returned(pass).filter(|_| stage.is_last());
@@ -104,8 +109,9 @@ fn draw_pass(control_loop: &ControlLoop, pass: &Reconciliation, report: &Report,
         None if comparison.is_none() || pass.actions.is_empty() || pass.error.is_some() => None,
         None => stage.has_reached(ACT).then_some(WayBack::Open),
     };
+    let name = object(pass, report.naming);
     let drawing = Loop {
-        object: (object(pass), open(pass)),
+        object: (&name, open(pass)),
         finding: match comparison {
             Some(comparison) => Finding::Count { comparison, unit: unit(control_loop), returned },
             None => Finding::Remark(pass.reason.as_deref().unwrap_or("what has changed")),
@@ -124,11 +130,13 @@ fn draw_pass(control_loop: &ControlLoop, pass: &Reconciliation, report: &Report,
     let frame = Frame::new(watched(control_loop), exchange, stage);
     let frame = Frame { writes_at: acts_at, way_back: way_back.map(WayBack::beginning), ..frame };
     Picture {
-        body: frame.around(drawing.draw()),
+        body: frame.around(drawing.draw(), report.naming),
         lead_in,
         sentence: match changes_seen(control_loop, report) {
-            changes @ 2.. => format!("{} One correction covers {changes} changes.", sentence(control_loop)),
-            _ => sentence(control_loop),
+            changes @ 2.. => {
+                format!("{} One correction covers {changes} changes.", sentence(control_loop, report.naming))
+            }
+            _ => sentence(control_loop, report.naming),
         },
         is_trouble: pass.error.is_some(),
         ..Picture::default()
@@ -140,8 +148,9 @@ fn draw_backlog(control_loop: &ControlLoop, backlog: &Backlog, report: &Report) 
     let Backlog { subject, gap: Some(comparison), .. } = backlog else { return Picture::standby() };
     let stage = Stage::new(0, &[]);
     let unit = unit(control_loop);
+    let name = report.naming.subject(subject);
     let drawing = Loop {
-        object: (&subject.name, Some(super::Action::Open(Part::of(subject)))),
+        object: (&name, Some(super::Action::Open(Part::of(subject)))),
         finding: Finding::Count { comparison: *comparison, unit, returned: None },
         deed: Deed::Idle("nobody acts"),
         way_back: None,
@@ -150,14 +159,14 @@ fn draw_backlog(control_loop: &ControlLoop, backlog: &Backlog, report: &Report) 
     };
 
     let Comparison { desired, current } = *comparison;
-    let object = format!("The {} {}", subject.kind, subject.name);
+    let object = format!("The {} {name}", subject.kind);
     let undone = match desired == current {
         true => format!("{object} has changed, and nobody acts on that."),
         false => format!("{object} wants {} and has {current}, and the gap stays open.", count(desired, unit)),
     };
     let frame = Frame::new(watched(control_loop), None, stage);
     Picture {
-        body: frame.with_backlog(report).around(drawing.draw()),
+        body: frame.with_backlog(report).around(drawing.draw(), report.naming),
         sentence: format!("It waits for the leader's Lease. {undone}"),
         undone: Some(undone),
         is_trouble: true,
@@ -224,8 +233,8 @@ fn unit(control_loop: &ControlLoop) -> &'static str {
     COUNTING.iter().find(|(name, ..)| *name == control_loop.name).map_or("object", |(.., unit)| unit)
 }
 
-fn object(pass: &Reconciliation) -> &str {
-    if pass.object.name.is_empty() { "the cluster" } else { &pass.object.name }
+fn object(pass: &Reconciliation, naming: Naming) -> String {
+    if pass.object.name.is_empty() { "the cluster".into() } else { naming.object(&pass.object) }
 }
 
 fn open(pass: &Reconciliation) -> Option<super::Action> {
@@ -255,10 +264,10 @@ fn returned(pass: &Reconciliation) -> Option<usize> {
     (latest.desired == first.desired && latest.current != first.current).then_some(latest.current)
 }
 
-fn lead_in(control_loop: &ControlLoop, pass: &Reconciliation) -> Vec<String> {
+fn lead_in(control_loop: &ControlLoop, pass: &Reconciliation, naming: Naming) -> Vec<String> {
     let subject = format!("The {} controller", title(control_loop));
     let Some(Comparison { desired, current }) = telling_comparison(pass) else {
-        return vec![format!("{subject} checks {}.{}", object(pass), reason(pass))];
+        return vec![format!("{subject} checks {}.{}", object(pass, naming), reason(pass))];
     };
 
     let gap = match current.cmp(&desired) {
@@ -267,7 +276,7 @@ fn lead_in(control_loop: &ControlLoop, pass: &Reconciliation) -> Vec<String> {
         Ordering::Greater => format!("That is {} too many.", current - desired),
     };
     let mut sentences = vec![
-        format!("{subject} wants {} for {}.{}", count(desired, unit(control_loop)), object(pass), reason(pass)),
+        format!("{subject} wants {} for {}.{}", count(desired, unit(control_loop)), object(pass, naming), reason(pass)),
         format!("It counts what is there, and finds {}. {gap}", count(current, unit(control_loop))),
     ];
     if returned(pass).is_some() {
@@ -295,6 +304,7 @@ fn deeds(pass: &Reconciliation) -> String {
             "endpointslices" => count(action.count, "EndpointSlice"),
             "serviceaccounts" => count(action.count, "ServiceAccount"),
             "secrets" => count(action.count, "Secret"),
+            "status" => "a status".to_owned(),
             other => other.to_owned(),
         };
         if pass.error.is_some() { format!("tried to {verb} {objects}") } else { format!("{verb}d {objects}") }
@@ -304,7 +314,7 @@ fn deeds(pass: &Reconciliation) -> String {
     if deeds.is_empty() { "did nothing".into() } else { deeds.join(" and ") }
 }
 
-fn sentence(control_loop: &ControlLoop) -> String {
+fn sentence(control_loop: &ControlLoop, naming: Naming) -> String {
     let subject = format!("The {} controller", title(control_loop));
     let pass = match &control_loop.pass {
         _ if !control_loop.is_enabled => return format!("{subject} is disabled by the flags of this process."),
@@ -314,9 +324,13 @@ fn sentence(control_loop: &ControlLoop) -> String {
 
     let finding = match telling_comparison(pass) {
         Some(Comparison { desired, current }) => {
-            format!("wanted {} for {} and saw {current}, so it", count(desired, unit(control_loop)), object(pass))
+            format!(
+                "wanted {} for {} and saw {current}, so it",
+                count(desired, unit(control_loop)),
+                object(pass, naming)
+            )
         }
-        None => format!("checked {} and", object(pass)),
+        None => format!("checked {} and", object(pass, naming)),
     };
     let result = match (&pass.error, pass.latest) {
         (Some(error), _) => format!(" That failed: {}", excerpt(error, 100)),

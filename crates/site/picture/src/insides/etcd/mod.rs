@@ -51,7 +51,9 @@ pub fn draw(store: &Revisions, selection: Option<&str>, focus: Option<i64>, stag
     let class = if store.has_kubernetes { "writes" } else { "writes is-plain" };
 
     let (lead_in, sentence) = match (store.has_kubernetes, open) {
-        (true, _) => (table.chain.iter().map(words::of_write).collect(), words::ANNOTATION.to_owned()),
+        (true, _) => {
+            (table.chain.iter().map(|row| words::of_write(row, store.naming)).collect(), words::ANNOTATION.to_owned())
+        }
         (false, Some(row)) => (Vec::new(), words::of_plain_write(store, row)),
         (false, None) => (Vec::new(), "Each write gets the next revision.".to_owned()),
     };
@@ -77,7 +79,7 @@ pub fn watch(store: &Revisions, selection: Option<&str>) -> Node {
 /// What etcd has last stored, in a sentence for its panel.
 pub fn latest(store: &Revisions) -> Option<String> {
     let row = store.table.chain.last().filter(|_| store.has_kubernetes && trouble(store).is_none())?;
-    Some(format!("Revision {}: {}", row.revision, words::deed(row)))
+    Some(format!("Revision {}: {}", row.revision, words::deed(row, store.naming)))
 }
 
 fn id(row: &WriteRow) -> String {

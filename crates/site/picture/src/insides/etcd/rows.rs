@@ -7,7 +7,7 @@ use crate::element::{button, el};
 use crate::follow::draw_line;
 use crate::labels::cut;
 use protocol::decisions::Revisions;
-use protocol::writes::{Author, Difference, Encoding, Headline, Line, Since, WriteRow};
+use protocol::writes::{Author, Common, Difference, Encoding, Headline, Line, Since, WriteRow, WrittenObject};
 
 /// The most characters of a value in a row.
 const VALUE_MAX: usize = 44;
@@ -76,8 +76,8 @@ impl Rows<'_> {
             .with("aria-label", &format!("Revision {}", row.revision));
         let mut cells = vec![
             cell("", vec![revision]),
-            cell("writes-object", object(row)),
-            cell("writes-change", change(&row.difference)),
+            cell("writes-object", object(row, self.store)),
+            cell("writes-change", shared_change(row)).kids_after(self.yaml_link(row)),
             author(row, self.store.has_kubernetes),
         ];
         cells.extend(self.store.has_kubernetes.then(|| cell("writes-next", links::next(row))));
@@ -87,6 +87,15 @@ impl Rows<'_> {
         let line = div(class, cells).with("role", "row").key(key).on_press(action);
         let details = || div("writes-wide is-open", vec![self.details(row)]).with("role", "row").key(!key);
         [line].into_iter().chain(is_open.then(details)).collect()
+    }
+
+    /// The terminal only shows the bytes of a watch's events, so each of their rows leads to the object at once.
+    fn yaml_link(&self, row: &WriteRow) -> Option<Node> {
+        let is_offered = matches!(self.store.table.since, Since::Watch(_)) && row.difference.object.is_some();
+        let label = format!("Show revision {} as YAML", row.revision);
+        is_offered.then(|| {
+            button("writes-link writes-yaml", Action::Decode(row.version()), "YAML").with("aria-label", &label)
+        })
     }
 
     /// The key, the ways to read it, and the fields that differ.
@@ -104,6 +113,7 @@ impl Rows<'_> {
         let fields = (!fields.is_empty() && self.store.has_kubernetes).then(|| div("writes-fields", fields));
 
         let remarks = [
+            row.common.as_ref().map(|_| format!("This is one of the row's {} writes.", row.similar + 1)),
             (difference.encoding == Encoding::Encrypted).then(|| "The value is encrypted.".to_owned()),
             row.is_compacted.then(|| "etcd has compacted this revision, so the command reads the latest.".to_owned()),
             words::cause(row).filter(|_| self.store.has_kubernetes),
@@ -116,19 +126,40 @@ impl Rows<'_> {
     }
 }
 
-fn object(row: &WriteRow) -> Vec<Node> {
+fn object(row: &WriteRow, store: &Revisions) -> Vec<Node> {
     let difference = &row.difference;
     let name = |name: &str| el("b", "in-clipped").with("title", name).text(&cut(name, 100));
-    let similar = (row.similar > 0).then(|| {
-        let title = format!("It stands for {} similar writes", row.similar + 1);
-        span("writes-similar", &format!("×{}", row.similar + 1)).with("title", &title)
+    let similar = row.common.as_ref().map(|_| {
+        let count = row.similar + 1;
+        let words = match store.table.is_cut || store.table.is_partial {
+            true => format!("at least {count}"),
+            false => format!("×{count}"),
+        };
+        span("writes-similar", &words).with("title", "The number of similar writes in this row")
     });
 
+    let is_one_object = row.common.as_ref().is_none_or(|common| common.is_one_object);
     let parts = match &difference.object {
-        Some(object) => vec![span("", &object.subject.kind), name(&object.subject.name)],
+        Some(WrittenObject { owner: Some(owner), .. }) if !is_one_object => {
+            vec![span("", "Pods of"), name(&store.naming.subject(owner))]
+        }
+        Some(object) => vec![span("", &object.subject.kind), name(&store.naming.subject(&object.subject))],
         None => vec![name(difference.key.strip_prefix("/registry/").unwrap_or(&difference.key))],
     };
     parts.into_iter().chain(similar).collect()
+}
+
+/// The change that all the writes in a row have made.
+fn shared_change(row: &WriteRow) -> Vec<Node> {
+    match &row.common {
+        Some(Common { headline: Headline::Field(line), value_count, .. }) => {
+            let values = (*value_count > 1).then(|| span("", &format!(" {value_count} different values")));
+            let removal =
+                (*value_count == 1 && line.before.is_none() && line.after.is_none()).then(|| span("", " removed"));
+            field(line).into_iter().chain(values).chain(removal).collect()
+        }
+        _ => change(&row.difference),
+    }
 }
 
 pub fn change(difference: &Difference) -> Vec<Node> {

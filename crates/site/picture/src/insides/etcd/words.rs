@@ -5,6 +5,7 @@ use crate::labels::cut;
 use crate::store::words::{list, short_span};
 use crate::timeline::words::sentence;
 use protocol::decisions::Revisions;
+use protocol::naming::Naming;
 use protocol::store::WriteVerb;
 use protocol::writes::{Author, Headline, Line, Reaction, Since, WriteCause, WriteRow};
 use protocol::{Part, Program};
@@ -23,7 +24,7 @@ pub fn beginning(store: &Revisions) -> String {
         }
         Since::Fault(event) => format!("Since {}", sentence(event)),
         Since::Restore(revision) => format!("Since etcd was restored, at revision {revision}"),
-        Since::Creation(subject) => format!("Since the {} {} was created", subject.kind, subject.name),
+        Since::Creation(subject) => format!("Since the {} {} was created", subject.kind, store.naming.subject(subject)),
         Since::Watch(span) => {
             let (listed, all) = (table.others.len(), usize::try_from(table.other_count).unwrap_or(usize::MAX));
             let latest = if listed < all { format!("the last {listed} of ") } else { String::new() };
@@ -58,6 +59,7 @@ pub fn kinds_of_others(store: &Revisions) -> String {
     };
     let table = &store.table;
     let mut kinds = Vec::from_iter(table.chain.iter().any(|row| row.similar > 0).then(|| "similar ones".to_owned()));
+    kinds.extend(table.is_partial.then(|| "later changes".to_owned()));
     let is_partial = table.other_count > table.others.len() as u64;
     for name in ["status", "Events", "heartbeats"] {
         if table.others.iter().any(|row| kind(row) == name) || is_partial && name == "heartbeats" {
@@ -81,6 +83,16 @@ pub fn name(author: &Author) -> String {
         Author::Client(agent) => agent.clone(),
         Author::Lease => "an expired lease".into(),
         Author::Unknown => "a client".into(),
+    }
+}
+
+/// The authors of the writes in a row.
+pub fn authors(row: &WriteRow) -> String {
+    match (program(&row.author), row.common.as_ref().map(|common| common.author_count)) {
+        (Some(program), Some(count @ 2..)) if Program::ON_EVERY_NODE.contains(&program) => {
+            format!("{} on {count} nodes", program.name())
+        }
+        _ => name(&row.author),
     }
 }
 
@@ -135,10 +147,10 @@ pub fn cause(row: &WriteRow) -> Option<String> {
 }
 
 /// What the author has done, as a sentence.
-pub fn deed(row: &WriteRow) -> String {
+pub fn deed(row: &WriteRow, naming: Naming) -> String {
     let difference = &row.difference;
     let object = match &difference.object {
-        Some(object) => format!("the {} {}", noun(&object.subject.kind), object.subject.name),
+        Some(object) => format!("the {} {}", noun(&object.subject.kind), naming.subject(&object.subject)),
         None => cut(&difference.key, 100),
     };
     let verb = match difference.verb {
@@ -164,7 +176,7 @@ pub fn deed(row: &WriteRow) -> String {
 }
 
 /// A write, and how the next component has found out.
-pub fn of_write(row: &WriteRow) -> String {
+pub fn of_write(row: &WriteRow, naming: Naming) -> String {
     let object = row.difference.object.as_ref();
     let is_pod = object.is_some_and(|object| object.subject.kind == "Pod");
     let node = object.and_then(|object| object.node.as_deref()).unwrap_or("its node");
@@ -186,16 +198,17 @@ pub fn of_write(row: &WriteRow) -> String {
         _ if is_next(Program::KubeProxy) => {
             "kube-proxy watches for that on every node, and changed its rules, which are not in etcd.".into()
         }
+        (Headline::Field(Line { after: Some(taints), .. }), _) if taints.contains(":NoExecute") => {
+            "The node's pods are evicted once their toleration for this taint runs out.".into()
+        }
         (_, Some(next)) => {
             format!("{} watches such objects, so the API server sent it the change.", subject(&next.author))
         }
         (Headline::Bound(_) | Headline::MarkedForDeletion, None) => "No component has acted on it yet.".into(),
-        (Headline::Field(Line { after: Some(taints), .. }), None) if taints.contains(":NoExecute") => {
-            "The node's pods are evicted once their toleration for this taint runs out.".into()
-        }
         (_, None) => "No component acted on it right away.".into(),
     };
-    format!("{} {reaction}", deed(row))
+    let example = if row.common.is_some() { "One of these writes: " } else { "" };
+    format!("{example}{} {reaction}", deed(row, naming))
 }
 
 /// A write to a store without Kubernetes.

@@ -103,6 +103,7 @@ pub fn store(stopped: usize) -> Revisions {
         cause: WriteCause::Unknown,
         next: Vec::new(),
         similar: 0,
+        common: None,
         is_compacted: false,
     };
     let chain = vec![write(2, WriteVerb::Create, Headline::Created), write(3, WriteVerb::Delete, Headline::Deleted)];
@@ -116,7 +117,9 @@ pub fn store(stopped: usize) -> Revisions {
             others: Vec::new(),
             other_count: 0,
             is_cut: false,
+            is_partial: false,
         },
+        naming: protocol::naming::Naming::Plain,
         has_kubernetes: false,
         members: (0..3).map(member).collect(),
         voters: 3,
@@ -272,6 +275,7 @@ fn scaling(error: Option<&str>) -> Picture {
         latest: None,
         reason: None,
         actions: vec![protocol::decisions::Action { verb: verb.into(), resource: resource.into(), count }],
+        calls: Vec::new(),
         error: None,
     };
     let control_loop = |name: &str, pass| ControlLoop { name: name.into(), is_enabled: true, pass };
@@ -310,6 +314,7 @@ fn a_controller_whose_numbers_agree_gives_its_reason_instead() {
             resource: "endpointslices".into(),
             count: 1,
         }],
+        calls: Vec::new(),
         error: None,
     };
     let loops = vec![ControlLoop { name: "endpointslice-controller".into(), is_enabled: true, pass: Some(pass) }];
@@ -337,6 +342,7 @@ fn the_gap_only_closes_when_the_result_has_come_back() {
         latest: Some(Comparison { desired: 4, current: 4 }),
         reason: None,
         actions: vec![protocol::decisions::Action { verb: "create".into(), resource: "pods".into(), count: 1 }],
+        calls: Vec::new(),
         error: None,
     };
     let missing = |pass: Reconciliation| {

@@ -10,8 +10,17 @@ fn about_web(at: u64) -> [Decisions; 4] {
     let sandbox = SandboxState { pod: object("web"), since: at, address: None, is_ready: true, containers: Vec::new() };
     let actions = vec![protocol::decisions::Action { verb: "delete".into(), resource: "pods".into(), count: 1 }];
     let (comparison, latest, reason, error) = Default::default();
-    let pass =
-        Reconciliation { at, kind: "Pod".into(), object: object("web"), comparison, latest, reason, actions, error };
+    let pass = Reconciliation {
+        at,
+        kind: "Pod".into(),
+        object: object("web"),
+        comparison,
+        latest,
+        reason,
+        actions,
+        calls: Vec::new(),
+        error,
+    };
     let collector = ControlLoop { name: "garbage-collector-controller".into(), is_enabled: true, pass: Some(pass) };
     let mut store = control_plane::store(0);
     store.table.began_at = at;

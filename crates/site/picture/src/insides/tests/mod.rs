@@ -47,6 +47,7 @@ fn report(decisions: Decisions) -> Report {
         now: NOW,
         prepared_at: 10 * SECOND,
         is_past: false,
+        naming: protocol::naming::Naming::Plain,
         instances: vec!["worker1".into()],
         process: Some(process),
         decisions: Some(decisions),
