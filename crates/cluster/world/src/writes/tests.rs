@@ -142,11 +142,11 @@ fn check_history(world: &World, first: i64) {
 /// Everything that Follow says and draws of a command, once its story has ended.
 fn told(world: &World, command: u64) -> Option<String> {
     let command = world.commands().into_iter().find(|it| it.id == command)?;
-    let Story { steps, awaits, before, .. } = (Kubernetes::kubeadm().story)(world, &command)?;
+    let Story { steps, before, .. } = (Kubernetes::kubeadm().story)(world, &command).filter(|story| story.is_final)?;
     let has_written = steps.iter().any(|step| step.write.is_some());
     let pods: Vec<_> = before.pods.iter().map(|pod| (&pod.name, &pod.status)).collect();
     let steps: Vec<_> = steps.iter().map(|step| (&step.caption, &step.change, &step.event)).collect();
-    (awaits.is_none() && has_written).then(|| format!("{pods:?} {steps:#?}"))
+    has_written.then(|| format!("{pods:?} {steps:#?}"))
 }
 
 fn play(seed: u64, nodes: Nodes) {
@@ -213,4 +213,40 @@ fn the_record_is_true_after_random_commands_and_faults() {
 #[test]
 fn the_record_is_true_behind_a_load_balancer() {
     play(sample::seed(), Nodes::HIGHLY_AVAILABLE);
+}
+
+/// The first recorded write since a revision that passes a test.
+fn first_since<'a>(world: &'a World, revision: i64, test: &dyn Fn(&Write) -> bool) -> &'a Write {
+    let mut writes = world.write_log.of_kubernetes().expect("Kubernetes has written").since(revision);
+    writes.find(|write| test(write)).expect("the record has such a write")
+}
+
+#[test]
+fn a_late_write_keeps_its_cause_but_periodic_work_and_a_crash_have_none() {
+    let mut world = World::serving(5, Nodes::FEW, &machine::maker(), Kubernetes::kubeadm()).expect("it starts");
+    world.open_terminal(TerminalId(0));
+    // The trace is gone long before a toleration runs out.
+    world.cluster.sim.set_trace_capacity(2_000);
+    let start = world.stored_revision();
+    let text = r#"kubectl create cronjob tick --image=busybox --schedule='*/3 * * * *' -- true; \
+        kubectl run late --image=busybox --overrides='{"spec":{"nodeName":"worker2"}}' -- sleep 100"#;
+    world.apply(&Input::Submit { terminal: TerminalId(0), text: text.into() });
+    world.run_until(world.now() + 5 * SECOND);
+    world.apply(&Input::Fault { component: "node worker1".into(), fault: Fault::Stop });
+    world.run_until(world.now() + 400 * SECOND);
+
+    let headline = |write: &Write| format!("{:?}", write.description().difference.headline);
+    let eviction = first_since(&world, start, &|write| {
+        write.key.starts_with(b"/registry/pods/default/web-") && headline(write) == "MarkedForDeletion"
+    });
+    let cause = first_since(&world, eviction.cause().expect("an eviction has a cause"), &|_| true);
+    assert!(headline(cause).contains("NoExecute"), "{}", headline(cause));
+    assert!(world.cluster.sim.trace().get(cause.origin.as_ref().expect("it has an author").path[0]).is_none());
+
+    let trigger = |write: &Write| write.origin.as_ref().map(|origin| (origin.trigger, origin.command));
+    let job = first_since(&world, start, &|write| write.key.starts_with(b"/registry/jobs/"));
+    assert_eq!(trigger(job), Some((Trigger::Timer, 0)));
+    let exit =
+        first_since(&world, start, &|write| write.key.ends_with(b"/late") && headline(write).contains("Completed"));
+    assert_eq!(trigger(exit), Some((Trigger::Node, 0)));
 }
