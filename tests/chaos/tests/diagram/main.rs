@@ -13,6 +13,7 @@ mod session;
 mod stillness;
 mod stories;
 mod truth;
+mod walks;
 
 use calendar::micros::SECOND;
 use protocol::Fault;
