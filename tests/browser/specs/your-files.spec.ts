@@ -54,7 +54,7 @@ test('a search through a folder puts none of its files into a link', async ({ si
     'course/\u202elmay.txt': 'unused',
     ...others,
   });
-  await site.outputOf('grep -r hunter course | wc -l');
+  await site.outputOf('grep -r ourna course');
   await site.outputOf('find course -type f -exec cat {} + | wc -c');
   await site.outputOf('tar czf /tmp/all.tgz course');
   expect(await site.outputOf('kubectl apply -f course/shop', SLOW.timeout)).toEqual(['configmap/menu created']);
