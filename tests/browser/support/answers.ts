@@ -106,6 +106,7 @@ export class Learner {
     await this.site.input.fill(sample.commands);
     const enteredAt = performance.now();
     await this.site.input.press('Enter');
+    await expect(this.site.log).toContainText(sample.commands.trim().split('\n').at(-1) ?? '', LONG);
     await expect(this.prompt()).toHaveText(/\S/, LONG);
     const prompt = performance.now() - enteredAt;
 
@@ -160,8 +161,10 @@ export class Learner {
       const state = await this.state();
       if (state === expected || state === 'done' || performance.now() > deadline) return state;
 
-      const fastForward = taskButton(this.page, 'Fast-forward');
-      if (await fastForward.isVisible()) await fastForward.click({ timeout: 1_000 }).catch(() => {});
+      // The button turns into Next at any moment, so it is read and pressed in one task of the page.
+      await taskButton(this.page, 'Fast-forward').evaluateAll((buttons: HTMLElement[]) => {
+        buttons.find((button) => button.textContent?.includes('Fast-forward'))?.click();
+      });
       await this.page.waitForTimeout(50);
     }
   }
