@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { Learner, failedReviews, samplesOf, type Outcome, type StepSamples } from '../support/answers';
 import { isSolved } from '../support/lab-solution';
 import { SEED, seedRandom } from '../support/sample.mjs';
-import { Site, expect, test } from '../support/site';
+import { Site, clock, expect, test } from '../support/site';
 import { expectTask, labIsReady, reply, taskButton } from '../support/task';
 
 const ESSENTIALS = ['how-kubernetes-works', 'how-etcd-works', 'etcd-in-kubernetes'];
@@ -142,4 +142,17 @@ test('a lab stays open without CoreDNS, until Undo brings it back', { tag: '@gat
   await labIsReady(page);
   await site.run(solution);
   await isSolved(page);
+});
+
+test('a reload beside a running watch gives no warning', { tag: '@gate' }, async ({ site, page }) => {
+  await site.ready();
+  // The watch connects after its line has ended, as it does where the code of etcdctl has to load first.
+  await site.run('(sleep 1; etcdctl watch color) &');
+  await site.outputOf('sleep 2; etcdctl put color blue; sleep 1');
+  await site.outputOf('echo done');
+
+  await page.reload();
+  await site.answers();
+  await expect(page.getByText(/different result/)).toBeHidden();
+  await expect(clock(page)).toHaveText(/\b0?[0-4]:\d\d/);
 });
