@@ -360,21 +360,32 @@ fn old_session(setup: Setup) -> Session {
 
 /// Otherwise, every stored cluster would lose its log and start from its disks.
 #[test]
+fn the_moment_of_a_request_of_kubectl_is_no_work() {
+    let mut tab = Tab::new(CLUSTER);
+    tab.succeed("kubectl get nodes");
+    let before = tab.archive();
+
+    tab.succeed("rm ~/.kube/cache/discovery/*/*.json; kubectl get nodes");
+    assert_eq!(tab.archive().disks.work, before.disks.work);
+    assert_eq!(before.work(), Ok(before.disks.work));
+}
+
+#[test]
 fn a_replay_makes_the_work_that_releases_stored() {
     for release in ["e58ecbd3", "2d9fe41e", "3d0603ae"] {
         let sample = format!("{}/testdata/sessions/{release}-leases.json", env!("CARGO_MANIFEST_DIR"));
         let revision = Session::read(&crate::stored::Stored::read(sample.as_ref()).bytes).unwrap().revision();
 
         for (name, setup, work) in [("etcd", Setup::default(), ETCD_WORK), ("kubernetes", CLUSTER, KUBERNETES_WORK)] {
-            let stored = stored_disks(&format!("{release}-{name}")).disks;
+            let stored = stored_disks(&format!("{release}-{name}"));
             // The page does not replay the clusters of another release.
-            if stored.kubernetes_release.is_some_and(|release| !release.contains(kube_api::minor_release())) {
+            if stored.disks.kubernetes_release.as_ref().is_some_and(|it| !it.contains(kube_api::minor_release())) {
                 continue;
             }
 
             let mut tab = Tab::open(Session::fresh(7, setup).with_revision(revision));
             tab.succeed(work);
-            assert_eq!(tab.archive().disks.work, stored.work, "{release}-{name}");
+            assert_eq!(tab.archive().disks.work, stored.work().unwrap(), "{release}-{name}");
         }
     }
 }

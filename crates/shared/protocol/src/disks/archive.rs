@@ -1,6 +1,9 @@
 //! A manifest with all its blobs, and the session that starts from them.
 
-use super::{Blobs, DISKS_MAX, Disks, DisksError, FileRecord, FileSystem, PageCache, Table, TableWriter, encode, hash};
+use super::{
+    Blobs, DISKS_MAX, Disks, DisksError, FileRecord, FileSystem, PageCache, Record, Table, TableWriter, Work, encode,
+    hash,
+};
 use crate::{Input, Logged, SESSION_LIMITS, SESSION_VERSION, Session, files::Bytes};
 use serde::de::DeserializeOwned;
 use std::collections::BTreeSet;
@@ -62,6 +65,18 @@ impl Archive {
         let files: Vec<FileRecord> = self.records(&system.files)?;
         let is_valid = files.iter().all(FileRecord::is_valid) && files.is_sorted_by(|one, next| one.path < next.path);
         if is_valid { Ok(files) } else { Err(DisksError::Damaged) }
+    }
+
+    /// Its work by this build's rule for files. Release 0.11 and earlier have also counted kubectl's cache.
+    ///
+    /// # Errors
+    /// If a record is invalid.
+    pub fn work(&self) -> Result<Work, DisksError> {
+        let mut files = 0_u64;
+        for system in &self.disks.file_systems {
+            files = self.files(system)?.iter().map(Record::work).fold(files, u64::wrapping_add);
+        }
+        Ok(Work { files, ..self.disks.work })
     }
 
     /// The records of one of its tables.

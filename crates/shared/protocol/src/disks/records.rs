@@ -14,6 +14,8 @@ const SPARSE_MAX: u64 = 1 << 40;
 /// Folders whose files change by themselves, and the parts of etcd's data directories.
 const TRANSIENT_FOLDERS: [&str; 3] = ["/proc/", "/run/", "/var/log/"];
 const ETCD_FOLDERS: [&str; 2] = ["/member/snap/", "/member/wal/"];
+/// Where kubectl keeps what it has discovered, with the microsecond of its request.
+const KUBECTL_CACHE: &str = "/.kube/cache/";
 
 /// A file, a folder or a link.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,7 +87,8 @@ impl Record for FileRecord {
 
     fn work(&self) -> u64 {
         let is_transient = TRANSIENT_FOLDERS.iter().any(|folder| self.path.starts_with(folder))
-            || ETCD_FOLDERS.iter().any(|folder| self.path.contains(folder));
+            || ETCD_FOLDERS.iter().any(|folder| self.path.contains(folder))
+            || self.path.contains(KUBECTL_CACHE);
         if is_transient {
             return 0;
         }

@@ -137,7 +137,7 @@ impl<B: Browser> Cluster<'_, B> {
         match report {
             Report::ReplayedWork { work, has_same_accounts } => {
                 let Some(disks) = self.disks_of_other_build() else { return false };
-                self.run.captures.has_same_work = disks.header.work == *work && *has_same_accounts;
+                self.run.captures.has_same_work = disks.work() == Some(*work) && *has_same_accounts;
 
                 let needs_disks = !self.run.captures.has_same_work && self.has_complete_disks();
                 return needs_disks && self.boot_in_new_worker(BootReason::OtherWork);

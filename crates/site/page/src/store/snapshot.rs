@@ -115,6 +115,11 @@ impl Snapshot {
         Archive::new(Disks::read(&self.header.manifest.0).ok()?, self.blobs.values().cloned()).ok()
     }
 
+    /// See [`Archive::work`]; `None` if the disks are invalid.
+    pub(crate) fn work(&self) -> Option<Work> {
+        self.archive()?.work().ok()
+    }
+
     /// The [state](protocol::disks::Member::state) of each member of etcd; none if the disks are invalid.
     pub(crate) fn member_states(&self) -> Vec<Bytes> {
         let Ok(disks) = Disks::read(&self.header.manifest.0) else { return Vec::new() };
