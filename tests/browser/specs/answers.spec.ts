@@ -144,6 +144,15 @@ test('a lab stays open without CoreDNS, until Undo brings it back', { tag: '@gat
   await isSolved(page);
 });
 
+test('a lab notices harm in the middle of a pasted answer', async ({ site, page }) => {
+  await site.open('labs/find-the-key');
+  await labIsReady(page);
+  const solution = (await page.locator('details.solution .typed pre').allTextContents()).join('\n');
+
+  await site.run(solution.replace(/etcdctl put \/answer\/count (.*)/, 'n=$1; etcdctl del --prefix /services/; etcdctl put /answer/count $$n'));
+  await expect(reply(page)).toHaveText(/^Not yet\. You deleted the key \/services\//);
+});
+
 test('a reload beside a running watch gives no warning', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   // The watch connects after its line has ended, as it does where the code of etcdctl has to load first.

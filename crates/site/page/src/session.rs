@@ -403,7 +403,7 @@ mod tests {
             has_messages: false,
             number: Some(1),
             container: None,
-            id: 1,
+            id: at,
             terminal: TerminalId(0),
             text: "etcdctl get a".into(),
             state: CommandState::Ended { code: 1, at, digest: 7 },
@@ -412,6 +412,7 @@ mod tests {
         let mut record = Record::of(Session::fresh(1, Setup::default()));
         record.add(submit(5, "etcdctl get a"));
         record.end(&command(6));
+        record.end(&CommandView { has_messages: true, ..command(6) });
         let name = MadeUp { owner: "web-".into(), ordinal: 2, name: "x8k2p".into() };
         record.name(name.clone());
         record.name(name.clone());

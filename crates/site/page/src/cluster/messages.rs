@@ -36,7 +36,7 @@ impl<B: Browser> Cluster<'_, B> {
 
             // A world first reports that it is ready; earlier messages are from the previous world.
             _ if self.state.phase != Phase::Ready => return false,
-            FromWorld::Verdict { id, .. } => return *id == self.latest_check,
+            FromWorld::Verdict { id, verdict } => return *id == self.latest_check && self.receive_verdict(verdict),
             FromWorld::Compared { id, response } => self.receive_comparison(*id, response),
             FromWorld::MadeUp(name) => self.keeper.record.name(name.clone()),
             FromWorld::Logged(logged) => self.confirm_input(logged),

@@ -3,9 +3,9 @@
 use super::{Cluster, Effect};
 use crate::store::Browser;
 use lesson::judge::{Answer, Findings, Model, Next, Origin, Review};
-use protocol::ToWorld;
 use protocol::comparison::{Failure, Request, Response};
 use protocol::objects::Packed;
+use protocol::{ToWorld, Verdict};
 
 /// The review in the running world.
 #[derive(Default)]
@@ -15,8 +15,14 @@ pub(super) struct Reviews {
     asked: u64,
     /// `None` while a review is under way.
     findings: Option<Findings>,
-    /// The check of a lab, which follows the review.
-    check: Option<String>,
+    lab_check: Option<LabCheck>,
+}
+
+/// The check of a lab, until its verdict counts. A goal that is reached gets a review, and then the check runs again. So
+/// the review knows every line that has led to the goal, even if they were pasted together.
+enum LabCheck {
+    BeforeReview { script: String, model: Box<Model> },
+    AwaitsReview { script: String },
 }
 
 /// Something that you have removed in a lab, although its solution leaves it alone.
@@ -46,12 +52,23 @@ impl<B: Browser> Cluster<'_, B> {
         self.run.reviews.findings.as_ref()
     }
 
-    /// Like [`Self::check`]. When the verdict arrives, [`Self::lab_removal`] is up to date.
+    /// Like [`Self::check`]. When a verdict says that the goal is reached, [`Self::lab_removal`] is up to date.
     pub fn check_lab(&mut self, script: String, model: Model) {
-        self.latest_check += 1;
-        self.run.reviews.check = Some(script);
+        self.run.reviews.lab_check = Some(LabCheck::BeforeReview { script: script.clone(), model: Box::new(model) });
+        self.check(script);
+    }
+
+    /// Takes the verdict of the latest check. Returns whether it counts, or else begins the review of a lab.
+    pub(super) fn receive_verdict(&mut self, verdict: &Verdict) -> bool {
+        let Some(LabCheck::BeforeReview { script, model }) = self.run.reviews.lab_check.take() else { return true };
+        if !verdict.reached {
+            return true;
+        }
+
+        self.run.reviews.lab_check = Some(LabCheck::AwaitsReview { script });
         let lines = self.changes().into_iter().map(|(_, line)| (line.clone(), Origin::Answer)).collect();
-        self.review(model, Answer { lines, has_reached_goal: true });
+        self.review(*model, Answer { lines, has_reached_goal: true });
+        false
     }
 
     pub fn lab_removal(&self) -> Option<Removal> {
@@ -90,7 +107,8 @@ impl<B: Browser> Cluster<'_, B> {
                     self.emit(Effect::ReportReview(failure));
                 }
                 self.run.reviews.findings = Some(findings);
-                if let Some(script) = self.run.reviews.check.take() {
+                let awaited = self.run.reviews.lab_check.take_if(|it| matches!(it, LabCheck::AwaitsReview { .. }));
+                if let Some(LabCheck::AwaitsReview { script }) = awaited {
                     self.check(script);
                 }
             }

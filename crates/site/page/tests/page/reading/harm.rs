@@ -253,4 +253,10 @@ fn a_lab_finds_a_removal_but_no_other_change() {
     let expected = ("You deleted the key `fig`, which has to stay.".to_owned(), "etcdctl del fig".to_owned());
     assert_eq!(loss_after("etcdctl del fig"), Some(expected));
     assert_eq!(loss_after("etcdctl put fig brown"), None);
+
+    // The rest of a pasted answer runs while the check is on its way.
+    tab.act(|core| core.submit("etcdctl del plum".to_owned()));
+    tab.act(|core| core.check_lab(check.into(), model.clone()));
+    tab.idle();
+    assert_eq!(tab.core().lab_removal().unwrap().sentence, "You deleted the key `plum`, which has to stay.");
 }
