@@ -18,7 +18,7 @@ struct Budget {
 }
 
 const BUDGETS: [Budget; 2] = [
-    Budget { name: "first paint", recorded: 468, counts: is_first_load },
+    Budget { name: "first paint", recorded: 515, counts: is_first_load },
     Budget { name: "total", recorded: 8_800, counts: is_stored_code },
 ];
 

@@ -170,6 +170,7 @@ fn made(world: &World, mut differences: Vec<Difference>) -> Vec<Difference> {
             differences.push(Difference { thing, kind, fate: Fate::Added, lost, gained, kept: 0, was_in_use: false });
         }
     }
+    differences.sort_by_key(|difference| difference.thing.sort);
     differences
 }
 

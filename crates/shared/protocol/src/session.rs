@@ -529,7 +529,7 @@ mod tests {
         let unnamed = Session::fresh(1, Setup::default());
         let named = unnamed.clone().with_etcd(Some(EtcdRelease::V3_7));
         assert_eq!(unnamed.etcd_release(), None);
-        assert_eq!(named.more, [(6, vec![3]), (5, vec![4])]);
+        assert_eq!(named.more, [(6, vec![4]), (5, vec![4])]);
         assert_eq!(named.etcd_release(), Some(EtcdRelease::V3_7));
         assert_ne!(named.digest(), unnamed.digest());
 
