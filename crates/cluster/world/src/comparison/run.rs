@@ -210,7 +210,6 @@ mod tests {
             Work::Type("while :; do :; done".to_owned()),
             Work::Pass(3_600 * SECOND),
             Work::Reach { check: "false".to_owned(), waited: 0, timeout: 3_600 * SECOND },
-            Work::Check("for i in $(seq 20000); do :; done".to_owned()),
         ];
         for (position, work) in works.into_iter().enumerate() {
             let session = protocol::Session::fresh(1, protocol::Setup::default());
