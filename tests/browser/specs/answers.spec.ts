@@ -19,7 +19,7 @@ const COMPONENTS = [
 ];
 const DINER = 'run-an-application';
 
-/** Plays steps in their order: each wrong answer, a slip, and the solution with other quotes. It reloads at one of them. */
+/** Plays steps in their order: a wrong answer, a slip, and the solution with other quotes. It reloads at one of them. */
 async function playInOrder(site: Site, note: string, steps: StepSamples[], reloadAt: string): Promise<Outcome[]> {
   const learner = new Learner(site, note);
 
@@ -32,7 +32,7 @@ async function playInOrder(site: Site, note: string, steps: StepSamples[], reloa
     }
     if (step.id === reloadAt) await learner.reload(step.id);
 
-    for (const wrong of step.wrong) {
+    for (const wrong of step.wrong.slice(0, 1)) {
       await learner.answer(step.id, wrong);
       await learner.undo(step.id);
     }
@@ -43,11 +43,11 @@ async function playInOrder(site: Site, note: string, steps: StepSamples[], reloa
   return learner.outcomes;
 }
 
-/** Gives each other right answer in a browser of its own, because it finishes its step. */
-async function playOtherRightAnswers(browser: Browser, note: string, steps: StepSamples[]): Promise<Outcome[]> {
+/** Gives each further answer in a browser of its own: a right one finishes its step, and two wrong ones can add up to that. */
+async function playFurtherAnswers(browser: Browser, note: string, steps: StepSamples[]): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
   for (const step of steps) {
-    for (const sample of step.alsoRight) {
+    for (const sample of [...step.wrong.slice(1), ...step.alsoRight]) {
       await using context = await browser.newContext();
       await context.addInitScript(seedRandom, SEED);
 
@@ -75,7 +75,7 @@ for (const note of [...ESSENTIALS, ...COMPONENTS, DINER]) {
 
     const inOrder = await playInOrder(site, note, steps, middle.id);
     await site.page.goto('about:blank');
-    expectSameVerdicts([...inOrder, ...(await playOtherRightAnswers(browser, note, steps))], info);
+    expectSameVerdicts([...inOrder, ...(await playFurtherAnswers(browser, note, steps))], info);
   });
 }
 
