@@ -18,7 +18,7 @@ pub(crate) fn template(site: &Path) -> Result<String, Error> {
     std::fs::read_to_string(&file).map_err(Error::at(&file))
 }
 
-/// A page of the site that knows about this folder, and no longer about any other.
+/// A page of the site, marked with this folder's entrance in place of any other.
 pub(crate) fn marked(page: &str, entrance: &Entrance) -> String {
     let content = entrance.to_text();
     let page = replace_between(page, &format!("<meta name=\"{ENTRANCE}\" content=\""), "\"", &escape(&content))

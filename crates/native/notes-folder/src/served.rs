@@ -20,7 +20,7 @@ pub struct Served {
     /// The folder of the built site.
     site: PathBuf,
     state: Mutex<State>,
-    /// Shows a line to whoever runs the server.
+    /// The function that shows a message in the server's terminal.
     report: fn(&str),
 }
 
@@ -37,7 +37,7 @@ impl Served {
     /// Reads the notes for the site in the folder `site`, which need not be built yet.
     ///
     /// # Errors
-    /// Those of [`Folder::open`] and [`Folder::read`].
+    /// The errors of [`Folder::open`] and [`Folder::read`].
     pub fn new(notes: &Path, site: &Path, report: fn(&str)) -> Result<Self, Error> {
         let mut folder = Folder::open(notes, Role::Served)?;
         let listing = folder.list()?;

@@ -120,7 +120,7 @@ pub(crate) fn act_on_targets(bench: &mut Bench, action: Action) -> Report {
     on_targets(bench, action, act)
 }
 
-/// The same, with another way to carry out an action.
+/// Carries out an action with `act`, once for each member that its button stands for.
 pub fn on_targets(bench: &mut Bench, action: Action, act: impl Fn(&mut Bench, Action) -> Report) -> Report {
     let (Action::Press { component, fault }, Some(world)) = (&action, bench.world()) else { return act(bench, action) };
 

@@ -30,7 +30,7 @@ impl Files {
         Self { is_metered: true, has_effects: true, ..self }
     }
 
-    /// The same files for bookkeeping, which takes no time of the process.
+    /// A view of these files for the shell's bookkeeping, which costs the process no time.
     pub(crate) fn unmetered(&self) -> Self {
         Self { is_metered: false, ..self.clone() }
     }

@@ -48,7 +48,7 @@ pub fn before_each_question(note: &Note, visit: impl FnMut(usize, &Moment)) -> R
     before_each(note, |task| task.is_asked, visit)
 }
 
-/// The same before each step that is wanted.
+/// Visits the moment before each wanted step of a note.
 ///
 /// # Errors
 /// The first step that does not hold, after its line.

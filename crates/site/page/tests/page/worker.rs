@@ -24,7 +24,7 @@ impl Worker {
         Self::open_with(session, None)
     }
 
-    /// The same, with the machine in a module whose parts each arrive a tick after they are asked for.
+    /// Opens a session, with the machine in a module whose parts each arrive a tick after they are asked for.
     pub fn open_with(session: Session, module: Option<Rc<Module>>) -> Self {
         let machines = module.as_ref().map_or_else(machine::maker, Module::maker);
         let mut unread = Vec::new();

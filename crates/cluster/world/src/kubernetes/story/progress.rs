@@ -116,7 +116,7 @@ pub(super) struct PodCounts {
     pub existing: i64,
     pub ready: i64,
     pub available: i64,
-    /// Those with an earlier template.
+    /// The number of pods with an earlier template.
     pub outdated: i64,
 }
 
