@@ -3,7 +3,6 @@
 use crate::base::router::{HistoryEntry, Parameter, Router};
 use crate::base::shown::{Closeup, ShownEvent, ShownLink};
 use leptos::prelude::*;
-use page::reading::overview::part_of;
 use protocol::decisions::Target;
 
 fn addressed(router: Router) -> Option<Target> {
@@ -21,13 +20,7 @@ pub fn read_address(router: Router, shown: &ShownLink) {
     match addressed(router) {
         target if target == untrack(|| open(shown)) => {}
         None => shown.send(ShownEvent::CloseupClosed),
-        Some(target) => {
-            // The panel introduces the component. In a frame, the page around it does.
-            if !router.embedded && shown.panel.read_untracked().is_none() {
-                shown.select(part_of(target.component));
-            }
-            shown.open(Closeup::Inside(target));
-        }
+        Some(target) => shown.open(Closeup::Inside(target)),
     }
 }
 

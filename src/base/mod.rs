@@ -4,6 +4,7 @@ pub mod button;
 pub mod clipboard;
 pub mod dialog;
 pub mod dom;
+pub mod ellipsis;
 pub mod escape;
 pub mod fetch;
 pub mod flow;

@@ -4,7 +4,7 @@ use crate::base::button::{LatestRefusal, RefusalNote};
 use crate::base::shown::ShownLink;
 use crate::base::{
     dialog::Dialogs,
-    escape,
+    ellipsis, escape,
     layout::{Layout, LayoutEvent, MarkedBody, Piece, Stage, mark_page, prerendered::Prerendered},
     lazy::{Downloads, Lazy},
     one_stop::OneStop,
@@ -48,6 +48,7 @@ pub fn App() -> impl IntoView {
     stage.build(prerendered);
 
     escape::listen();
+    ellipsis::listen();
     provide_meta_context();
     provide_context(router);
     provide_context(prerendered);

@@ -18,6 +18,16 @@ pub fn About(
     #[prop(optional, into)]
     controller: Signal<Option<String>>,
 ) -> impl IntoView {
+    view! { <OwnSections part /><Introduction part has_kubernetes controller /> }
+}
+
+/// The section of `content/components.md` about a part. The styles give its ports to the details, and the rest to the panel.
+#[component]
+pub fn Introduction(
+    #[prop(into)] part: Signal<Part>,
+    #[prop(into)] has_kubernetes: Signal<bool>,
+    #[prop(optional, into)] controller: Signal<Option<String>>,
+) -> impl IntoView {
     let catalog: Catalog = expect_context();
     catalog.fetch_components();
 
@@ -31,7 +41,7 @@ pub fn About(
         }
     });
 
-    let introduction = move || match catalog.components.get() {
+    move || match catalog.components.get() {
         Loaded::Loading => Some(EitherOf3::A(view! { <div class="about"><div class="bone"></div></div> })),
         Loaded::Failed(_) => Some(EitherOf3::B(view! {
             <div class="about">
@@ -48,6 +58,5 @@ pub fn About(
             let html = ids.find_map(|id| section(&words, id))?.to_owned();
             Some(EitherOf3::C(view! { <div class="about" node_ref=prose inner_html=html></div> }))
         }
-    };
-    view! { <OwnSections part />{introduction} }
+    }
 }

@@ -1,21 +1,27 @@
 //! What all closeups share. A closeup has the place of the picture, and one way back.
 
 use crate::base::layout::{Layout, Pane};
-use crate::base::shown::{Closeup, ShownEvent};
+use crate::base::shown::{Closeup, Selection, ShownEvent};
 use crate::base::{dom, escape::close_on_escape_unless};
-use crate::link::world_link::PanelFacet;
+use crate::link::world_link::{InsidesFacet, PanelFacet};
 use crate::views::{hooks::in_next_frame, panel_frame::sight};
 use leptos::prelude::*;
 use page::words::escape_direction;
+use picture::insides::Reading;
+use picture::way_back::destination;
 
-/// The button that closes the visible closeup. Escape does the same.
+/// The button that closes the visible closeup, and is named after where that leads. Escape does the same.
 #[component]
-pub fn WayBack() -> impl IntoView {
+pub fn WayBack(
+    /// The part that the closeup shows, whose button gets the focus afterward. Without it, that is the selected one.
+    #[prop(optional, into)]
+    part: MaybeProp<protocol::Part>,
+) -> impl IntoView {
     let world = PanelFacet::from_context();
     let opener = StoredValue::new_local(document().active_element().filter(|it| it.tag_name() == "BUTTON"));
 
     let close = move || {
-        let opener = opener.get_value();
+        let (opener, part) = (opener.get_value(), part.get_untracked());
         world.shown.send(ShownEvent::CloseupClosed);
         // The closeup before it takes the focus itself.
         if world.shown.closeup.read_untracked().is_some() {
@@ -24,7 +30,7 @@ pub fn WayBack() -> impl IntoView {
 
         request_animation_frame(move || {
             dom::focus_first("#view-diagram [tabindex='0']");
-            let selected = sight::button(world.shown.part.get_untracked().as_ref());
+            let selected = sight::button(world.shown.part.get_untracked().or(part).as_ref());
             [selected, opener].iter().flatten().for_each(dom::focus_element);
         });
     };
@@ -48,10 +54,19 @@ pub fn WayBack() -> impl IntoView {
         });
     });
 
+    let name = Memo::new(move |_| world.shown.with(destination));
+
     view! {
-        <button type="button" class="button small way-back" aria-label="Back to the picture" title="Back to the picture (Escape)" node_ref=button on:click=move |_| close()>
+        <button
+            type="button"
+            class="button small way-back"
+            aria-label=move || format!("Back to {}", name.get())
+            title=move || format!("Back to {} (Escape)", name.get())
+            node_ref=button
+            on:click=move |_| close()
+        >
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M16 10H4M9 5l-5 5 5 5" /></svg>
-            "Back"
+            {name}
         </button>
     }
 }
@@ -68,6 +83,22 @@ pub fn CloseupFrame(title: String, children: Children) -> impl IntoView {
             <div class="closeup-head"><WayBack /><h2>{title.clone()}</h2></div>
             <div class="inside" tabindex="0" role="group" aria-label="Content" node_ref=body>{children()}</div>
         </section>
+    }
+}
+
+/// Reads a key with `etcdctl`, and shows an object as YAML. A presentation has no console, so it only shows the value.
+pub fn read_key(world: InsidesFacet, layout: Layout, Reading { command, version, is_object }: Reading) {
+    let is_presented = world.playback.is_presented.get_untracked();
+    if !is_presented {
+        world.run(command);
+    }
+
+    if is_object {
+        world.shown.open(Closeup::Decoded(version));
+    } else if is_presented {
+        world.shown.send(ShownEvent::Selected(Selection::Key(version.key.into_bytes())));
+    } else {
+        layout.reveal(Pane::Console);
     }
 }
 

@@ -182,10 +182,10 @@ async function tour(browser) {
 
   await browser.run(inPage.press, 'kubelet worker1');
   await until('the panel opens', () => browser.run(inPage.count, '^kubelet worker1 details$'));
+  await browser.run(inPage.press, 'Stop the kubelet');
   await browser.run(inPage.press, 'Look inside');
   await until('its inside opens', () => browser.run(inPage.count, '^Its decision$'));
-  await browser.run(inPage.press, 'Stop the kubelet');
-  await browser.run(inPage.press, 'Back to the picture');
+  await browser.run(inPage.press, 'Back to Diagram');
   await browser.run(inPage.runBlock, 'etcdctl');
   await until('etcd shows the keys', says('/registry/pods/default/web-'));
   await browser.run(inPage.focus);

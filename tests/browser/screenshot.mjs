@@ -45,7 +45,7 @@ try {
       await page.screenshot({ path: picture, animations: 'disabled' });
       await player.getByRole('button', { name: 'Look inside' }).click();
       await page.waitForTimeout(5_000);
-      await page.getByRole('region', { name: 'Inside the component' }).getByRole('button', { name: /Back/ }).first().click();
+      await press('Back to Diagram');
     }
     await press('Next');
   }

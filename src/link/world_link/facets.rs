@@ -191,6 +191,7 @@ facets! {
 
     /// The insides of components.
     InsidesFacet {
+        playback: Playback,
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
         inside: InsideSignals,

@@ -21,7 +21,7 @@ use crate::views::{
     mechanism::lazy_mechanism,
     new_cluster::NewClusterButton,
     objects::lazy_objects,
-    panel::{lazy_log, lazy_yaml},
+    panel::{lazy_details, lazy_log, lazy_yaml},
     player::{Players, lazy_presenter},
     share::ShareButton,
     story::lazy_follow,
@@ -248,6 +248,7 @@ fn Closeups() -> impl IntoView {
 
     view! {
         <Show when=move || shown.inside.read().is_some()><Lazy view=lazy_insides /></Show>
+        <Show when=is_open(Closeup::Details)><Lazy view=lazy_details /></Show>
         <Show when=is_open(Closeup::Log)><Lazy view=lazy_log /></Show>
         <Show when=is_open(Closeup::Yaml)><Lazy view=lazy_yaml /></Show>
         {move || decoded.get().map(|version| view! { <Lazy view=move || lazy_decoded(version.clone()) /> })}

@@ -7,9 +7,9 @@ use crate::base::{
 };
 use crate::link::world_link::Scene;
 use leptos::prelude::document;
-use page::follow::Shot;
+use page::follow::{Shot, Stretch};
 use picture::diagram::{Plan, Sight};
-use picture::follow::numbers;
+use picture::follow::numbers::Way;
 use picture::press::{Control, Node};
 use protocol::{ComponentView, NodeView, Part};
 use std::{cell::RefCell, sync::Arc};
@@ -28,6 +28,9 @@ pub struct Drawing {
     members: Layer,
     numbers: Layer,
     shown: RefCell<Option<Shown>>,
+    /// The way of a followed command, and the stretches for which it was planned.
+    pub way: RefCell<Way>,
+    stretches: RefCell<Option<Vec<Stretch>>>,
 }
 
 /// A group with a painter of its own.
@@ -54,7 +57,8 @@ impl Drawing {
         let rooms = Rooms::build(&picture, &layers.next()?.0)?;
         let numbers = layers.next()?;
         let (root, packets, shown) = (root.clone(), packets.clone(), RefCell::default());
-        let drawing = Self { picture, root, packets, rooms, structure, members, numbers, shown };
+        let (way, stretches) = Default::default();
+        let drawing = Self { picture, root, packets, rooms, structure, members, numbers, shown, way, stretches };
         drawing.fit_box()?;
         Some(drawing)
     }
@@ -63,6 +67,7 @@ impl Drawing {
     pub fn rearrange(&mut self, picture: Picture) {
         self.picture = picture;
         self.shown.take();
+        self.stretches.take();
         self.fit_box();
     }
 
@@ -101,7 +106,14 @@ impl Drawing {
 
     /// Numbers the arrows that a followed command has used up to a step.
     pub fn show_way(&self, shot: Option<&Shot>) {
-        self.numbers.paint(shot.map(|shot| numbers::draw(&self.picture, &shot.way)).unwrap_or_default());
+        let stretches = shot.map_or(&[][..], |shot| &shot.way);
+        if self.stretches.borrow().as_deref() == Some(stretches) {
+            return;
+        }
+        let way = Way::plan(&self.picture, stretches);
+        self.numbers.paint(shot.map(|_| way.draw()).unwrap_or_default());
+        self.way.replace(way);
+        self.stretches.replace(Some(stretches.to_vec()));
     }
 
     /// The layers with controls, from the bottom to the top.

@@ -15,6 +15,7 @@ use crate::base::{
     paint::{Painter, el},
 };
 use leptos::prelude::document;
+use picture::follow::numbers::Way;
 use picture::press::{Control, Node};
 use protocol::{Visit, WireFate, WireKind, WireMessage};
 use std::cell::RefCell;
@@ -107,7 +108,7 @@ impl Packets {
             return;
         }
         let now = dom::now();
-        self.put(picture, layer, messages, &mut |schedule, message, _| {
+        self.put(picture, layer, messages, None, &mut |schedule, message, _| {
             if is_omitted(message) {
                 return None;
             }
@@ -115,29 +116,45 @@ impl Packets {
         });
     }
 
-    /// Plays the messages of a story's step one after the other, and removes all others.
-    pub fn play(&self, picture: &Picture, layer: &Element, messages: &[WireMessage]) {
+    /// Plays the messages of a story's step one after the other, and removes all others. Their words yield to the labels
+    /// of a `followed` command.
+    pub fn play(&self, picture: &Picture, layer: &Element, messages: &[WireMessage], followed: Option<&Way>) {
         self.clear();
         if !may_move() {
             return;
         }
         let start = dom::now() + PAUSE;
         let pace = (STEP / messages.len().max(1) as f64).min(FLIGHT / 2.0);
-        self.put(picture, layer, messages, &mut |schedule, _, index| {
+        self.put(picture, layer, messages, followed, &mut |schedule, _, index| {
             let start = start + pace * f64::from(index);
             Some(schedule.book(Slot { start, end: start + FLIGHT }))
         });
     }
 
     /// Adds the messages for which `slot` returns a time.
-    fn put(&self, picture: &Picture, layer: &Element, messages: &[WireMessage], slot: Planner<'_>) {
+    fn put(
+        &self,
+        picture: &Picture,
+        layer: &Element,
+        messages: &[WireMessage],
+        followed: Option<&Way>,
+        slot: Planner<'_>,
+    ) {
         let mut traffic = self.0.borrow_mut();
         for (index, message) in (0_u32..).zip(messages) {
             let Some(slot) = slot(&mut traffic.schedule, message, index) else { continue };
             let Some(way) = picture.way(&message.from, &message.to) else { continue };
             traffic.push(Look::Message(message.kind, message.fate), way.clone(), slot);
             if has_words(message) {
-                let (at, slot) = (place_of_words(picture, message, &way), Slot { end: slot.start + READING, ..slot });
+                let slot = Slot { end: slot.start + READING, ..slot };
+                if let Some(filled) = picture.find(&message.from).and_then(sender) {
+                    traffic.push(Look::Sender(filled), Vec::new(), slot);
+                }
+                let at = match followed {
+                    Some(followed) => followed.place_of_words(picture, &way, width_of_words(message)),
+                    None => Some(place_of_words(picture, message, &way)),
+                };
+                let Some(at) = at else { continue };
                 // Earlier words at the same place make way.
                 let is_in_the_way = |other: &&mut Packet| {
                     matches!(other.look, Look::Words(..))
@@ -146,10 +163,9 @@ impl Packets {
                 for other in traffic.packets.iter_mut().filter(is_in_the_way) {
                     other.slot.end = other.slot.end.min(slot.start);
                 }
-                if let Some(filled) = picture.find(&message.from).and_then(sender) {
-                    traffic.push(Look::Sender(filled), Vec::new(), slot);
-                }
-                let way = vec![along(&way, 0.0), at.center()];
+                // On their way from the sender, they would pass over the labels of a followed command.
+                let start = if followed.is_some() { at.center() } else { along(&way, 0.0) };
+                let way = vec![start, at.center()];
                 traffic.push(
                     Look::Words(message.gist.words.clone(), Family::of(&message.from), (at.w, at.h)),
                     way,
@@ -227,9 +243,13 @@ impl Packets {
     }
 }
 
+fn width_of_words(message: &WireMessage) -> f32 {
+    width(&message.gist.words, SMALL * BOLD) + 18.0
+}
+
 /// Where the words of a message stop: on the label of its arrow, which they replace for a moment, or else halfway.
 fn place_of_words(picture: &Picture, message: &WireMessage, way: &[Point]) -> Rect {
-    let (wide, middle) = (width(&message.gist.words, SMALL * BOLD) + 18.0, along(way, 0.5));
+    let (wide, middle) = (width_of_words(message), along(way, 0.5));
     let edge = picture.edges.iter().find(|edge| edge.b == message.to && is_meant(&edge.a, &message.from));
     let at = match edge.and_then(|edge| edge.label) {
         Some((_, label)) => {
@@ -255,7 +275,11 @@ impl Packet {
             Look::Words(words, sender, (w, h)) => {
                 let (x, y) = along(&self.way, ((now - self.slot.start) / ARRIVING) as f32);
                 let group = el("g", &format!("words {}", sender.class()));
-                group.kid(rect("", Rect::centered((x, y), *w, *h), 11.0)).kid(text("", (x, y + 4.5), words))
+                group.kid(rect("", Rect::centered((x, y), *w, *h), (h / 2.0).min(11.0))).kid(text(
+                    "",
+                    (x, y + 4.5),
+                    words,
+                ))
             }
             Look::Message(kind, fate) => {
                 let share = match fate {

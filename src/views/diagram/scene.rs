@@ -197,7 +197,7 @@ impl Stage {
         if untrack(|| self.operator.called_member()).is_some()
             && let Some(request) = self.backlog.borrow_mut().take_etcd_request(dom::now())
         {
-            self.packets.play(&drawing.picture, &drawing.packets, &[request]);
+            self.packets.play(&drawing.picture, &drawing.packets, &[request], None);
         }
     }
 

@@ -271,7 +271,7 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
                 untrack(|| replayed.draw());
             }
             if let Some(drawing) = &*replayed.drawing.borrow() {
-                replayed.packets.play(&drawing.picture, &drawing.packets, &shot.wire);
+                replayed.packets.play(&drawing.picture, &drawing.packets, &shot.wire, Some(&drawing.way.borrow()));
             }
         }
         None => {

@@ -1,12 +1,15 @@
 //! An object in etcd as YAML, and the events of a running watch.
 
 use crate::base::button::is_second_click;
-use crate::base::layout::{Layout, Pane};
+use crate::base::layout::Layout;
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::{takes_as_press, use_painter};
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::link::world_link::InsidesFacet;
-use crate::views::{closeup::CloseupFrame, hooks::follow_newest_row};
+use crate::views::{
+    closeup::{CloseupFrame, read_key},
+    hooks::follow_newest_row,
+};
 use leptos::{either::Either, html, prelude::*};
 use picture::insides::{self, Action};
 use protocol::ToWorld;
@@ -68,11 +71,8 @@ fn Watched(watched: Memo<Option<Box<Revisions>>>) -> impl IntoView {
         Some(Action::Select(id)) => selection.set(Some(id)),
         Some(Action::Decode(version)) => world.shown.open(Closeup::Decoded(version)),
         Some(Action::Enter(target)) => world.shown.send(ShownEvent::InsideEntered(target)),
-        Some(Action::Run(_)) if is_second_click(event) => {}
-        Some(Action::Run(command)) => {
-            layout.reveal(Pane::Console);
-            world.run(command);
-        }
+        Some(Action::Read(_)) if is_second_click(event) => {}
+        Some(Action::Read(reading)) => read_key(world, layout, reading),
         Some(action) => {
             let selection = action.selection(&world.kubernetes.read_untracked());
             selection.into_iter().for_each(|selection| world.shown.send(ShownEvent::Clicked(selection)));

@@ -37,9 +37,6 @@ pub fn Suggestions(inside: Inside, situation: Memo<Situation>, children: Childre
 
     view! {
         <div class="in-actions">
-            <Show when=move || !suggestions.read().is_empty()>
-                <span>"Your turn:"</span>
-            </Show>
             <Rows each=move || suggestions.get() key=|(label, _): &Suggestion| *label let:suggestion>
                 <Button
                     classes="button small in-try"

@@ -9,7 +9,7 @@ mod slide;
 mod state;
 
 use crate::base::lazy::{LazyView, wasm_split};
-use crate::base::shown::{Closeup, Panel, Selection};
+use crate::base::shown::Closeup;
 use crate::base::{
     component::target_of,
     dom,
@@ -79,6 +79,22 @@ fn Insides() -> impl IntoView {
     take_focus(host);
     select_process(inside);
 
+    let part = Signal::derive(move || Some(inside.shown.get()?.process?.part));
+    let actions = move || {
+        view! {
+            <Show when=move || is_latest.get()>
+                <Suggestions inside situation><Tools inside component /></Suggestions>
+            </Show>
+            <Show when=move || is_linked.get()>
+                <div class="in-actions">
+                    <button type="button" class="button small" on:click=move |_| inside.show_latest()>
+                        "Return to the present"
+                    </button>
+                </div>
+            </Show>
+        }
+    };
+
     view! {
         <div
             class="insides"
@@ -91,46 +107,25 @@ fn Insides() -> impl IntoView {
             <Show when=move || inside.target.read().as_ref().is_some_and(has_restore)><RestoreFigure /></Show>
             <div class=move || format!("in-page {}", profile(component.get()).family.class())>
                 <div class="in-main">
-                    <Slide inside component setting><WayBack /></Slide>
-                    <Show when=move || is_latest.get()>
-                        <Suggestions inside situation><Tools inside component /></Suggestions>
-                    </Show>
-                    <Show when=move || is_linked.get()>
-                        <div class="in-actions">
-                            <button type="button" class="button small" on:click=move |_| inside.show_latest()>
-                                "Return to the present"
-                            </button>
-                        </div>
-                    </Show>
+                    <Slide inside component setting actions><WayBack part /></Slide>
                 </div>
             </div>
         </div>
     }
 }
 
-/// A panel about the component turns to the process that the inside shows, also when a link leads to another component.
+/// A panel about the component turns to the process that the inside shows.
 fn select_process(inside: Inside) {
     let shown = InsidesFacet::from_context().shown;
     let process = Memo::new(move |_| Some(inside.shown.get()?.process?.part));
     let component = |part: &protocol::Part| Some(target_of(part)?.component);
 
-    Effect::new(move |before: Option<Option<Component>>| {
-        let before = before.flatten();
-        let Some(process) = process.get() else { return before };
-        let own = component(&process);
-
-        let is_about_it = match shown.panel.get_untracked() {
-            Some(Panel::Selection(Selection::Controller(_))) => before.is_some() && before != own,
-            _ => shown
-                .part
-                .get_untracked()
-                .and_then(|part| component(&part))
-                .is_some_and(|it| [own, before].contains(&Some(it))),
-        };
-        if is_about_it {
+    Effect::new(move || {
+        if let Some((process, selected)) = process.get().zip(shown.part.get_untracked())
+            && component(&selected) == component(&process)
+        {
             shown.select(process);
         }
-        own
     });
 }
 
@@ -149,11 +144,7 @@ fn take_focus(host: NodeRef<html::Div>) {
 /// The ways to more of the component.
 #[component]
 fn Tools(inside: Inside, component: Memo<Component>) -> impl IntoView {
-    let shown = InsidesFacet::from_context().shown;
-    let show_all = move |_| {
-        inside.controller.set(None);
-        shown.select(inside.part(component.get_untracked()));
-    };
+    let show_all = move |_| inside.controller.set(None);
 
     view! {
         <div class="in-tools">
@@ -191,6 +182,9 @@ fn LatestDecision(target: Target) -> impl IntoView {
         }
 
         let slide = inside.slide(picture::insides::LAST_STAGE);
+        if slide.body == picture::insides::slide::Body::AtRest {
+            return None;
+        }
         let when = match report.process {
             Some(process) if is_any_instance && report.instances.len() > 1 => {
                 Some(format!("For example, on {}", process.instance))

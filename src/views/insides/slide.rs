@@ -11,6 +11,7 @@ use crate::base::{
     paint::{takes_as_press, use_painter},
 };
 use crate::link::world_link::InsidesFacet;
+use crate::views::closeup::read_key;
 use crate::views::hooks::in_next_frame;
 use crate::views::icon::program_icon;
 use crate::views::player::{PlayerBar, PlayerLink, SaveMenu};
@@ -18,7 +19,7 @@ use leptos::{html, prelude::*};
 use page::player::Event;
 use picture::icon::Icon;
 use picture::insides::slide::{self, Body, Pager, Sentence};
-use picture::insides::{Action, LAST_STAGE, add_status_dots, profile::profile, split_at_names};
+use picture::insides::{Action, LAST_STAGE, add_status_dots, profile::profile, rest, split_at_names};
 use picture::selecting::marked;
 use protocol::decisions::Component;
 
@@ -42,6 +43,9 @@ pub fn Slide(
     /// More buttons beside the title.
     #[prop(optional)]
     children: Option<Children>,
+    /// More buttons beside those of the player.
+    #[prop(optional, into)]
+    actions: ViewFn,
 ) -> impl IntoView {
     let shown = InsidesFacet::from_context().shown;
     let root = NodeRef::<html::Div>::new();
@@ -52,10 +56,11 @@ pub fn Slide(
 
     let pager = Memo::new(move |_| slide.read().pager.clone());
     let sentence = Memo::new(move |_| slide.read().sentence.clone());
-    let absence = Memo::new(move |_| match &slide.read().body {
-        Body::Absent(reason) => Some(reason.clone()),
-        Body::Drawn { .. } => None,
-    });
+    let introduce = move |_| match untrack(|| inside.controller.get()) {
+        Some(name) => shown.send(ShownEvent::Clicked(Selection::Controller(name))),
+        None => shown.click(inside.part(component.get_untracked())),
+    };
+    let actions = StoredValue::new(actions);
 
     let has_player = move || setting.get() == Setting::Alone && sentence.read().is_some();
     // A followed command has its own captions.
@@ -69,14 +74,18 @@ pub fn Slide(
             class=move || format!("in-slide {}", profile(component.get()).family.class())
             data-example=move || slide.read().example.is_some()
             data-trouble=is_trouble
+            aria-busy=move || inside.report.read().is_none().to_string()
             node_ref=root
         >
             <div class="in-head">
                 {children.map(|children| children())}
                 <p class="in-title">
-                    <button type="button" translate="no" on:click=move |_| shown.click(inside.part(component.get_untracked()))>
+                    <button type="button" translate="no" title="Show what it is and does" on:click=introduce>
                         {move || program_icon(Icon::of_component(component.get()))}
                         <strong>{move || profile(component.get()).name}</strong>
+                        <svg class="in-about" viewBox="0 0 20 20" aria-hidden="true">
+                            <path d="M2.5 10a7.5 7.5 0 1 0 15 0 7.5 7.5 0 1 0-15 0M10 9.5v4M10 6.5v.1" />
+                        </svg>
                     </button>
                     <span>{move || format!(" {}", profile(component.get()).job)}</span>
                 </p>
@@ -86,21 +95,14 @@ pub fn Slide(
                 <Show when=move || pager.read().is_some()>
                     <Pages inside pager=Signal::derive(move || pager.get().unwrap_or_default()) />
                 </Show>
-                <Show when=move || absence.read().is_none()>
-                    <SaveMenu
-                        picture=move || root.get_untracked().map(Into::into)
-                        subject=Signal::derive(move || profile(component.get()).name.to_owned())
-                    />
-                </Show>
+                <SaveMenu
+                    picture=move || root.get_untracked().map(Into::into)
+                    subject=Signal::derive(move || profile(component.get()).name.to_owned())
+                />
             </div>
-            <Show
-                when=move || absence.read().is_none()
-                fallback=move || view! { <p class="in-empty">{move || absence.get()}</p> }
-            >
-                <Picture inside player stage=pace.stage />
-            </Show>
+            <Picture inside component player stage=pace.stage />
             <Show when=has_player>
-                <PlayerBar player />
+                <PlayerBar player>{actions.read_value().run()}</PlayerBar>
             </Show>
             <Show when=move || sentence.read().is_some() && !has_player() && !is_followed()>
                 <Caption
@@ -160,7 +162,7 @@ fn ExampleLabel(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
     // Without an example, the same button leads to what a lesson leaves out.
     let has_more = move || {
         let has_decisions = inside.report.read().as_ref().is_some_and(|report| report.decisions.is_some());
-        let is_empty = matches!(slide.read().body, Body::Absent(_));
+        let is_empty = slide.read().body == Body::AtRest;
         inside.lesson.read().is_some() && has_decisions && (is_empty || inside.allows_example.get())
     };
     let label = move || match (has_example(), inside.allows_example.get()) {
@@ -190,7 +192,7 @@ fn ExampleLabel(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
 }
 
 #[component]
-fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoView {
+fn Picture(inside: Inside, component: Signal<Component>, player: PlayerLink, stage: Memo<usize>) -> impl IntoView {
     let world = InsidesFacet::from_context();
     let layout: Layout = expect_context();
 
@@ -199,7 +201,10 @@ fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoV
     let selection_of = move |action: &Action| action.selection(&world.kubernetes.read_untracked());
     let mut drawn_stage = None;
     let painted = use_painter(host, move || {
-        let Body::Drawn { mut picture, .. } = body.get() else { return None };
+        let mut picture = match body.get() {
+            Body::Drawn { picture, .. } => picture,
+            Body::AtRest => rest::draw(component.get(), None),
+        };
         if drawn_stage.replace(stage.get_untracked()) != drawn_stage {
             glide(host.get_untracked()?.into());
         }
@@ -228,19 +233,13 @@ fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoV
 
     let press = move |event: &web_sys::Event| match painted.pressed(event) {
         Some(Action::Select(id)) => inside.selection.set(Some(id)),
-        Some(Action::ChooseController(name)) => {
-            world.shown.send(ShownEvent::Selected(Selection::Controller(name.clone())));
-            inside.choose_controller(name);
-        }
+        Some(Action::ChooseController(name)) => inside.choose_controller(name),
         Some(Action::Enter(target)) => {
             layout.reveal(Pane::Cluster);
             inside.enter(target);
         }
-        Some(Action::Run(_)) if is_second_click(event) => {}
-        Some(Action::Run(command)) => {
-            layout.reveal(Pane::Console);
-            world.run(command);
-        }
+        Some(Action::Read(_)) if is_second_click(event) => {}
+        Some(Action::Read(reading)) => read_key(world, layout, reading),
         Some(Action::Step(stage, _)) if player.script.read_untracked().steps.len() > 1 => player.send(Event::Go(stage)),
         Some(Action::Step(_, id)) => inside.selection.set(Some(id)),
         Some(Action::Decode(version)) => world.shown.open(Closeup::Decoded(version)),
@@ -252,6 +251,13 @@ fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoV
         None => {}
     };
 
+    // The only menu of a picture is that of the other controllers. The chosen one gets a button instead.
+    let choose_controller = move |event: web_sys::Event| {
+        let menu = event_target::<web_sys::HtmlSelectElement>(&event);
+        inside.choose_controller(menu.value());
+        menu.set_selected_index(0);
+    };
+
     view! {
         <div
             class="in-body"
@@ -260,6 +266,7 @@ fn Picture(inside: Inside, player: PlayerLink, stage: Memo<usize>) -> impl IntoV
             role="group"
             aria-label="Its decision"
             node_ref=host
+            on:change=choose_controller
             on:click=move |event| press(&event)
             on:keydown=move |event| if takes_as_press(&event) { press(&event) }
         ></div>

@@ -21,7 +21,7 @@ use protocol::{Step, Subject, ToWorld};
 /// How many milliseconds the cluster gets to react to a change before the search for causes is repeated.
 const SETTLING_MS: u64 = 2_000;
 
-/// The buttons that choose a section.
+/// The buttons that choose a section. A second press returns to the introduction.
 #[component]
 pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
     let tab = move |section: Section| {
@@ -30,7 +30,7 @@ pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
                 type="button"
                 class="button"
                 aria-pressed=move || (chosen.get() == section).to_string()
-                on:click=move |_| chosen.set(section)
+                on:click=move |_| chosen.update(|chosen| *chosen = if *chosen == section { Section::Status } else { section })
             >
                 {section.label()}
             </button>
@@ -38,7 +38,7 @@ pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
     };
 
     view! {
-        {[Section::Status, Section::Events, Section::Key, Section::Why].map(tab)}
+        {[Section::Events, Section::Key, Section::Why].map(tab)}
         <CloseupButton closeup=Closeup::Yaml label=Section::Yaml.label() />
     }
 }
@@ -69,6 +69,14 @@ fn find(world: PanelFacet, subject: &Subject) -> Found {
         Some((None, false)) => Found::Excuse(format!("This {} does not exist.", subject.kind)),
         None => Found::NothingYet,
     }
+}
+
+/// Says that an object does not exist, or cannot be read.
+#[component]
+pub fn Absence(subject: Subject) -> impl IntoView {
+    let world = PanelFacet::from_context();
+    let excuse = Memo::new(move |_| if let Found::Excuse(words) = find(world, &subject) { Some(words) } else { None });
+    move || excuse.get().map(|words| view! { <p class="panel-now">{words}</p> })
 }
 
 /// A section that follows the changes of the object.

@@ -1,21 +1,20 @@
-//! The panel of a component or an object: its trouble, what it is, what it is doing, and what you can do with it.
+//! The panel of a component or an object: its trouble, what it is, and what you can do with it.
 
 use super::actions::{Faults, MainFaults, RareFaults};
-use super::object::{Causes, Details, Sections};
-use super::{commands::Commands, deeds::Deeds, now::Now, partners::Partners, pods::Pods, watches::Watches};
+use super::deeds::Deeds;
+use super::details::{Activity, Presence};
+use super::object::{Absence, Causes, Details, Sections};
 use crate::base::shown::{Closeup, ShownEvent};
 use crate::base::{
     component::{Family, is_meant, target_of, title},
     layout::{Breakage, Layout},
-    lazy::{Lazy, LazyView, wasm_split},
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::{Narrator, PanelFacet, Scene};
 use crate::views::{
     about::About,
     closeup::CloseupButton,
     icon::program_icon,
-    insides::lazy_latest_decision,
-    mechanism::Offers,
     objects::Command,
     panel_frame::{BriefPanel, PanelFrame},
 };
@@ -23,7 +22,7 @@ use leptos::{either::EitherOf4, prelude::*};
 use page::shown::Brief;
 use picture::icon::Icon;
 use picture::insides::suggestions::Situation;
-use picture::panel::{BARE_MACHINE, actions::card_of, away, commands::Section, is_group, summary, trouble::trouble};
+use picture::panel::{BARE_MACHINE, actions::card_of, away, commands::Section, summary, trouble::trouble};
 use protocol::{Part, Program, decisions::Component};
 
 #[wasm_split(views, fallible)]
@@ -60,15 +59,9 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
     let section = RwSignal::new(section);
     let shows_more = RwSignal::new(false);
 
-    let is_member = move || world.members.read().iter().any(|member| member.part() == *part.read_value());
-    let is_known = Memo::new(move |_| is_member() || world.kubernetes.read().knows(&part.read_value()));
-    let is_present = Memo::new(move |_| is_known.get() || is_group(&part.read_value(), &scene(world)));
+    let presence = Presence::of(&name);
+    let Presence { is_present, is_machine, .. } = presence;
     let state = Memo::new(move |_| summary::state(&part.read_value(), &scene(world)));
-
-    let is_machine = Memo::new(move |_| {
-        let is_essay = world.prepared_for().is_some_and(|name| name == lesson::site::ESSAY);
-        summary::is_bare_machine(&part.read_value(), world.setup(), is_essay, &world.kubernetes.read())
-    });
 
     let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));
     let is_object = subject.is_some();
@@ -91,9 +84,7 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
     };
     let content = move || match (subject.clone(), section.get()) {
         _ if shows_more.get() => EitherOf4::A(view! { <RareFaults faults /> }),
-        (None, _) | (_, Section::Status) => {
-            EitherOf4::B(view! { <Status name=part.get_value() is_known is_present is_machine trouble /> })
-        }
+        (None, _) | (_, Section::Status) => EitherOf4::B(view! { <Status name=part.get_value() presence trouble /> }),
         (Some(subject), Section::Why) => EitherOf4::C(view! { <Causes subject /> }),
         (Some(subject), section) => EitherOf4::D(view! { <Details subject section /> }),
     };
@@ -105,6 +96,7 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
     let buttons = move || {
         view! {
             {look_inside}
+            <Show when=move || !is_machine.get()><CloseupButton closeup=Closeup::Details label="Details" /></Show>
             {move || (is_object && !is_machine.get()).then(|| view! { <Sections chosen=section /> })}
             <MainFaults faults shows_more />
             {deeds.clone().map(|subject| view! { <Deeds subject card unseen /> })}
@@ -121,60 +113,43 @@ fn PartPanel(name: Part, section: Section) -> impl IntoView {
     }
 }
 
-/// What a part is and does.
+/// What is wrong with a part, what it is, and what happens without it.
 #[component]
-fn Status(
-    name: Part,
-    is_known: Memo<bool>,
-    is_present: Memo<bool>,
-    /// The words about a node would be false for it.
-    is_machine: Memo<bool>,
-    trouble: Memo<Option<String>>,
-) -> impl IntoView {
+fn Status(name: Part, presence: Presence, trouble: Memo<Option<String>>) -> impl IntoView {
     let world = PanelFacet::from_context();
     let part = StoredValue::new(name.clone());
+    let Presence { is_present, is_machine, is_plain_member, has_kubernetes, .. } = presence;
 
-    // The words about etcd's job in Kubernetes would be false for any other.
-    let is_plain_member = Memo::new(move |_| summary::is_plain_member(&part.read_value(), &world.kubernetes.read()));
-    let has_kubernetes = Signal::derive(move || !is_plain_member.get() && world.has_kubernetes());
-    let role = Memo::new(move |_| summary::role(&part.read_value(), &world.members.read()));
-
-    let target = target_of(&name).filter(|_| name.subject().is_none());
     let layout: Layout = expect_context();
     // Below its own section of Architecture, a component needs no introduction.
     let is_explained = move || {
         let is_beside_section = layout.explains_parts() && world.shown.narrator.get() == Some(Narrator::Section);
         is_beside_section && world.shown.subject.get().acting.is_some_and(|it| is_meant(&it, &part.read_value()))
     };
-    let activity = move || {
-        if is_plain_member.get() {
-            // The trouble of a member that is down says the same.
-            let role = role.get().filter(|role| trouble.read().as_ref() != Some(role));
-            return role.map(|words| view! { <p class="panel-now">{words}</p> }.into_any());
-        }
-        let target = target.clone().filter(|_| is_present.get())?;
-        let outage = view! { <Outage component=target.component /> };
-        Some(view! { <Lazy view=move || lazy_latest_decision(target.clone()) fallback=|| () /> {outage} }.into_any())
+    let role = Memo::new(move |_| {
+        let role = summary::role(&part.read_value(), &world.members.read()).filter(|_| is_plain_member.get());
+        // The trouble of a member that is down says the same.
+        role.filter(|role| trouble.read().as_ref() != Some(role))
+    });
+    let component = target_of(&name).filter(|_| name.subject().is_none()).map(|target| target.component);
+    let outage = move || {
+        let component = component.filter(|_| is_present.get() && !is_plain_member.get())?;
+        Some(view! { <Outage component /> })
     };
-    let facts = move || match part.get_value() {
-        Part::Object(subject) => view! { <Details subject=*subject section=Section::Status /> }.into_any(),
-        name if is_known.get() => view! { <Now name /> }.into_any(),
-        _ if is_machine.get() => view! { <p class="panel-now">{BARE_MACHINE}</p> }.into_any(),
-        name => view! { <Away name /> }.into_any(),
+    let absence = move || match part.get_value() {
+        Part::Object(subject) => Some(view! { <Absence subject=*subject /> }.into_any()),
+        _ if is_present.get() => None,
+        _ if is_machine.get() => Some(view! { <p class="panel-now">{BARE_MACHINE}</p> }.into_any()),
+        name => Some(view! { <Away name /> }.into_any()),
     };
-    let is_absent_pod = move || matches!(*part.read_value(), Part::Pod { .. }) && !is_known.get();
-    let pods = if let Part::Node(node) = &name { Some(view! { <Pods node=node.clone() /> }) } else { None };
 
     view! {
         {move || trouble.get().map(|words| view! { <p class="panel-trouble">{words}</p> })}
         <Show when=move || !is_explained() && !is_machine.get()><About part=part.get_value() has_kubernetes /></Show>
-        {activity}
-        {facts}
-        <Show when=move || !is_absent_pod() && !is_machine.get()><Commands name=part.get_value() /></Show>
-        {move || view! { <Partners name=part.get_value() has_kubernetes=has_kubernetes.get() /> }}
-        <Watches name=name.clone() />
-        {pods}
-        <Offers part=name />
+        <Show when=is_explained><Activity name=part.get_value() presence /></Show>
+        {move || role.get().map(|words| view! { <p class="panel-now">{words}</p> })}
+        {outage}
+        {absence}
     }
 }
 
@@ -199,13 +174,13 @@ fn Outage(component: Component) -> impl IntoView {
     }
 }
 
-fn scene(world: PanelFacet) -> Scene {
+pub(super) fn scene(world: PanelFacet) -> Scene {
     Scene { members: world.members.get(), known: world.kubernetes.get() }
 }
 
 /// Why there is no data about a component, and the way to a cluster that has it.
 #[component]
-fn Away(name: Part) -> impl IntoView {
+pub(super) fn Away(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
     let part = name.clone();
     let reason = move || away(&part, world.setup(), &scene(world));

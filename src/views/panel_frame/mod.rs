@@ -7,12 +7,7 @@ pub use brief::BriefPanel;
 
 use crate::base::island::{Mount, Place};
 use crate::base::shown::ShownEvent;
-use crate::base::{
-    component::{Family, target_of},
-    dom,
-    escape::close_on_escape,
-    layout::{Layout, Pane},
-};
+use crate::base::{component::Family, dom, escape::close_on_escape};
 use crate::link::world_link::PanelFacet;
 use crate::views::hooks::after;
 use leptos::{html, prelude::*};
@@ -48,7 +43,6 @@ pub fn PanelFrame(
     children: Children,
 ) -> impl IntoView {
     let shown = PanelFacet::from_context().shown;
-    let layout: Layout = expect_context();
     let root = NodeRef::<html::Section>::new();
     let body = NodeRef::<html::Div>::new();
 
@@ -82,16 +76,7 @@ pub fn PanelFrame(
         }
         shown.send(on_close.get_value());
     };
-    // An inside lies over the panel of its own component, whichever has come first.
-    let is_inside_open = Memo::new(move |_| {
-        let own = shown.part.read().as_ref().and_then(target_of).filter(|_| layout.shows(Pane::Cluster));
-        own.zip(shown.inside.get()).is_some_and(|(own, open)| own.component == open.component)
-    });
-    Effect::new(move || {
-        if !is_inside_open.get() {
-            close_on_escape(close);
-        }
-    });
+    close_on_escape(close);
 
     // What a button changes begins at the top of the text.
     let to_top = move |_| {

@@ -120,12 +120,19 @@ fn Follow(story: Arc<Story>) -> impl IntoView {
 #[component]
 fn Evidence(player: PlayerLink, story: RwSignal<Arc<Story>>, request: Memo<Option<ApiRequest>>) -> impl IntoView {
     let host = NodeRef::<html::Div>::new();
-    use_painter(host, move || {
+    let shown = PlayerFacet::from_context().shown;
+    let painted = use_painter(host, move || {
         Some(follow::draw(Written::of(&story.read(), player.at.get()), request.read().as_ref()).into_iter().collect())
     });
     let color = move || Some(Family::of(player.script.read().steps.get(player.at.get())?.actor.as_ref()?).class());
 
-    view! { <div class=color node_ref=host></div> }
+    let show_value = move |event: web_sys::MouseEvent| {
+        if let Some(version) = painted.pressed(&event) {
+            shown.open(Closeup::Decoded(version));
+        }
+    };
+
+    view! { <div class=color node_ref=host on:click=show_value></div> }
 }
 
 /// The story, which grows until it has ended.

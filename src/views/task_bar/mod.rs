@@ -15,7 +15,7 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
 };
-use crate::views::hooks::closest;
+use crate::views::hooks::{after, closest};
 use crate::views::prose::Prose;
 use card::Card;
 use leptos::prelude::*;
@@ -25,6 +25,9 @@ use web_sys::{HtmlElement, KeyboardEvent, MouseEvent};
 
 /// Above the console, a tap on a name or a path in the task types it.
 const PICKABLE: &str = ".task-slot :is(.task-title, .task-more) code:not(pre *, a *, .button *)";
+
+/// For how many milliseconds the buttons that follow a wait ignore the pointer.
+const SETTLING: u64 = 1_000;
 
 /// Where a bar stands.
 #[derive(Clone, Copy, Default)]
@@ -100,6 +103,9 @@ fn draw(
     let help = Memo::new(move |_| bar.read().help.clone());
     let next = Memo::new(move |_| bar.read().next.as_ref().map(|button| button.label.clone()));
 
+    let skips_wait = Memo::new(move |_| bar.read().skips_wait);
+    let is_settling = use_is_settling(skips_wait);
+
     let way_on = Memo::new(move |_| bar.read().way_on().map(|button| format!("Enter presses “{}”.", button.label)));
 
     // The bar itself has the focus once the button that you have pressed is gone.
@@ -153,6 +159,8 @@ fn draw(
                 class="task-bar"
                 class:is-card=move || rank.is_some() && !is_docked.get()
                 class:is-current=is_current
+                class:skips-wait=skips_wait
+                class:is-settling=is_settling
                 class:has-one-button=move || help.read().len() + next.read().iter().len() == 1
                 aria-label=move || if is_current.get() { Some("Your task") } else { other_name }
                 tabindex="-1"
@@ -192,6 +200,20 @@ fn draw(
         </div>
     }
     .into_any()
+}
+
+/// Whether a wait has just ended. A click that was meant for Fast-forward must not press what has taken its place.
+fn use_is_settling(skips_wait: Memo<bool>) -> RwSignal<bool> {
+    let is_settling = RwSignal::new(false);
+    Effect::new(move |was_waiting: Option<bool>| {
+        let has_ended = !skips_wait.get() && was_waiting == Some(true);
+        is_settling.set(has_ended);
+        if has_ended {
+            after(SETTLING, move || is_settling.set(false));
+        }
+        skips_wait.get()
+    });
+    is_settling
 }
 
 /// Leads from the text to the prompt. Where both are on the screen, only the keyboard needs it.

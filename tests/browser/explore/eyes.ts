@@ -341,10 +341,8 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
     /** A text field has its own use for Escape, unless it is in a dialog. */
     expectEscape() {
       updateLayers();
-      // An inside goes before the panel of its own component.
-      const latest = layers.at(-1)?.querySelector('.look-inside[aria-pressed=true]') ? all('.insides')[0] : layers.at(-1);
       // Back can open a panel behind a dialog.
-      const last = layers.findLast((layer) => layer.matches(':modal')) ?? latest;
+      const last = layers.findLast((layer) => layer.matches(':modal')) ?? layers.at(-1);
       const isTaken = document.fullscreenElement !== null || document.activeElement?.matches(`:is(${FIELDS}):not(dialog input)`);
       debts = () => (last && !isTaken && layers.includes(last) ? [`ignores Escape: ${describe(last)}`] : []);
     },

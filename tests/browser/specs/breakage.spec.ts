@@ -71,6 +71,7 @@ test('the next page gets a cluster that works', async ({ site, page }) => {
 test('on a phone, the panel of a component tells what happens without it, with caption and picture in view', async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('./?inside=scheduler');
+  await site.introduce();
   await button(page, 'What happens without it?').click(SLOW);
   expect(await playToEnd(card(page))).toContain('The new pod stays Pending');
   for (const shown of [card(page), page.locator('.diagram-window')]) await expect(shown).toBeInViewport({ ratio: 0.95 });

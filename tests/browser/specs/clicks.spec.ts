@@ -17,40 +17,47 @@ function linesOf(answer: Locator, selector: string): Promise<string[]> {
   );
 }
 
-async function readPanel(panel: Locator): Promise<string[]> {
-  await expect(panel.locator('dt, .panel-body > .quiet, .object-details .quiet').first()).toBeAttached();
+/** What the panel and the details of the selected part say. */
+async function readPanel(site: Site): Promise<string[]> {
+  const { panel } = site;
   const title = ((await panel.getAttribute('aria-label')) ?? '').replace(/ details$/, '');
-  const words = await linesOf(panel, '.about p, .about > a, .partners li, p.quiet');
-  const facts = await panel.locator('dt').evaluateAll((all) => all.map((it) => [it.textContent ?? '', it.nextElementSibling?.textContent ?? '']));
+  const details = await site.details();
+  await expect(details.locator('dt, p.quiet').or(panel.locator('p.quiet')).first()).toBeAttached();
+  await expect(details).not.toContainText('Waiting for data');
+
+  const words = [...(await linesOf(panel, '.about p, .about > a, p.quiet')), ...(await linesOf(details, '.partners li, p.quiet'))];
+  const facts = await details.locator('dt').evaluateAll((all) => all.map((it) => [it.textContent ?? '', it.nextElementSibling?.textContent ?? '']));
+  await site.wayBack.click();
 
   return [title, ...words, ...facts.filter(([name]) => STEADY_FACTS.test(name)).map((fact) => fact.join(': '))];
 }
 
 /** The latest decision depends on the moment, so only an example and an outage count. */
-async function readInside(inside: Locator): Promise<string[]> {
-  await expect(inside.locator('.in-body, .in-empty').first()).toBeVisible();
+async function readInside({ inside, wayBack }: Site): Promise<string[]> {
+  await expect(inside.locator('.in-body').first()).toBeVisible();
   await expect(inside).not.toContainText('Waiting for data');
-  const words = await linesOf(inside, '.in-example, .in-slide > .in-empty, :is(.in-down, .in-empty) ~ .player .player-text');
-  await inside.getByRole('button', { name: 'Back to the picture' }).click();
+  const words = await linesOf(inside, '.in-example, :is(.in-down, .in-body:has(> .in-rest)) ~ .player .player-text');
+  await wayBack.click();
   return words;
 }
 
 /** Clicks each part, and looks inside if it can. Replicas with the same answer count once. */
-async function clickParts({ page, panel, inside }: Site, selector = '[data-component]'): Promise<string[]> {
+async function clickParts(site: Site, selector = '[data-component]'): Promise<string[]> {
+  const { page, panel } = site;
   const names = await page.locator(`.diagram ${selector}`).evaluateAll((all) => all.map((it) => it.getAttribute('data-component')));
 
   const answers = new Set<string>();
   for (const name of names) {
     await page.locator(`.diagram [data-component="${name}"]`).click();
     await expect(panel.getByRole('link', { name: 'Read the note' })).toBeVisible();
-    await expect(panel).not.toContainText('Waiting for data');
 
-    const lines = await readPanel(panel);
+    const lines = await readPanel(site);
     if (await button(page, 'Look inside').isVisible()) {
       await button(page, 'Look inside').click();
-      lines.push(...(await readInside(inside)));
+      lines.push(...(await readInside(site)));
+    } else {
+      await button(page, 'Close the details').click();
     }
-    await button(page, 'Close the details').click();
 
     // Chance decides whether the lost node had a pod of CoreDNS.
     const steady = lines.filter((line) => !(name?.includes('/coredns-') && line.endsWith('Node is not ready')));
@@ -130,7 +137,8 @@ test('each controller has a sentence, its note, and a command that makes it act'
     ['Deployment', 'deployments', 'Start a rollout', /updated 1 ReplicaSet/],
     ['Node', 'node-controller', 'Stop a kubelet', /worker1 has missed a heartbeat/],
   ] as const) {
-    await page.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: new RegExp(`^${name}\\b`) }).click();
+    await site.chooseController(name);
+    await site.introduce();
     await expect(site.panel.locator('.about')).toContainText(`The ${name} controller`, { ignoreCase: true });
     await expect(site.panel.getByRole('link', { name: 'Read the note' })).toHaveAttribute('href', new RegExp(`/notes/${note}$`));
 
@@ -153,7 +161,7 @@ test('beside the architecture, each inside fits and is about the application', a
     await expect(site.inside.locator('.in-example'), name).toContainText('web');
     const hidden = () => site.inside.locator('.in-body').evaluateAll((all) => all.map((it) => it.scrollHeight - it.clientHeight));
     await expect.poll(hidden, name).toEqual([0]);
-    await button(page, 'Back to the picture').click();
+    await site.wayBack.click();
   }
 });
 

@@ -12,9 +12,11 @@ test('a Service with the wrong selector is seen to lead nowhere, and its panel s
   await expect(button(page, 'service default/web')).toContainText('3 endpoints');
   await shop.press('Enter');
   const panel = page.getByRole('region', { name: 'service default/shop details' });
-  await expect(panel).toContainText('app=shop');
-  await expect(panel).toContainText(/Why no traffic arrives\s*no running pod is selected/);
+  await expect(panel).toContainText('fail: no running pod is selected');
   expect(await violations(page, '.cluster, .panel-place')).toEqual([]);
+  await expect(await site.details()).toContainText('app=shop');
+  expect(await violations(page, '.closeup')).toEqual([]);
+  await site.wayBack.click();
   await site.outputOf(`kubectl patch service shop -p '{"spec":{"selector":{"app":"web"}}}'`);
   await expect(shop).toContainText('leads to 3 pods');
 });
@@ -29,7 +31,7 @@ test('a command is replayed as a story, and the diagram shows each moment', { ta
   await expect(story).toContainText('kubectl asks the API server to create the Deployment api');
   await story.getByRole('button', { name: 'Look inside' }).click();
   await expect(site.inside).toContainText(/kube-apiserver.*deployments/s);
-  await button(page, 'Back to the picture').click();
+  await site.wayBack.click();
   await expect(site.component('kube-apiserver')).toBeVisible();
   await expect(pods).toHaveCount(0);
   for (const caption of ['etcd stores it', 'creates a ReplicaSet', 'creates two pods']) {

@@ -225,7 +225,7 @@ test('the legend goes with its picture', async ({ site, page }) => {
   await expect(legend).toBeVisible();
 
   await site.lookInside('kube-scheduler');
-  await button(page, 'Back to the picture').click();
+  await site.wayBack.click();
   await expect(button(page, 'Legend')).toHaveAttribute('aria-expanded', 'false');
   await expect(legend).toBeHidden();
 });

@@ -89,8 +89,9 @@ test('a watch is drawn, and listed at the member', async ({ site, page }) => {
   await site.run('etcdctl watch --prefix /registry/ &');
   await site.outputOf('etcdctl put /registry/a 1; etcdctl put /registry/b 2');
   await expect(page.getByText('/registry/… · 2 events', { exact: true })).toBeVisible();
-  const panel = await site.inspect('etcd-0');
-  await expect(panel.getByRole('list', { name: 'Watch streams' })).toContainText('your machine watches /registry/… at etcd-0');
+  await site.inspect('etcd-0');
+  const details = await site.details();
+  await expect(details.getByRole('list', { name: 'Watch streams' })).toContainText('your machine watches /registry/… at etcd-0');
 });
 
 test('the views have no violations and fit, also on a phone', async ({ site, page }) => {

@@ -18,10 +18,9 @@ const COMPONENTS = [
 ] as const;
 
 /** Goes to the address of another inside, as Forward does. Unlike a click, that leaves the choice of a node to the inside. */
-async function turnTo({ page, inside }: Site, name: string) {
-  await button(page, 'Back to the picture').click();
+async function turnTo({ page, inside, wayBack }: Site, name: string) {
+  await wayBack.click();
   await expect(inside).toBeHidden();
-  await button(page, 'Close the details').click();
 
   await page.evaluate((name) => {
     history.pushState(null, '', `${location.pathname}?inside=${name}`);
@@ -44,6 +43,8 @@ for (const [path, subject] of [['./', /web/], ['notes/taking-it-apart', /dns/]] 
 
       for (const [name, , definition, note] of COMPONENTS) {
         await turnTo(site, name);
+        await expect(site.panel, name).toBeHidden();
+        await site.introduce();
         await expect(site.panel.getByRole('link', { name: 'Read the note' })).toHaveAttribute('href', new RegExp(`/notes/${note}$`));
         await expect(site.panel.locator('.about p', { hasText: definition }), name).toBeInViewport({ ratio: 0.99 });
         await expect(site.panel, name).toContainText('Without it,');
@@ -67,7 +68,7 @@ test('the presentation of an inside has no text under 16 px', async ({ site, pag
   await site.inside.getByRole('button', { name: /^Present/ }).click();
   await expect(page.locator('.presented')).toBeVisible();
   for (const [name, part] of COMPONENTS) {
-    await button(page, 'Back to the picture').click();
+    await site.wayBack.click();
     await page.locator(`.diagram [data-component="${part}"]`).click();
     await button(page, 'Look inside').click();
     await expect(site.inside.locator('.in-example'), name).toBeVisible(SLOW);
@@ -121,12 +122,15 @@ test('an inside has an address, and Escape and Back return', async ({ site, page
   await node.selectOption('worker1');
   await expect(node.locator('[selected]')).toHaveText('worker1');
   await expect(node).toHaveValue('worker1');
-  await expect(site.panel).toHaveAccessibleName('kubelet worker1 details');
+  await expect(await site.introduce()).toHaveAccessibleName('kubelet worker1 details');
+  await page.keyboard.press('Escape');
+  await expect(site.panel).toBeHidden();
   await page.keyboard.press('Escape');
   await expect(site.inside).toBeHidden();
   await expect(site.component('kubelet worker1')).toBeFocused();
 
   await site.lookInside('kube-scheduler');
+  await site.introduce();
   await button(page, 'Stop the scheduler').click();
   await expect(caption(page)).toContainText('new pods stay Pending');
   await page.goBack();
@@ -197,12 +201,13 @@ test('"acted next" leads with one pod from the Deployment controller to kube-pro
     await expect(site.inside).toBeFocused();
   }
   await expect(site.inside.locator('.in-branch.is-taken')).toContainText(pod);
-  await expect(site.panel).toHaveAccessibleName(/^kube-proxy /);
+  await expect(site.panel).toBeHidden();
+  await expect(site.wayBack).toHaveText('kube-controller-manager');
   expect(await violations(page, '.insides')).toEqual([]);
 
   await page.goBack();
   await expect(caption(page)).toContainText('The EndpointSlice controller');
-  for (let step = 0; step < 4; step += 1) await button(page, 'Back to the picture').click();
+  for (let step = 0; step < 4; step += 1) await site.wayBack.click();
   await expect(deployment).toHaveAttribute('aria-pressed', 'true');
   await expect(page).toHaveURL(/inside=controllers/);
 
@@ -221,7 +226,6 @@ test('a paused controller leaves its gap open, and corrects three changes at onc
   await site.outputOf('sleep 2');
   await button(page, 'Resume it').click();
   await expect(caption(page)).toContainText('One correction covers 3 changes');
-  await expect(site.panel).not.toContainText('One correction');
 });
 
 test('inside etcd, a write reaches a majority, and its members are one press away', async ({ site, page }) => {
@@ -231,6 +235,7 @@ test('inside etcd, a write reaches a majority, and its members are one press awa
   await button(page, 'Put a key').click();
   await expect(site.inside).toContainText(/✓\s*etcd-0.*✓\s*etcd-1.*✓\s*etcd-2.*Committed/);
 
+  await site.introduce();
   await button(page, `Kill ${leader}`).press('Enter');
   await expect(caption(page)).toContainText('The other members are a majority');
   await expect(button(page, `Restart ${leader}`)).toBeFocused();
@@ -238,7 +243,7 @@ test('inside etcd, a write reaches a majority, and its members are one press awa
 
   await button(page, 'Members and Raft').press('Enter');
   await expect(page.getByRole('group', { name: 'Members on a ring' })).toBeVisible();
-  await button(page, 'Back to the picture').press('Enter');
+  await site.wayBack.press('Enter');
   await expect(site.inside).toBeFocused();
 
   await page.getByRole('tab', { name: 'etcd', exact: true }).click();

@@ -45,8 +45,10 @@ test('a deployment becomes pods on the diagram, and a dead kubelet a node that i
   const panel = page.getByRole('region', { name: `${name} details`, exact: true });
   await expect(panel).toContainText('Running');
   await expect(panel).toContainText(/worker[12]/);
-  await expect(panel).toContainText(/10\.244\.[12]\.\d+/);
-  await expect(panel).toContainText('nginx');
+  const details = await site.details();
+  await expect(details).toContainText(/10\.244\.[12]\.\d+/);
+  await expect(details).toContainText('nginx');
+  await site.wayBack.click();
   await expect(panel.getByRole('button', { name: /^(Kill|Stop|More)/ })).toHaveCount(0);
   await panel.getByRole('button', { name: 'Close the details' }).click();
   await expect(pod).toBeFocused();

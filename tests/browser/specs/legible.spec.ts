@@ -1,44 +1,13 @@
-// The diagram is legible in its main scenes at three sizes, and the layouts for practicing and teaching work.
-import { atEachSize } from '../support/scenes';
-import { isAtEnd, next, player, savePicture } from '../support/player';
+// No word is cut, covered or broken in the pictures, insides and panels, or in the steps of Follow and of the stories.
+import { ended, isAtEnd, next, player, savePicture } from '../support/player';
+import { expectLegible, expectLegibleAtEachSize, SIZES, whilePaused } from '../support/scenes';
 import { button, choose, expect, setSpeed, type Site, test } from '../support/site';
 import type { Page } from '@playwright/test';
 
-/** Texts that are too small, that overlap, that leave their box, or that an arrow crosses. Runs in the page. */
-function flaws(): string[] {
-  const svg = document.querySelector('.diagram') as SVGSVGElement;
-  const scale = svg.getScreenCTM()?.a ?? 0;
-  // A text's box is higher than its letters.
-  const texts = [...svg.querySelectorAll<SVGTextElement>('text:not(.packets *)')]
-    .filter((text) => text.textContent)
-    .map((text) => {
-      const { x, y, width, height } = text.getBBox();
-      return { text, left: x, right: x + width, top: y + 2, bottom: y + height - 2 };
-    });
-  const points = [...svg.querySelectorAll<SVGPathElement>('.edge .line, .route .line')].flatMap((line) =>
-    Array.from({ length: Math.floor(line.getTotalLength() / 3) }, (_, step) => line.getPointAtLength(step * 3)),
-  );
-  const found = texts.length < 10 ? ['there are hardly any texts'] : [];
-  texts.forEach(({ text, left, right, top, bottom }, at) => {
-    const say = (flaw: string) => found.push(`“${text.textContent}” ${flaw}`);
-    if (Number.parseFloat(getComputedStyle(text).fontSize) * scale < 11.95) say('is too small');
-    if (points.some(({ x, y }) => x > left && x < right && y > top && y < bottom)) say('is crossed by an arrow');
-    const box = text.closest('.part, .pod, .stop')?.querySelector<SVGGraphicsElement>('.body')?.getBBox() ?? svg.viewBox.baseVal;
-    if (left < box.x - 0.5 || right > box.x + box.width + 0.5) say('leaves its box');
-    for (const other of texts.slice(at + 1)) {
-      if (left < other.right && other.left < right && top < other.bottom && other.top < bottom) say(`lies on “${other.text.textContent}”`);
-    }
-  });
-  return found;
-}
+test.use({ viewport: SIZES[0] });
 
 function check(page: Page, scene: string) {
-  return atEachSize(page, scene, async (message) => {
-    // The layout has followed the size when the picture fills the width of its pane.
-    const gap = (svg: SVGSVGElement) => svg.clientWidth - svg.viewBox.baseVal.width * (svg.getScreenCTM()?.a ?? 0);
-    await expect.poll(() => page.locator('.diagram').evaluate(gap)).toBeLessThan(24);
-    await expect.soft.poll(() => page.evaluate(flaws), { message }).toEqual([]);
-  });
+  return whilePaused(page, () => expectLegibleAtEachSize(page, scene));
 }
 
 const pods = (page: Page) => page.getByRole('button', { name: /^pod default\// });
@@ -78,7 +47,7 @@ test('twelve workloads fit a laptop: the list counts the rest, and a failing one
   await expect(page.locator('.diagram [data-part="Deployment bad"]')).toContainText(/1 pod: .*image/);
   await expect(page.locator('.diagram text', { hasText: 'image not found' }).first()).toBeVisible();
   await expect(page.locator('.diagram-box')).not.toHaveClass(/long/);
-  expect(await page.evaluate(flaws)).toEqual([]);
+  await expectLegible(page, 'twelve');
 
   await page.getByRole('button', { name: /^Show \d+ more$/ }).click();
   await expect(page.getByRole('button', { name: /^deployment default\// })).toHaveCount(12);
@@ -100,13 +69,12 @@ test('a hundred workers are legible', async ({ site, page }) => {
 test('an election is legible', async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
-  const isLegible = (message: string) => expect.soft.poll(() => page.evaluate(flawsBesideDiagram), { message }).toEqual([]);
-  await atEachSize(page, 'etcd', isLegible);
+  await check(page, 'etcd');
   await site.act(leader, 'Kill');
   await site.act('etcd-2', 'Cut off');
   await button(page, 'Close the details').click();
   await expect(page.locator('.is-candidate').first()).toBeAttached();
-  await atEachSize(page, 'election', isLegible);
+  await check(page, 'election');
 });
 
 test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', async ({ site, page }) => {
@@ -135,60 +103,155 @@ test('pointing shows the partners, the diagram is saved, and a remote steps thro
   await expect(site.input).toHaveValue('./find');
 });
 
-/** Texts in etcd's pictures and in the player that are too small, cut off at a side, or on each other. Runs in the page. */
-function flawsBesideDiagram(): string[] {
-  const found: string[] = [];
-  const boxes: [string, DOMRect][] = [];
-  for (const element of document.querySelectorAll('.raft-ring text, .raft-head *, .raft-cell, .raft-label, .raft-commit, .store-title, .player-caption')) {
-    const [words, box] = [element.textContent, element.getBoundingClientRect()];
-    if (!words || box.width === 0 || element.closest('.raft-packet')) continue;
+const PARTS = [
+  'kube-apiserver',
+  'etcd controlplane',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kubelet worker1',
+  'container runtime worker1',
+  'kube-proxy worker1',
+  'coredns',
+];
 
-    const isDrawn = element instanceof SVGGraphicsElement;
-    const scale = isDrawn ? (element.getScreenCTM()?.a ?? 0) : 1;
-    if (Number.parseFloat(getComputedStyle(element).fontSize) * scale < 11.95) found.push(`“${words}” is too small`);
-    if (box.left < 0 || box.right > innerWidth || (!isDrawn && element.scrollWidth > element.clientWidth + 1)) found.push(`“${words}” is cut off`);
+const LONG_NAME = 'checkout-payment-gateway';
+const PROBE = '{"spec":{"template":{"spec":{"containers":[{"name":"nginx","readinessProbe":{"httpGet":{"port":80}}}]}}}}';
 
-    // The members scroll behind the other cards.
-    if (!element.closest('.raft-cluster')) continue;
-    for (const [other, { left, right, top, bottom }] of boxes) {
-      if (box.left < right && left < box.right && box.top + 4 < bottom && top + 4 < box.bottom) found.push(`“${words}” lies on “${other}”`);
-    }
-    boxes.push([words, box]);
-  }
-  return found;
+/** The applications to look at, each with the commands that create it, and the command that the pictures then show. */
+const APPLICATIONS = [
+  { name: 'web', namespace: 'default', setup: [] },
+  {
+    name: LONG_NAME,
+    namespace: 'customer-production',
+    setup: ['customer-staging', 'customer-production'].flatMap((namespace) => [
+      `kubectl create namespace ${namespace}`,
+      `kubectl -n ${namespace} create deployment ${LONG_NAME} --image=nginx`,
+      `kubectl -n ${namespace} patch deployment ${LONG_NAME} -p '${PROBE}'`,
+      `kubectl -n ${namespace} expose deployment ${LONG_NAME} --port=80`,
+      `kubectl -n ${namespace} rollout status deployment ${LONG_NAME}`,
+    ]),
+  },
+];
+
+/** Creates an application, adds a pod to it, and waits until that is ready. Returns the command that has added it. */
+async function scaleUp(site: Site, { name, namespace, setup }: (typeof APPLICATIONS)[number]): Promise<string> {
+  if (setup.length > 0) await site.outputOf(setup.join('; '), 120_000);
+  const command = `kubectl -n ${namespace} scale deployment ${name} --replicas=${setup.length > 0 ? 2 : 4}`;
+  await site.run(command);
+  await expect(site.log).toContainText('scaled');
+  await site.outputOf(`kubectl -n ${namespace} rollout status deployment ${name}`);
+  return command;
 }
+
+for (const application of APPLICATIONS) {
+  const { name, namespace } = application;
+
+  test(`the panels and insides are legible with ${name}`, async ({ site, page }) => {
+    test.slow();
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    await site.ready('./');
+    await scaleUp(site, application);
+    await button(page, 'Pause time').click();
+    await expectLegibleAtEachSize(page, `${name}, diagram`);
+
+    for (const part of PARTS) {
+      await page.locator(`.diagram [data-component="${part.replace('etcd ', '')}"]`).click();
+      await expect(site.panel.locator('.about p').first()).toBeVisible();
+      await expectLegibleAtEachSize(page, `${name}, panel of ${part}`);
+
+      await site.panel.getByRole('button', { name: 'Look inside' }).click();
+      await expect(site.inside.locator('.in-slide:not([aria-busy=true]) .in-body > *')).toBeVisible();
+      await expectLegibleAtEachSize(page, `${name}, inside of ${part}`);
+      await page.locator('.way-back').click();
+    }
+
+    for (const part of ['worker1', `deployment ${namespace}/${name}`, `pod ${namespace}/${name}`]) {
+      await page.getByRole('button', { name: new RegExp(`^${part}`) }).first().click();
+      await expect(site.panel.locator('.about p').first()).toBeVisible();
+      await expectLegibleAtEachSize(page, `${name}, panel of ${part}`);
+    }
+    await button(page, 'Details').click();
+    await expect(page.locator('.part-details .facts')).toBeVisible();
+    await expectLegibleAtEachSize(page, `${name}, details of a pod`);
+  });
+
+  test(`each step of Follow is legible with ${name}, also in a presentation`, async ({ site, page }) => {
+    test.slow();
+    await site.ready('./');
+    await button(page, `Follow: ${await scaleUp(site, application)}`).click();
+    const follow = player(page, /^Follow /);
+    await ended(follow);
+
+    for (const size of SIZES) {
+      await page.setViewportSize(size);
+      for (const way of size.width < 860 ? ['Follow'] : ['Follow', 'Present']) {
+        if (way === 'Present') await present(page);
+        await follow.getByRole('button', { name: /^Step 1:/ }).click();
+
+        for (let step = 1; ; step++) {
+          // By then, the words of the step's first message have appeared.
+          await page.waitForTimeout(500);
+          await expectLegible(page, `${name}, ${way}, step ${step}`);
+          if (await isAtEnd(follow)) break;
+          await next(follow);
+        }
+        if (way === 'Present') await button(page, 'Leave the presentation').click();
+      }
+    }
+  });
+}
+
+/** Begins a presentation in the window as it is, whose size could not be changed on the full screen. */
+async function present(page: Page) {
+  await page.evaluate(() => (document.documentElement.requestFullscreen = async () => {}));
+  await button(page, 'Present').click();
+}
+
+test('beside a note, the panels fit, and an inside is at rest until you act', async ({ site, page }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await site.ready('tour');
+  for (const part of PARTS) {
+    await page.locator(`.diagram [data-component="${part.replace('etcd ', '')}"]`).click();
+    await expect(site.panel.locator('.about p').first()).toBeVisible();
+    await expectLegible(page, `note, panel of ${part}`);
+  }
+
+  await site.ready('notes/taking-it-apart');
+  for (const name of ['apiserver', 'etcd', 'controllers', 'scheduler', 'kubelet', 'runtime', 'kube-proxy']) {
+    await page.evaluate((name) => {
+      history.pushState(null, '', `${location.pathname}?inside=${name}`);
+      dispatchEvent(new PopStateEvent('popstate'));
+    }, name);
+    await expect(site.inside.locator('.in-slide:not([aria-busy=true]) .in-rest')).toBeVisible();
+    await expectLegibleAtEachSize(page, `note, ${name} at rest`);
+  }
+});
 
 const STORIES = {
   './': ['Kill a pod', 'Ship a bad image', "Pull a node's plug", 'Stop etcd'],
   etcd: ['Write a key', 'Kill the leader', 'Split the network', 'Lose the majority'],
 };
 
-for (const [width, height] of [[1366, 700], [820, 1100], [390, 664]]) {
-  for (const [path, titles] of Object.entries(STORIES)) {
-    test(`each step of the stories at ${path} is legible at ${width} px`, async ({ site, page }) => {
-      test.slow();
-      await page.setViewportSize({ width, height });
-      // A discarded entry falls across the others.
-      await page.emulateMedia({ reducedMotion: 'reduce' });
-      await site.ready(path);
+for (const [path, titles] of Object.entries(STORIES)) {
+  test(`each step of the stories at ${path} is legible`, async ({ site, page }) => {
+    test.slow();
+    // A discarded entry falls across the others.
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    await site.ready(path);
 
-      for (const title of titles) {
-        await page.getByRole('button', { name: new RegExp(`^${title}`) }).click();
-        const story = player(page, title);
-        await story.locator('[aria-current=step]:enabled').waitFor();
-        await expect(page.locator('.pane-cluster')).toBeInViewport({ ratio: 0.9 });
+    for (const title of titles) {
+      await page.getByRole('button', { name: new RegExp(`^${title}`) }).click();
+      const story = player(page, title);
+      await story.locator('[aria-current=step]:enabled').waitFor();
+      await expect(page.locator('.pane-cluster')).toBeInViewport({ ratio: 0.9 });
 
-        for (let step = 1; ; step++) {
-          for (const look of path === 'etcd' ? [flawsBesideDiagram] : [flaws, flawsBesideDiagram]) {
-            await expect.soft.poll(() => page.evaluate(look), `${title}, step ${step}`).toEqual([]);
-          }
-          if (process.env.SCENES) await page.screenshot({ path: `${process.env.SCENES}/${width}-${title.replace(/\W/g, '-')}-${step}.png`, animations: 'disabled' });
-          if (await isAtEnd(story)) break;
-          await next(story);
-        }
+      for (let step = 1; ; step++) {
+        await expectLegibleAtEachSize(page, `${title}, step ${step}`);
+        if (await isAtEnd(story)) break;
+        await next(story);
       }
-    });
-  }
+    }
+  });
 }
 
 test('a cause sits on its object, and is legible', async ({ site, page }) => {

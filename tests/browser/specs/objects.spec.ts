@@ -1,6 +1,6 @@
 // The tab Objects: cards and their details, traffic, the keyboard, and a legible layout.
 import type { Page } from '@playwright/test';
-import { atEachSize } from '../support/scenes';
+import { atEachSize, whilePaused } from '../support/scenes';
 import { savePicture } from '../support/player';
 import { button, choose, excess, expect, setSpeed, test, violations } from '../support/site';
 
@@ -51,10 +51,11 @@ function illegible(page: Page): Promise<string[]> {
 }
 
 function check(page: Page, scene: string) {
-  return atEachSize(page, scene, async (message) => {
+  const isLegible = async (message: string) => {
     await expect.soft.poll(() => illegible(page), { message }).toEqual([]);
     expect(await excess(page)).toBeLessThanOrEqual(0);
-  });
+  };
+  return whilePaused(page, () => atEachSize(page, scene, isLegible));
 }
 
 test('traffic reaches the pods of a Service until a policy blocks it', async ({ site, page }) => {
@@ -96,7 +97,7 @@ test('the view is one tab stop, and the details offer their commands', async ({ 
   await expect(yaml).toContainText('replicas: 2');
   await yaml.getByRole('button', { name: 'kubectl get deployment web -n default -o yaml' }).click();
   await expect(site.input).toHaveValue('kubectl get deployment web -n default -o yaml');
-  await button(page, 'Back to the picture').press('Enter');
+  await site.wayBack.press('Enter');
   await expect(details.getByRole('button', { name: 'YAML', exact: true })).toBeFocused();
   await details.getByRole('button', { name: 'In etcd' }).press('Enter');
   await expect(details).toContainText('/registry/deployments/default/web');

@@ -72,7 +72,7 @@ test('on /cluster, a command from the panel brings the console, and the picture 
   await page.locator('.stage [data-component^="pod "]').first().click({ timeout: 60_000 });
   const before = await page.locator('.stage').boundingBox();
 
-  await site.panel.getByRole('button', { name: /^kubectl describe/ }).click();
+  await (await site.details()).getByRole('button', { name: /^kubectl describe/ }).click();
   await expect(site.input).toBeFocused();
   await expect(site.input).toHaveValue(/^kubectl describe pod/);
   expect(await page.locator('.stage').boundingBox()).toEqual(before);
@@ -104,12 +104,12 @@ test('the panel of a process on a node without power offers to start the node', 
   await expect(button(page, 'Switch worker1 off')).toBeVisible();
 });
 
-test('the panel of all kubelets says which one it quotes', async ({ site, page }) => {
+test('the details of all kubelets say which one they quote', async ({ site, page }) => {
   await site.open('labs/kubelet-configuration');
   await expectTask(page, 'open', 120_000);
 
   await taskBar(page).getByRole('link', { name: 'kubelet' }).click();
-  await expect(site.panel.locator('.panel-now')).toContainText(/^For example, on (worker|controlplane)/);
+  await expect((await site.details()).locator('.panel-now')).toContainText(/^For example, on (worker|controlplane)/);
 });
 
 test('closing a story in a short window leaves the page where it is', async ({ site, page }) => {

@@ -131,8 +131,9 @@ test('a panel begins with its trouble, and ends with commands', async ({ site, p
 test('in an exercise, a panel runs no command for you', async ({ site, page }) => {
   await site.ready('labs/crash-loop');
   await page.getByRole('button', { name: /^Pod / }).first().click(SLOW);
-  await expect(site.panel.getByRole('button', { name: /^kubectl describe/ })).toBeAttached();
-  await expect(site.panel.locator('.facts')).toBeAttached();
+  const details = await site.details();
+  await expect(details.getByRole('button', { name: /^kubectl describe/ })).toBeAttached();
+  await expect(details.locator('.facts')).toBeAttached();
   await expect(site.panel.getByRole('group', { name: 'What you can do' })).toHaveCount(0);
 });
 

@@ -156,6 +156,7 @@ test('the panel of a pod and a tip put a drawing in the place of the diagram', a
   await site.ready('tour');
   await page.getByRole('button', { name: /^pod default\// }).first().click();
 
+  await site.details();
   for (const [name, words] of [
     ['Containers', /Container nginx.*running/],
     ['Probes and requests', /web-\w+ ready/],
@@ -163,13 +164,15 @@ test('the panel of a pod and a tip put a drawing in the place of the diagram', a
     ['Connections', /Who can reach web\?.*port 80/],
     ['Permissions', /ServiceAccount default No binding/],
   ] as const) {
+    if (name !== 'Containers') await button(page, 'Back to Details').click();
     await page.getByRole('group', { name: 'Draw' }).getByRole('button', { name }).click();
     await expect(drawing.getByRole('img')).toHaveAccessibleName(words, SLOW);
   }
   expect(await violations(page)).toEqual([]);
   await site.outputOf('kubectl create rolebinding reader --clusterrole=view --serviceaccount=default:default');
   await expect(drawing.getByRole('img')).toHaveAccessibleName(/RoleBinding reader.*ClusterRole view/);
-  await drawing.getByRole('button', { name: 'Back to the picture' }).click();
+  await button(page, 'Back to Details').click();
+  await button(page, 'Back to Diagram').click();
   await expect(page.locator('.diagram')).toBeVisible();
 
   await site.run('kubectl set resources deployment web --requests=cpu=6; sleep 6; kubectl get pods');

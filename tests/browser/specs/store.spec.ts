@@ -110,11 +110,11 @@ test("the front page's suggestion shows its result across a phone", async ({ sit
 
 test('Tab leads to the prompt of /etcd past its folded tables', async ({ site, page }) => {
   await site.ready('etcd');
-  await button(page, 'Details').focus();
+  await button(page, 'Tables').focus();
   await tabTo(page, 'Console input', 'Tab', 25);
   await expect(page.getByRole('group', { name: 'Members on a ring' })).toBeInViewport(WHOLE);
   expect((await savePicture(page, 'PNG')).name).toBe('etcd.png');
 
-  await button(page, 'Details').click();
+  await button(page, 'Tables').click();
   await expect(button(page, 'Stop at the next message')).toBeInViewport();
 });

@@ -44,11 +44,13 @@ test('each write shows who made it and who acted next, in a watch, in Follow and
 
   // The pod has a node by now, but not at this revision.
   await table.getByRole('button', { name: /^etcdctl get \/registry\/pods\/default\/web-.* --rev=\d+$/ }).click();
-  await expect(site.log.getByRole('note').last()).toContainText('is protobuf');
-  await site.log.getByRole('button', { name: 'Show as YAML' }).last().click();
   const yaml = page.getByRole('region', { name: /^\/registry\/pods\/.* at revision/ });
   await expect(yaml).toContainText('phase: Pending');
   await expect(yaml).not.toContainText('nodeName');
+  await site.wayBack.click();
+  await expect(site.log.getByRole('note').last()).toContainText('is protobuf');
+  await site.log.getByRole('button', { name: 'Show as YAML' }).last().click();
+  await expect(yaml).toContainText('phase: Pending');
 });
 
 test('the events of a watch stay in the panel beside all keys', async ({ site, page }) => {

@@ -29,6 +29,8 @@ export class Site {
   readonly inside: Locator;
   /** The panel of whatever is selected. */
   readonly panel: Locator;
+  /** The button that leaves an inside or another closeup. */
+  readonly wayBack: Locator;
 
   constructor(readonly page: Page) {
     this.input = page.getByRole('textbox', { name: 'Console input' });
@@ -38,6 +40,7 @@ export class Site {
     this.screen = page.getByRole('region', { name: 'Console screen' });
     this.inside = page.getByRole('region', { name: 'Inside the component' });
     this.panel = page.getByRole('region', { name: / details$/ });
+    this.wayBack = page.getByRole('button', { name: /^Back to / }).and(page.locator('.way-back'));
   }
 
   /** Opens a route, by default a page about etcd. The path is relative to the site's base address. */
@@ -117,6 +120,26 @@ export class Site {
     const panel = await this.inspect(name);
     await panel.getByRole('button', { name: 'Look inside' }).click();
     await expect(this.inside).toBeVisible();
+  }
+
+  /** Opens the details of the selected part, which take the place of the picture. */
+  async details(): Promise<Locator> {
+    await this.panel.getByRole('button', { name: 'Details', exact: true }).click();
+    return this.page.getByRole('region', { name: /^The details of / });
+  }
+
+  /** Opens the panel that introduces the component of the open inside. */
+  async introduce(): Promise<Locator> {
+    await this.inside.getByTitle('Show what it is and does').click();
+    return this.panel;
+  }
+
+  /** Turns the inside of the controller manager to one controller, with its button or from the menu. */
+  async chooseController(title: string) {
+    const own = this.inside.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: new RegExp(`^${title}\\b`) });
+    const menu = this.inside.getByRole('combobox', { name: 'Other controllers' });
+    await expect(own.or(menu).first()).toBeVisible();
+    await ((await own.isVisible()) ? own.click() : menu.selectOption({ label: title }));
   }
 
   /** Imposes a fault or a repair from the panel of a component. `action` leaves out the name that its button may end in. */

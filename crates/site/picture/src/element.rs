@@ -2,6 +2,12 @@
 
 use std::convert::Infallible;
 
+/// The attribute of an element whose children are the segments of one key.
+const SEGMENTED: &str = "data-segmented";
+/// The most characters of a key, or of one of its segments, that every place has room for.
+const SHORT_KEY_MAX: usize = 16;
+const SEGMENT_MAX: usize = 24;
+
 /// An element, with either text or children. `A` is what a press on its picture can ask for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node<A = Infallible> {
@@ -48,6 +54,17 @@ impl<A> Node<A> {
         self
     }
 
+    /// Sets a key or a path as the text, whose lines break after a slash. Browsers would break at a hyphen, or anywhere.
+    pub fn path(self, path: &str) -> Self {
+        if path.len() <= SHORT_KEY_MAX || !path.contains('/') || path.contains(' ') {
+            return self.text(path);
+        }
+        let segment = |segment: &str| {
+            el("span", if segment.len() > SEGMENT_MAX { "segment is-long" } else { "segment" }).text(segment)
+        };
+        self.with(SEGMENTED, "").kids(path.split_inclusive('/').map(segment).collect())
+    }
+
     pub fn kids(mut self, kids: Vec<Self>) -> Self {
         self.kids = kids;
         self
@@ -72,7 +89,8 @@ impl<A> Node<A> {
     /// The text of the element and its descendants.
     pub fn words(&self) -> String {
         let kids: Vec<String> = self.kids.iter().map(Self::words).filter(|words| !words.is_empty()).collect();
-        if self.kids.is_empty() { self.text.clone() } else { kids.join(" ") }
+        let separator = if self.attributes.iter().any(|(name, _)| *name == SEGMENTED) { "" } else { " " };
+        if self.kids.is_empty() { self.text.clone() } else { kids.join(separator) }
     }
 
     /// The element as HTML or SVG, in which its texts and attributes stay text.
@@ -120,6 +138,15 @@ pub fn action_at<A>(mut nodes: &[Node<A>], path: impl IntoIterator<Item = usize>
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_long_key_has_a_segment_for_each_slash_and_reads_as_one_word() {
+        let key: Node = el("code", "").path("/registry/namespaces/patio");
+        let segments: Vec<&str> = key.kids.iter().map(|kid| kid.text.as_str()).collect();
+
+        assert_eq!(segments, ["/", "registry/", "namespaces/", "patio"]);
+        assert_eq!(key.words(), "/registry/namespaces/patio");
+    }
 
     #[test]
     fn a_press_asks_for_the_nearest_action() {

@@ -157,6 +157,8 @@ pub struct Picture {
     pub notices: Vec<Rect>,
     /// The space for a hint on how to read the diagram.
     pub margin: Option<Rect>,
+    /// The place of the buttons − and +.
+    pub scaler: Option<Rect>,
     /// Whether the diagram is too long to be visible as a whole, and scrolls.
     pub is_long: bool,
     /// The least height of what you can press.

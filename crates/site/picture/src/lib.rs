@@ -55,4 +55,5 @@ pub mod subject;
 pub mod switches;
 pub mod timeline;
 pub mod waterfall;
+pub mod way_back;
 mod workers;

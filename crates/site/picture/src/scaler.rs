@@ -62,6 +62,7 @@ impl Scaler {
 
         let rest = Rect { h: rect.y - whole.y, ..whole };
         picture.margin = Some(rest);
+        picture.scaler = Some(Rect { h: h + STEM, ..rect });
         for place in picture.notices.iter_mut().filter(|place| **place == whole) {
             *place = rest;
         }

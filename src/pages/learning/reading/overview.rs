@@ -88,7 +88,6 @@ fn Actions(sections: Sections, index: usize, component: Component) -> impl IntoV
         sections.turn_to(index);
         world.shown.send(ShownEvent::Resumed);
         world.shown.open(Closeup::Inside(target_of(&part).unwrap_or(Target::new(component))));
-        world.shown.select(part);
     };
     let take_down = move |_| {
         sections.turn_to(index);

@@ -139,7 +139,7 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
             {children.map(|children| children())}
             <Show when=move || layout.is_etcd()>
                 <div class="etcd-tools">
-                    <CloseupButton closeup=Closeup::Raft label="Details" class="etcd-more" />
+                    <CloseupButton closeup=Closeup::Raft label="Tables" class="etcd-more" />
                     <SaveMenu picture=move || pictures.get_untracked().map(Into::into) subject="etcd".to_owned() />
                 </div>
             </Show>

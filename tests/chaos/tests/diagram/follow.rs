@@ -59,15 +59,15 @@ fn check_numbers(page: &Page, story: &Story) {
             let mut sight = Sight::new(&shot.scene, &objects, None, &shot.spotlight, &[]);
             sight.is_step = true;
 
-            let layers = numbers::draw(&planner.plan(&sight).picture, &shot.way);
+            let layers = numbers::Way::plan(&planner.plan(&sight).picture, &shot.way).draw();
             let place = |disc| (Node::words(disc), crate::drawing::attribute(disc, "transform").to_owned());
-            let discs: Vec<_> = layers[1].kids.iter().map(place).collect();
+            let discs: Vec<_> = layers[2].kids.iter().map(place).collect();
             assert!(discs.starts_with(&earlier), "{} at {size:?}: {discs:?} after {earlier:?}", shot.caption);
             assert_eq!(discs.last().map(|(words, _)| words.clone()), Some(format!("{number}")), "{}", shot.caption);
             earlier = discs;
 
             let has_event = story.steps[number - 1].event.is_some();
-            assert_eq!(layers[2].words().starts_with("watch: "), has_event, "{} at {size:?}", shot.caption);
+            assert_eq!(layers[1].words().starts_with("watch"), has_event, "{} at {size:?}", shot.caption);
         }
     }
 }

@@ -86,6 +86,8 @@ pub enum Panel {
 pub enum Closeup {
     Inside(Target),
     Drawing(Part, Mechanism),
+    /// The state, the connections and the commands of the selected part.
+    Details,
     /// The log and the flags of the selected process.
     Log,
     /// The YAML of the selected object.
@@ -96,6 +98,13 @@ pub enum Closeup {
     Keys,
     /// Its members, logs and messages as tables.
     Raft,
+}
+
+impl Closeup {
+    /// Whether it shows the selected part, and so closes with that part's panel.
+    pub fn is_of_selection(&self) -> bool {
+        matches!(self, Self::Details | Self::Log | Self::Yaml)
+    }
 }
 
 /// Who chooses the subject of the picture. Each goes before those above it, for as long as it has one.

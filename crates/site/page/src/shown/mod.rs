@@ -70,9 +70,15 @@ impl Opened {
 
     fn select(&mut self, selection: Option<Selection>) {
         if self.selection != selection {
-            self.closeups.retain(|closeup| !matches!(closeup, Closeup::Log | Closeup::Yaml));
+            self.closeups.retain(|closeup| !closeup.is_of_selection());
             self.selection = selection;
         }
+    }
+
+    /// Closes the panel, unless a player has it.
+    fn close_panel(&mut self) {
+        self.select(None);
+        self.call = None;
     }
 
     /// Closes what would hide a player or a view.
@@ -108,12 +114,12 @@ impl Shown {
             }
             Event::StoreClosed => self.opened.call = None,
 
-            Event::CloseupOpened(Closeup::Log | Closeup::Yaml) if self.part().is_none() => {}
-            Event::CloseupOpened(closeup) => {
-                self.opened.closeups.retain(|other| discriminant(other) != discriminant(&closeup));
-                self.opened.closeups.push(closeup);
+            Event::CloseupOpened(closeup) if closeup.is_of_selection() && self.part().is_none() => {}
+            Event::CloseupOpened(closeup) => self.open(closeup),
+            Event::InsideEntered(target) => {
+                self.opened.close_panel();
+                self.opened.closeups.push(Closeup::Inside(target));
             }
-            Event::InsideEntered(target) => self.opened.closeups.push(Closeup::Inside(target)),
             Event::CloseupClosed => _ = self.opened.closeups.pop(),
 
             Event::StoryBegun(story) => {
@@ -141,10 +147,19 @@ impl Shown {
                     .selection
                     .take_if(|it| matches!(it, Selection::Messages | Selection::Key(_) | Selection::Entry(_)));
             }
-            // An inside belongs to the address, and keeps the panel that introduces it.
-            Event::ClusterReplaced if self.inside().is_some() => {}
             Event::ClusterReplaced => self.opened.select(None),
         }
+    }
+
+    /// An inside closes the panel when it opens, but not when it turns to another process or moment of its component.
+    fn open(&mut self, closeup: Closeup) {
+        if let Closeup::Inside(target) = &closeup
+            && self.inside().is_none_or(|open| open.component != target.component)
+        {
+            self.opened.close_panel();
+        }
+        self.opened.closeups.retain(|other| discriminant(other) != discriminant(&closeup));
+        self.opened.closeups.push(closeup);
     }
 
     fn narrate(&mut self, narrator: Narrator, subject: Option<Spotlight>) {

@@ -77,7 +77,7 @@ fn any_event(random: &mut Random) -> Event {
         Event::EtcdCalled,
         Event::StoreClosed,
         Event::CloseupOpened(one_of(random, &closeups())),
-        Event::CloseupOpened(one_of(random, &[Closeup::Log, Closeup::Yaml])),
+        Event::CloseupOpened(one_of(random, &[Closeup::Details, Closeup::Log, Closeup::Yaml])),
         Event::CloseupClosed,
         Event::StoryBegun(Breakage::KillPod),
         Event::StoryEnded,
@@ -160,9 +160,32 @@ fn links_between_insides_lead_back_one_at_a_time() {
 }
 
 #[test]
-fn a_closeup_only_changes_the_picture_and_leads_back() {
+fn an_inside_closes_any_panel_but_a_player() {
+    let target = Target::new(Component::Dns);
     for_all_states(|shown, _| {
-        for closeup in closeups().into_iter().filter(|closeup| Some(closeup) != shown.closeup()) {
+        for event in [Event::CloseupOpened(Closeup::Inside(target.clone())), Event::InsideEntered(target.clone())] {
+            let opened = after(shown, [event]);
+            assert_eq!(opened.inside(), Some(&target));
+            assert!(matches!(opened.panel(), None | Some(Panel::Follow | Panel::Story)), "{shown:?}");
+        }
+    });
+}
+
+#[test]
+fn an_inside_that_turns_to_another_process_keeps_the_panel_that_you_have_opened() {
+    let inside = |target| Event::CloseupOpened(Closeup::Inside(target));
+    let any = Target::new(Component::Etcd);
+    let one = Target { instance: Some("etcd-1".into()), ..any.clone() };
+
+    let shown = after(&Shown::default(), [inside(any), Event::Selected(Selection::Part(pod())), inside(one)]);
+    assert_eq!(shown.part(), Some(&pod()));
+}
+
+#[test]
+fn any_other_closeup_only_changes_the_picture_and_leads_back() {
+    for_all_states(|shown, _| {
+        let others = closeups().into_iter().filter(|closeup| !matches!(closeup, Closeup::Inside(_)));
+        for closeup in others.filter(|closeup| Some(closeup) != shown.closeup()) {
             let opened = after(shown, [Event::CloseupOpened(closeup.clone())]);
 
             assert_eq!((opened.closeup(), opened.panel()), (Some(&closeup), shown.panel()));
@@ -172,9 +195,9 @@ fn a_closeup_only_changes_the_picture_and_leads_back() {
 }
 
 #[test]
-fn a_log_or_yaml_never_outlives_its_part() {
+fn details_a_log_or_yaml_never_outlive_their_part() {
     for_all_states(|shown, _| {
-        assert!(shown.part().is_some() || !matches!(shown.closeup(), Some(Closeup::Log | Closeup::Yaml)), "{shown:?}");
+        assert!(shown.part().is_some() || !shown.closeup().is_some_and(Closeup::is_of_selection), "{shown:?}");
     });
 }
 

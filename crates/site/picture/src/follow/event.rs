@@ -1,18 +1,33 @@
 //! The label of the watch event from which the component of a step has found out.
 
+use super::space::{Space, closest_point};
 use crate::element::{Node, el};
-use crate::labels::{crosses, cut, width};
-use crate::layout::{Edge, Look, Picture, Placed, Point, Rect, tenths};
+use crate::labels::{LINE, STRONG, cut, width};
+use crate::layout::{Point, Rect, tenths};
 use protocol::StepEvent;
 use protocol::store::WriteVerb;
 use protocol::writes::{Headline, Line};
 
-/// The size of the text, the most characters of a line, and its height.
-const TEXT_SIZE: f32 = 13.0;
+/// The most characters of a line.
 const LETTERS_MAX: usize = 34;
-const LINE_HEIGHT: f32 = 14.0;
+/// The space around the text, in width and in height.
+const PADDING: Point = (12.0, 2.0);
+/// The longest distance between the label and its arrow, which leaves room for three numbers.
+const REACH: f32 = 70.0;
 
-fn words(event: &StepEvent) -> [String; 2] {
+/// The label of a watch event in its place.
+pub struct Label {
+    pub place: Rect,
+    /// The middle of its arrow.
+    anchor: Point,
+    /// The wording that fits.
+    lines: Vec<String>,
+    /// The complete wording, for a tooltip.
+    whole: String,
+}
+
+/// The wordings of an event, each as its lines, from the complete one to the shortest.
+fn wordings(event: &StepEvent) -> [Vec<String>; 6] {
     let verb = match event.verb {
         WriteVerb::Create => "added",
         WriteVerb::Change => "changed",
@@ -26,81 +41,48 @@ fn words(event: &StepEvent) -> [String; 2] {
         Headline::Field(Line { name, after: None, .. }) => format!("{name}: gone"),
         Headline::Created | Headline::Deleted | Headline::Rewritten => format!("revision {}", event.revision),
     };
-    [format!("watch: {} {verb}", event.kind), news].map(|line| cut(&line, LETTERS_MAX))
+    let news = cut(&news, LETTERS_MAX);
+    let source = cut(&format!("watch: {}", event.kind), LETTERS_MAX);
+    let deed = format!("{source} {verb}");
+    let line = format!("{deed}, {news}");
+    [
+        vec![deed.clone(), news.clone()],
+        vec![line],
+        vec![source.clone(), news],
+        vec![deed],
+        vec![source],
+        vec!["watch".to_owned()],
+    ]
 }
 
-/// The label, with a line to the middle of its arrow. It takes the place of the arrow's own words, or else the nearest
-/// one that covers little. `discs` are the places of the numbers.
-pub(super) fn draw<A>(
-    picture: &Picture,
-    event: &StepEvent,
-    edge: Option<&Edge>,
-    (x, y): Point,
-    discs: &[Rect],
-) -> Node<A> {
-    let lines = words(event);
-    let own = edge.and_then(|edge| edge.label).map(|(_, place)| place);
-    let text_width = lines.iter().map(|line| width(line, TEXT_SIZE) + 18.0).fold(0.0, f32::max);
-    let (wide, high) = (text_width.max(own.map_or(0.0, |own| own.w + 2.0)), 2.0 * LINE_HEIGHT + 6.0);
+impl Label {
+    /// The longest wording that has a free place beside the middle of its arrow; `None` if none has.
+    pub fn place(space: &Space, event: &StepEvent, anchor: Point) -> Option<Self> {
+        let wordings = wordings(event);
+        let whole = wordings[0].join(", ");
 
-    let over_words = own.into_iter().flat_map(|own| {
-        [own.x - 1.0, own.right() + 1.0 - wide].map(|left| Rect::new(left, own.center().1 - high / 2.0, wide, high))
-    });
-    let grid = (-24..=24_i8).flat_map(|column| (-12..=12_i8).map(move |row| (f32::from(column), f32::from(row))));
-    let around = grid.map(|(column, row)| Rect::centered((x + 8.0 * column, y + 8.0 * row), wide, high));
+        wordings.into_iter().find_map(|lines| {
+            let text_width = lines.iter().map(|line| width(line, STRONG)).fold(0.0, f32::max);
+            let size = (text_width + PADDING.0, LINE * lines.len() as f32 + PADDING.1);
+            let place = space.nearest(anchor, size, REACH)?;
+            Some(Self { place, anchor, lines, whole: whole.clone() })
+        })
+    }
 
-    let mut best = (f32::MAX, Rect::centered((x, y), wide, high));
-    for place in over_words.chain(around) {
-        let gap = (place.x - x).max(x - place.right()).max(0.0).hypot((place.y - y).max(y - place.bottom()).max(0.0));
-        // Beyond the API server, it would seem to belong to another arrow.
-        let is_beyond = |hub: &Placed| hub.look == Look::Hub && crosses(&[(x, y), place.center()], hub.rect);
-        let detour = if picture.placed.iter().any(is_beyond) { 30.0 } else { 0.0 };
-        let cost = gap / 12.0 + detour + harm(picture, place, edge, discs);
-        if cost < best.0 {
-            best = (cost, place);
+    /// Draws the label, with a line to its arrow.
+    pub fn draw<A>(&self) -> Node<A> {
+        let Self { place, anchor, .. } = *self;
+        let end = closest_point(place, anchor);
+        let leader = format!("M{} {}L{} {}", tenths(anchor.0), tenths(anchor.1), tenths(end.0), tenths(end.1));
+        let sizes = [("x", place.x), ("y", place.y), ("width", place.w), ("height", place.h), ("rx", 7.0)];
+        let frame = sizes.into_iter().fold(el("rect", ""), |rect, (name, size)| rect.with(name, &tenths(size)));
+
+        let mut label = el("g", "follow-event c-apiserver").kid(el("path", "").with("d", &leader)).kid(frame);
+        for (index, line) in (0_u8..).zip(&self.lines) {
+            let baseline = place.y + 12.0 + LINE * f32::from(index);
+            let text = el("text", if index == 0 { "follow-source" } else { "" }).text(line);
+            label = label.kid(text.with("x", &tenths(place.center().0)).with("y", &tenths(baseline)));
         }
+        label.kid(el("title", "").text(&self.whole))
     }
-
-    let (place, (middle, center)) = (best.1, best.1.center());
-    let text = |line: &str, class, offset: f32| {
-        el("text", class).with("x", &tenths(middle)).with("y", &tenths(place.y + offset)).text(line)
-    };
-    let sizes = [("x", place.x), ("y", place.y), ("width", place.w), ("height", place.h), ("rx", 8.0)];
-    el("g", "follow-event c-apiserver")
-        .kid(el("path", "").with("d", &format!("M{} {}L{} {}", tenths(x), tenths(y), tenths(middle), tenths(center))))
-        .kid(sizes.into_iter().fold(el("rect", ""), |rect, (name, size)| rect.with(name, &tenths(size))))
-        .kid(text(&lines[0], "follow-source", LINE_HEIGHT))
-        .kid(text(&lines[1], "", 2.0 * LINE_HEIGHT))
-}
-
-/// How bad it is to cover a place.
-fn harm(picture: &Picture, place: Rect, edge: Option<&Edge>, discs: &[Rect]) -> f32 {
-    if !Rect::new(0.0, 0.0, picture.width, picture.height).contains(place) || discs.iter().any(|it| it.overlaps(place))
-    {
-        return 1_000.0;
-    }
-    // The share of the label that lies on something.
-    let share = |other: Rect| {
-        let wide = place.right().min(other.right()) - place.x.max(other.x);
-        let high = place.bottom().min(other.bottom()) - place.y.max(other.y);
-        wide.max(0.0) * high.max(0.0) / (place.w * place.h)
-    };
-
-    let mut harm = 0.0;
-    for placed in &picture.placed {
-        harm += 30.0 * share(if let Look::Node(title) = placed.look { title } else { placed.rect });
-    }
-    harm += picture.rooms.iter().map(|room| 20.0 * share(room.pods)).sum::<f32>();
-    harm += picture.margin.map_or(0.0, |margin| 20.0 * share(margin));
-    for other in &picture.edges {
-        let is_own = edge.is_some_and(|edge| std::ptr::eq(edge, other));
-        if crosses(&other.points, place) {
-            harm += if is_own { 10.0 } else { 1.0 };
-        }
-        // Words that are half covered are worse than none. Those of other arrows are rarely shown during a step.
-        if other.label.is_some_and(|(_, words)| words.overlaps(place) && !place.contains(words)) {
-            harm += if is_own { 10.0 } else { 2.0 };
-        }
-    }
-    harm
 }

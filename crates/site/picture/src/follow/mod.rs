@@ -3,19 +3,20 @@
 mod event;
 pub mod numbers;
 mod reasons;
+mod space;
 mod writes;
 
 pub use writes::Written;
 
 use crate::component::target_of;
-use crate::element::{Node, el};
+use crate::element::{Node, button, el};
 use crate::insides::without_hashes;
 use crate::labels::cut;
 use page::follow::hops;
 use page::player::{Script, Step};
 use protocol::decisions::{ApiOutcome, ApiRequest, Decisions, Report, Target};
 use protocol::store::WriteVerb;
-use protocol::writes::Line;
+use protocol::writes::{KeyVersion, Line};
 use protocol::{Program, StepChange, Story};
 
 /// The most characters of a key or a value.
@@ -61,8 +62,8 @@ pub fn script(story: &Story, request: Option<&ApiRequest>) -> Script {
     }
 }
 
-/// What a step has done to the store; `None` if there is nothing to say.
-pub fn draw(written: Written<'_>, request: Option<&ApiRequest>) -> Option<Node> {
+/// What a step has done to the store; `None` if there is nothing to say. Its button asks for a version of a key.
+pub fn draw(written: Written<'_>, request: Option<&ApiRequest>) -> Option<Node<KeyVersion>> {
     let note = |words: &str| Some(el("p", "follow-write follow-source").text(words));
     // etcd may still commit a write whose answer has not come.
     let is_open = |request: &ApiRequest| {
@@ -77,7 +78,7 @@ pub fn draw(written: Written<'_>, request: Option<&ApiRequest>) -> Option<Node> 
     }
 }
 
-fn draw_change(change: &StepChange) -> Node {
+fn draw_change(change: &StepChange) -> Node<KeyVersion> {
     let difference = &change.difference;
     let verb = match difference.verb {
         WriteVerb::Create => "creates",
@@ -88,14 +89,23 @@ fn draw_change(change: &StepChange) -> Node {
         (first, last) if first == last => format!("Revision {first} {verb} "),
         (first, last) => format!("Revisions {first} to {last} {} ", verb.trim_end_matches('s')),
     };
-    let key = el("code", "").with("translate", "no").text(&cut(&difference.key, LETTERS_MAX));
+    let key = el("code", "").with("translate", "no").path(&cut(&difference.key, LETTERS_MAX));
     let others = change.has_others.then(|| el("span", "").text(", among others"));
+    let omitted = (difference.omitted > 0).then(|| el("span", "").text(&format!("and {} more", difference.omitted)));
     let source = el("p", "follow-source").kid(el("span", "").text(&what)).kid(key).kids_after(others);
 
     let mut figure = el("div", "follow-write").kid(source);
     figure.kids.extend(difference.lines.iter().map(draw_line));
-    let omitted = difference.omitted;
-    figure.kids_after((omitted > 0).then(|| el("p", "follow-source").text(&format!("and {omitted} more"))))
+    let foot = el("p", "follow-source follow-foot").kids_after(omitted).kids_after(yaml_button(change));
+    figure.kids_after((!foot.kids.is_empty()).then_some(foot))
+}
+
+/// The button that shows the object of a change. A deleted key can only be read at the revision before.
+fn yaml_button(change: &StepChange) -> Option<Node<KeyVersion>> {
+    let difference = &change.difference;
+    let revision = change.last_revision - i64::from(difference.verb == WriteVerb::Delete);
+    let version = KeyVersion { key: difference.key.clone(), revision };
+    difference.object.is_some().then(|| button("writes-link follow-yaml", version, "Show as YAML"))
 }
 
 pub(crate) fn draw_line<A>(line: &Line) -> Node<A> {

@@ -13,10 +13,12 @@ use protocol::naming::Naming;
 use protocol::{Part, Program};
 
 const MUTATIONS_MAX: usize = 4;
+const NOTIFY: Sign = ["Notify", "Who watches?", icons::BELL];
 
 pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
     let Some(last) = log.requests.last() else {
         return Picture::idle(
+            report,
             "No request of yours is on record",
             "The API server checks every request in stages. Run a kubectl command to send it one.",
         );
@@ -118,19 +120,31 @@ fn open(ApiRequest { kind, object, .. }: &ApiRequest) -> Option<Action> {
     (!kind.is_empty() && !object.name.is_empty()).then(|| Action::Open(part(kind, &object)))
 }
 
-fn station(request: &ApiRequest, stage: ApiStage) -> Station {
-    use Verdict::{Failed, Open, Passed, Skipped};
-
-    let words = match stage {
+fn sign(stage: ApiStage, is_write: bool) -> Sign {
+    match stage {
         ApiStage::Authentication => ["Authenticate", "Who is it?", icons::PERSON],
         ApiStage::Authorization => ["Authorize", "May they?", icons::KEY],
         ApiStage::Decoding => ["Decode", "Is it readable?", icons::PAGE],
         ApiStage::Mutation => ["Mutate", "What to add?", icons::PENCIL],
         ApiStage::Validation => ["Validate", "Is it valid?", icons::CHECKLIST],
-        ApiStage::Storage if request.is_write => ["Store", "Write to etcd", icons::DATABASE],
+        ApiStage::Storage if is_write => ["Store", "Write to etcd", icons::DATABASE],
         ApiStage::Storage => ["Read", "What is stored?", icons::DATABASE],
         ApiStage::Forwarding => ["Forward", "Ask the node", icons::SEND],
-    };
+    }
+}
+
+/// The signs of the stations that a write passes.
+pub fn signs() -> Vec<Sign> {
+    use ApiStage::{Authentication, Authorization, Mutation, Storage, Validation};
+
+    let stages = [Authentication, Authorization, Mutation, Validation, Storage];
+    stages.into_iter().map(|stage| sign(stage, true)).chain([NOTIFY]).collect()
+}
+
+fn station(request: &ApiRequest, stage: ApiStage) -> Station {
+    use Verdict::{Failed, Open, Passed, Skipped};
+
+    let words = sign(stage, request.is_write);
     let line = |verdict, text: &str| Station::saying(words, verdict, text);
     let is_last = stage == request.stage;
 
@@ -262,13 +276,15 @@ fn told(request: &ApiRequest) -> Vec<(String, &Part)> {
 }
 
 fn watchers(request: &ApiRequest) -> Station {
-    const WORDS: Sign = ["Notify", "Who watches?", icons::BELL];
-
     if request.watchers.is_empty() {
         let is_stored = matches!(request.outcome, ApiOutcome::Stored { .. });
-        return Station::saying(WORDS, Verdict::Skipped, if is_stored { "nobody on this server" } else { "no change" });
+        return Station::saying(
+            NOTIFY,
+            Verdict::Skipped,
+            if is_stored { "nobody on this server" } else { "no change" },
+        );
     }
-    Station::new(WORDS, Verdict::Passed, told(request).iter().map(|(name, part)| client_chip(part, name)).collect())
+    Station::new(NOTIFY, Verdict::Passed, told(request).iter().map(|(name, part)| client_chip(part, name)).collect())
 }
 
 /// The name of a request's object. For authorization, a namespace lies within itself.

@@ -2,7 +2,7 @@
 
 use super::elements::{card, count, div, pressable, qualified, span, with_icon};
 use super::frame::{Frame, Output, Sight, exchange};
-use super::stages::{Stage, Station, Verdict, Wire, fork, slot, track};
+use super::stages::{Sign, Stage, Station, Verdict, Wire, fork, slot, track};
 use super::{Action, Node, Picture, icons, selected};
 use crate::element::el;
 use calendar::micros::SECOND;
@@ -11,6 +11,13 @@ use protocol::decisions::{DnsAnswer, DnsQuery, NameService, ObjectName, Report, 
 
 /// The queries of a lookup follow each other within this time.
 const LOOKUP_GAP: u64 = SECOND / 10;
+
+/// The stations on the way from a Service to an answer.
+pub const SIGNS: [Sign; 3] = [
+    ["Watch", "Which Services exist?", icons::EYE],
+    ["Name", "What is it called?", icons::TAG],
+    ["Answer", "Where is it?", icons::PIN],
+];
 
 pub fn draw(service: &NameService, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
     let lookups = lookups(&service.queries);
@@ -88,12 +95,20 @@ fn dotted(stem: &str, domain: &str) -> Node {
 /// What it knows, before anybody has asked.
 fn records(service: &NameService, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
     if service.servers.is_empty() {
-        return Picture::idle("No name server answers", "CoreDNS runs in the pods of a Deployment in kube-system.");
+        return Picture::idle(
+            report,
+            "No name server answers",
+            "CoreDNS runs in the pods of a Deployment in kube-system.",
+        );
     }
     let pages: Vec<String> = service.records.iter().map(|(name, _)| qualified(name)).collect();
     let index = selected(&pages, selection).unwrap_or(0);
     let Some((known @ ObjectName { namespace, name }, address)) = service.records.get(index) else {
-        return Picture::idle("No Service has a name yet", "CoreDNS learns of each Service from the API server.");
+        return Picture::idle(
+            report,
+            "No Service has a name yet",
+            "CoreDNS learns of each Service from the API server.",
+        );
     };
 
     let lead_in = vec![
@@ -102,12 +117,9 @@ fn records(service: &NameService, report: &Report, selection: Option<&str>, stag
     ];
     let open = Action::Open(Part::service(namespace, name));
     let watched = pressable(el("b", "").text(&format!("Service {name}")), open.clone());
-    let station = |words, finding| Station::new(words, Verdict::Passed, vec![finding]);
-    let stations = vec![
-        station(["Watch", "Which Services exist?", icons::EYE], watched),
-        station(["Name", "What is it called?", icons::TAG], dotted(name, &format!(".{namespace}.svc"))),
-        station(["Answer", "Where is it?", icons::PIN], el("b", "").text(address)),
-    ];
+    let findings = [watched, dotted(name, &format!(".{namespace}.svc")), el("b", "").text(address)];
+    let station = |(sign, finding)| Station::new(sign, Verdict::Passed, vec![finding]);
+    let stations = SIGNS.into_iter().zip(findings).map(station).collect();
     let stage = Stage::new(stage, &lead_in);
     let stations = track("", stations, stage, name, Some(&open));
 

@@ -32,12 +32,14 @@ pub enum Sight<'a> {
 pub enum Output<'a> {
     Write(&'a WriteRow),
     Nothing,
+    /// What such a component writes, for a drawing at rest.
+    Usual(&'static str),
     /// The component only reads, so the drawing gets the card's room.
     Never,
 }
 
 pub struct Frame<'a> {
-    /// Continues "It watches".
+    /// Continues "It watches"; empty if the left card says that itself.
     pub watches: &'a str,
     pub sight: Sight<'a>,
     pub output: Output<'a>,
@@ -111,11 +113,12 @@ impl<'a> Frame<'a> {
 
         let only_reads = if matches!(self.output, Output::Never) { ", and changes none of them" } else { "" };
         let subject = if self.names_kubelet { "The kubelet" } else { "It" };
-        let watches = span("in-note in-watches", &format!("{subject} watches {}{only_reads}.", self.watches));
+        let watches = format!("{subject} watches {}{only_reads}.", self.watches);
+        let watches = (!self.watches.is_empty()).then(|| span("in-note in-watches", &watches));
         let side = vec![
             wire("watch"),
             div("in-edge", lines),
-            div("in-below", vec![watches]).kids_after(self.way_back.clone()),
+            div("in-below", Vec::from_iter(watches)).kids_after(self.way_back.clone()),
         ];
         div(&format!("in-sees {class} {}", self.stage.class(self.sees_at)), side)
             .with("role", "group")
@@ -127,6 +130,7 @@ impl<'a> Frame<'a> {
         let (class, lines) = match self.output {
             Output::Write(row) => ("", write_lines(title, row, naming, "acted next", links::next(row))),
             Output::Nothing => ("is-empty", vec![heading(title, None), span("in-note", "nothing")]),
+            Output::Usual(words) => ("is-empty", vec![heading(title, None), span("in-note", words)]),
             Output::Never => return None,
         };
         let color = if self.names_kubelet { Family::Kubelet.class() } else { "" };

@@ -26,6 +26,7 @@ pub fn draw(kubelet: &PodWorkers, report: &Report, selection: Option<&str>, stag
     let index = selected(&pages, selection).unwrap_or(0);
     let Some(shown) = pods.get(index) else {
         return Picture::idle(
+            report,
             "No pods on this node",
             "The kubelet waits for a pod that is assigned to its node, or for a static pod's manifest.",
         );

@@ -14,6 +14,7 @@ mod links;
 mod names;
 pub mod profile;
 mod proxy;
+pub mod rest;
 mod runtime;
 mod scheduler;
 pub mod slide;
@@ -27,7 +28,7 @@ pub use etcd::watch;
 pub use lesson::Lesson;
 pub(crate) use names::without_hashes;
 
-use crate::element::{self, el};
+use crate::element;
 use page::{
     cluster::Known,
     shown::{Brief, Selection},
@@ -44,8 +45,8 @@ pub enum Action {
     ChooseController(String),
     /// Follows a link to another inside.
     Enter(Target),
-    /// Runs a command in the console.
-    Run(String),
+    /// Reads a version of a key.
+    Read(Reading),
     /// Opens the panel of a part, or of a pod whose namespace is not on record.
     Open(Part),
     OpenPod(String),
@@ -56,6 +57,15 @@ pub enum Action {
     Step(usize, String),
     /// Shows an object in etcd as YAML.
     Decode(protocol::writes::KeyVersion),
+}
+
+/// A version of a key, and the command that reads it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Reading {
+    pub command: String,
+    pub version: protocol::writes::KeyVersion,
+    /// Whether the value is a Kubernetes object, which the command prints as binary data.
+    pub is_object: bool,
 }
 
 impl Action {
@@ -72,7 +82,7 @@ impl Action {
             Self::Select(_)
             | Self::ChooseController(_)
             | Self::Enter(_)
-            | Self::Run(_)
+            | Self::Read(_)
             | Self::Step(..)
             | Self::Decode(_) => None,
         }
@@ -103,24 +113,31 @@ pub struct Picture {
 }
 
 impl Picture {
-    fn idle(state: &str, sentence: &str) -> Self {
-        Self { body: el("p", "in-empty").text(state), sentence: sentence.into(), ..Self::default() }
+    /// The drawing at rest, below a few words on its state.
+    fn idle(report: &Report, state: &str, sentence: &str) -> Self {
+        Self { body: rest::draw(report.target.component, Some(state)), sentence: sentence.into(), ..Self::default() }
     }
 
-    fn forgotten() -> Self {
-        Self::idle("No decision is recorded up to that moment", "Go forward in time to see its latest decisions.")
+    fn forgotten(report: &Report) -> Self {
+        Self::idle(
+            report,
+            "No decision is recorded up to that moment",
+            "Go forward in time to see its latest decisions.",
+        )
     }
 
     /// The picture for a link to a write whose decision its component, or the record of writes, has dropped.
-    fn dropped(revision: i64) -> Self {
+    fn dropped(report: &Report, revision: i64) -> Self {
         Self::idle(
+            report,
             &format!("The decision behind revision {revision} is no longer kept"),
             "Kubarium only keeps the latest decisions of a component, and none from before it was restarted.",
         )
     }
 
-    fn standby() -> Self {
+    fn standby(report: &Report) -> Self {
         Self::idle(
+            report,
             "Standing by",
             "It does not hold the leader's Lease, so it decides nothing. To get it, it needs a working API.",
         )
@@ -138,13 +155,17 @@ pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Pi
         Decisions::Kubelet(_) | Decisions::Runtime(_) | Decisions::Proxy(_) if report.process.as_ref()?.is_node_off => {
             return None;
         }
-        _ if let Some(revision) = dropped_revision(report) => Picture::dropped(revision),
-        Decisions::Scheduler(scheduling) if is_live && !scheduling.is_leader => Picture::standby(),
-        Decisions::Controllers(loops) if is_live && !loops.is_leader && report.backlog.is_none() => Picture::standby(),
-        Decisions::ApiServer(log) if report.is_past && log.requests.is_empty() => Picture::forgotten(),
-        Decisions::Scheduler(scheduling) if report.is_past && scheduling.cycles.is_empty() => Picture::forgotten(),
+        _ if let Some(revision) = dropped_revision(report) => Picture::dropped(report, revision),
+        Decisions::Scheduler(scheduling) if is_live && !scheduling.is_leader => Picture::standby(report),
+        Decisions::Controllers(loops) if is_live && !loops.is_leader && report.backlog.is_none() => {
+            Picture::standby(report)
+        }
+        Decisions::ApiServer(log) if report.is_past && log.requests.is_empty() => Picture::forgotten(report),
+        Decisions::Scheduler(scheduling) if report.is_past && scheduling.cycles.is_empty() => {
+            Picture::forgotten(report)
+        }
         Decisions::Dns(names) if report.is_past && names.queries.is_empty() && focused.is_none() => {
-            Picture::forgotten()
+            Picture::forgotten(report)
         }
         Decisions::ApiServer(requests) => api_server::draw(requests, report, selection, stage),
         Decisions::Etcd(revisions) => {

@@ -35,6 +35,7 @@ pub fn draw(rules: &ServiceRules, report: &Report, selection: Option<&str>, stag
     let most_relevant = (0..pages.len()).max_by_key(|index| relevance(&rules.ports[*index]));
     let Some(index) = selected(&pages, selection).or(most_relevant) else {
         return Picture::idle(
+            report,
             "No rules on this node",
             "Until kube-proxy writes rules, the address of a Service leads nowhere from here.",
         );

@@ -20,6 +20,7 @@ pub fn draw(runtime: &RuntimeState, report: &Report, selection: Option<&str>, st
     let index = selected(&pages, selection).unwrap_or(0);
     let Some(shown) = sandboxes.get(index) else {
         return Picture::idle(
+            report,
             "No sandboxes on this node",
             "The runtime creates one when the kubelet asks it to run a pod.",
         );

@@ -28,6 +28,7 @@ const SHADES: [&str; 6] = ["c-scheduler", "c-proxy", "c-kcm", "c-kubelet", "c-ru
 pub fn draw(scheduling: &Scheduling, report: &Report, is_live: bool, selection: Option<&str>, stage: usize) -> Picture {
     if scheduling.cycles.is_empty() {
         return Picture::idle(
+            report,
             "No decision is on record",
             "The scheduler picks a node for each new pod, so create one.",
         );

@@ -41,9 +41,10 @@ impl Default for Choice<'_> {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::large_enum_variant, reason = "a slide has only one, and it is usually drawn")]
 pub enum Body {
-    /// Why there is no picture.
-    Absent(String),
+    /// There is nothing to draw, so the inside shows its drawing at rest. The sentence says why.
+    AtRest,
     /// The picture, and whether its process is down.
     Drawn { picture: Node, is_down: bool },
 }
@@ -69,7 +70,7 @@ pub struct Pager {
 impl Slide {
     /// `report` is `None` until the world has answered.
     pub fn new(report: Option<&Report>, choice: Choice<'_>) -> Self {
-        let Some(report) = report else { return Self::absent("Waiting for data from the cluster…".into(), None) };
+        let Some(report) = report else { return Self::at_rest("Waiting for data from the cluster…".into(), None) };
 
         let tell_outage = |undone: Option<&str>| {
             let state = outage(report)?;
@@ -83,13 +84,13 @@ impl Slide {
         let lesson = choice.lesson.filter(|_| report.target.focus.is_none());
         let narrowed = match lesson.map(|lesson| lesson.narrow(drawn, choice.selection.is_some())).transpose() {
             Ok(narrowed) => narrowed,
-            Err(promise) => return Self::absent(promise.into(), outage),
+            Err(promise) => return Self::at_rest(promise.into(), outage),
         };
         let drawn = narrowed.as_ref().unwrap_or(drawn);
 
         let stage = if outage.is_some() { LAST_STAGE } else { choice.stage };
         let Some(picture) = super::draw(drawn, choice.selection, stage) else {
-            return Self::absent(absence(report), outage);
+            return Self::at_rest(absence(report), outage);
         };
 
         let is_present = !report.is_past && example.is_none();
@@ -106,9 +107,10 @@ impl Slide {
         }
     }
 
-    fn absent(reason: String, sentence: Option<Sentence>) -> Self {
-        let body = Body::Absent(reason);
-        Self { body, lead_in: Vec::new(), sentence, example: None, shown: None, age: None, pager: None }
+    /// A slide without a decision. An outage explains that better than any other reason.
+    fn at_rest(reason: String, outage: Option<Sentence>) -> Self {
+        let sentence = outage.or(Some(Sentence { text: reason, is_trouble: false }));
+        Self { body: Body::AtRest, lead_in: Vec::new(), sentence, example: None, shown: None, age: None, pager: None }
     }
 
     /// A step for each stage.

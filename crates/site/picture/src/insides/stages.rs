@@ -120,21 +120,27 @@ pub fn track(class: &str, stations: Vec<Station>, stage: Stage, traveler_name: &
             Verdict::Open => ("", "…".into()),
             Verdict::Skipped => ("is-skipped", "–".into()),
         };
-        let [name, question, drawing] = station.sign;
-        let card = vec![
-            icon(drawing),
-            el("strong", "").text(name),
-            span("in-question", question),
-            div("in-findings", station.findings),
-        ];
-
         el("li", &format!("in-station {when} {tone}")).kids(vec![
             el("span", "in-slot").kids_after(is_here.then(|| traveling_button(traveler_name, press))),
             span("in-mark", &mark).with("aria-hidden", "true"),
-            div("in-card", card),
+            station_card(station.sign, station.findings),
         ])
     };
     el("ol", &format!("in-track {class}")).kids((1..).zip(stations).map(draw).collect())
+}
+
+/// Stations in a line, before anything travels along them.
+pub fn resting_track(class: &str, signs: &[Sign]) -> Node {
+    let draw = |(number, sign): (usize, &Sign)| {
+        let mark = span("in-mark", &number.to_string()).with("aria-hidden", "true");
+        el("li", "in-station").kids(vec![el("span", "in-slot"), mark, station_card(*sign, Vec::new())])
+    };
+    el("ol", &format!("in-track {class}")).kids((1..).zip(signs).map(draw).collect())
+}
+
+fn station_card([name, question, drawing]: Sign, findings: Vec<Node>) -> Node {
+    let title = el("strong", "").text(name);
+    div("in-card", vec![icon(drawing), title, span("in-question", question), div("in-findings", findings)])
 }
 
 /// How a branch of a fork is connected to the source.

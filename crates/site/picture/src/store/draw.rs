@@ -48,9 +48,9 @@ pub(crate) fn sentence<A>(tag: &'static str, class: &str, text: &str) -> crate::
     let piece = |span| match span {
         Span::Prose(words) => el("span", "").text(words),
         Span::Code(code) if code.ends_with('…') => {
-            el("code", "").with("translate", "no").with(SHORTENED, "").text(code)
+            el("code", "").with("translate", "no").with(SHORTENED, "").path(code)
         }
-        Span::Code(code) => el("code", "").with("translate", "no").text(code),
+        Span::Code(code) => el("code", "").with("translate", "no").path(code),
     };
     el(tag, class).kids(spans(text).into_iter().filter(|span| *span != Span::Prose("")).map(piece).collect())
 }
@@ -228,7 +228,7 @@ impl Keys<'_> {
 
     /// It has the action of its row.
     fn button(&self, text: &str) -> Node {
-        if self.is_live { el("button", "").with("type", "button") } else { el("span", "") }.text(text)
+        if self.is_live { key_button(text) } else { el("span", "").path(text) }
     }
 
     /// The cell with a key, without the prefix of the folder around it.
@@ -246,10 +246,16 @@ impl Keys<'_> {
                 self.button(&text).with("aria-expanded", &is_open.to_string())
             }
             LineKind::Folder { .. } => self.button(&text),
-            _ => el("button", "").with("type", "button").text(&text),
+            _ => key_button(&text),
         };
         data_cell("th", "", text.len()).with("scope", "row").kid(name)
     }
+}
+
+/// A button with a key as its text. Without a label, a screen reader would pause between the key's segments.
+fn key_button(key: &str) -> Node {
+    let button = el("button", "").with("type", "button").path(key);
+    if button.kids.is_empty() { button } else { button.with("aria-label", key) }
 }
 
 /// A cell for a key or a value with this many bytes. A table would break even a short one to make room for marks.

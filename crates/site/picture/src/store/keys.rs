@@ -212,8 +212,9 @@ fn mark_read(view: &KeysView, read: &Read, read_at: i64, account: &mut Account) 
             0 if read.order == (None, false) => KeyMark::on_version(version, Tone::Read, verb),
             0 => KeyMark::on_version(version, Tone::Read, format!("{verb} as number {place}")),
             revision => {
-                // The row has the current value, which is not the one that was read.
-                let value = version.value.as_deref().filter(|_| read.form == ReadForm::Values);
+                // The row has the current value, which is not the one that was read. An object is too long for a badge.
+                let has_value = read.form == ReadForm::Values && !version.key.starts_with(protocol::store::REGISTRY);
+                let value = version.value.as_deref().filter(|_| has_value);
                 let what = value.map_or_else(|| verb.to_owned(), |value| format!("was {}", code(value)));
                 KeyMark::new(&version.key, Tone::Read, format!("{what} at revision {revision}")).even_if_absent()
             }

@@ -135,6 +135,23 @@ impl Loop<'_> {
     }
 }
 
+/// The loop before its controller has anything to compare.
+pub fn resting_loop() -> Node {
+    let row = |class: &str, name: &str, meaning: &str| {
+        let label = div("in-amount", vec![span("in-note", name), el("b", "").text(meaning)]);
+        div(&format!("in-count {class}"), vec![label, div("in-dots", vec![span("in-dot is-gone", ""); 3])])
+    };
+    let title = div("in-note", vec![icon(icons::BOLT), span("", "Act")]);
+
+    let parts = vec![
+        row("is-desired", "Desired", "the spec"),
+        row("is-current", "Current", "what exists"),
+        merging_wires(),
+        div("in-act in-off", vec![title, el("b", "").text("close the gap")]),
+    ];
+    div("in-loop", parts)
+}
+
 /// Two lines that meet in an arrow.
 fn merging_wires() -> Node {
     let curves = el("path", "").with("d", "M0 1C6 1 3 2 9 2M0 3C6 3 3 2 9 2");

@@ -3,6 +3,8 @@
 mod countdown;
 mod drawing;
 
+pub use drawing::resting_loop;
+
 use super::elements::{count, div, excerpt, part};
 use super::frame::{Frame, exchange};
 use super::stages::Stage;
@@ -34,7 +36,7 @@ const COUNTING: [(&str, &str, &str); 12] = [
     ("endpoints-controller", "Endpoints", "ready endpoint"),
     (AUTOSCALER, "Autoscaler", "replica"),
 ];
-/// This many of them are always shown, and the autoscaler once it has work. One more is whichever other loop has acted last.
+/// This many of them are always offered, and the autoscaler once it has work. One more is whichever other loop has acted last.
 const ALWAYS_SHOWN: usize = 8;
 /// Passes that are this close to the latest one count as one chain of reactions.
 const CHAIN: u64 = 4 * SECOND;
@@ -73,22 +75,24 @@ pub fn draw(manager: &ControlLoops, report: &Report, selection: Option<&str>, st
     loops.extend(others.max_by_key(|it| (is_selected(it), importance(it))));
 
     let chosen = loops.iter().copied().find(|it| is_selected(it));
-    let Some(shown) = chosen.or(loops.iter().copied().max_by_key(importance)) else { return Picture::standby() };
+    let Some(shown) = chosen.or(loops.iter().copied().max_by_key(importance)) else { return Picture::standby(report) };
 
-    let choices = div("in-choices", loops.iter().map(|it| choice(it, it.name == shown.name)).collect())
+    let has_acted = |it: &ControlLoop| is_recent(it) || acted_at(it).is_some_and(|at| at >= report.prepared_at);
+    let (listed, others): (Vec<_>, Vec<_>) = loops.into_iter().partition(|it| it.name == shown.name || has_acted(it));
+    let buttons = div("in-choices", listed.iter().map(|it| choice(it, it.name == shown.name)).collect())
         .with("role", "group")
         .with("data-one-stop", "")
         .with("aria-label", "Controllers");
+    let choices = div("in-controllers", vec![buttons]).kids_after(menu(&others));
 
     let picture = match shown.pass.as_ref().filter(|_| shown.is_enabled) {
         _ if let Some(backlog) = waiting.filter(|_| has_backlog(shown)) => draw_backlog(shown, backlog, report),
         Some(_) if shown.name == NODES && counts_down => countdown::draw(manager, report),
         Some(pass) => draw_pass(shown, pass, report, stage),
         None => {
-            let state = el("p", "in-empty").text(if shown.is_enabled { "Waiting for work" } else { "Disabled" });
             let frame = Frame::new(watched(shown), None, Stage::new(stage, &[]));
             Picture {
-                body: frame.around(state, report.naming),
+                body: frame.around(resting_loop(), report.naming),
                 sentence: sentence(shown, report.naming),
                 ..Picture::default()
             }
@@ -145,7 +149,7 @@ fn draw_pass(control_loop: &ControlLoop, pass: &Reconciliation, report: &Report,
 
 /// The gap that nobody closes, as it is in etcd.
 fn draw_backlog(control_loop: &ControlLoop, backlog: &Backlog, report: &Report) -> Picture {
-    let Backlog { subject, gap: Some(comparison), .. } = backlog else { return Picture::standby() };
+    let Backlog { subject, gap: Some(comparison), .. } = backlog else { return Picture::standby(report) };
     let stage = Stage::new(0, &[]);
     let unit = unit(control_loop);
     let name = report.naming.subject(subject);
@@ -241,16 +245,28 @@ fn open(pass: &Reconciliation) -> Option<super::Action> {
     (!pass.object.name.is_empty()).then(|| super::Action::Open(part(&pass.kind, &pass.object)))
 }
 
-fn choice(control_loop: &ControlLoop, is_shown: bool) -> Node {
+/// The title of a controller, with its trouble.
+fn label(control_loop: &ControlLoop) -> String {
     let has_failed = control_loop.pass.as_ref().is_some_and(|pass| pass.error.is_some());
     let state = match (control_loop.is_enabled, has_failed) {
         (false, _) => " (disabled)",
         (true, true) => " (failed)",
         (true, false) => "",
     };
+    format!("{}{state}", title(control_loop))
+}
 
+/// The menu of the controllers without a button. The value of an option is the name of its controller.
+fn menu(others: &[&ControlLoop]) -> Option<Node> {
+    let option = |value: &str, text: &str| el("option", "").with("value", value).text(text);
+    let options = others.iter().map(|it| option(&it.name, &label(it)));
+    let menu = el("select", "in-others").with("aria-label", "Other controllers");
+    (!others.is_empty()).then(|| menu.kids([option("", "Others")].into_iter().chain(options).collect()))
+}
+
+fn choice(control_loop: &ControlLoop, is_shown: bool) -> Node {
     let choose = super::Action::ChooseController(control_loop.name.clone());
-    button("in-choice", choose, &format!("{}{state}", title(control_loop))).with("aria-pressed", &is_shown.to_string())
+    button("in-choice", choose, &label(control_loop)).with("aria-pressed", &is_shown.to_string())
 }
 
 /// The comparison of a pass, if it explains what the pass has done.

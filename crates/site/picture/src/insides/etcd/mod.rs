@@ -7,8 +7,8 @@ pub(super) mod words;
 pub use members::{has_majority, trouble};
 pub(super) use rows::change;
 
-use super::elements::{count, div};
-use super::{Action, Node, Picture, names};
+use super::elements::{count, div, span};
+use super::{Action, Node, Picture, Reading, names};
 use crate::element::{button, el};
 use page::words::quoted;
 use protocol::decisions::Revisions;
@@ -105,10 +105,19 @@ fn fold_button(store: &Revisions, is_unfolded: bool) -> Node {
 /// The button that reads a write with `etcdctl`.
 fn read_button(store: &Revisions, row: &WriteRow) -> Node {
     let revision = if row.is_compacted { String::new() } else { format!(" --rev={}", row.version().revision) };
-    let get = format!("etcdctl get {}{revision}", quoted(&row.difference.key));
+    let key = quoted(&row.difference.key);
+    let get = format!("etcdctl get {key}{revision}");
     let command = format!("{get}{}", connection_flags(store));
 
-    button("writes-link writes-command", Action::Run(command.clone()), &get).with("title", &format!("Run {command}"))
+    let title = format!("Run {command}");
+    let reading = Reading { command, version: row.version(), is_object: row.difference.object.is_some() };
+
+    let words =
+        vec![span("", "etcdctl get "), el("span", "").path(&key), span("", " "), span("in-word", revision.trim())];
+    button("writes-link writes-command", Action::Read(reading), "")
+        .kids(words)
+        .with("aria-label", &get)
+        .with("title", &title)
 }
 
 /// The flags with which `etcdctl` reaches the member, each after a space.

@@ -133,7 +133,11 @@ pub fn store(stopped: usize) -> Revisions {
 #[test]
 fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
     let picture = picture(Decisions::Etcd(Box::new(store(0))));
-    let read = Action::Run("etcdctl get 'my color' --rev=2 --endpoints=localhost:2379".into());
+    let read = Action::Read(Reading {
+        command: "etcdctl get 'my color' --rev=2 --endpoints=localhost:2379".into(),
+        version: protocol::writes::KeyVersion { key: "my color".into(), revision: 2 },
+        is_object: false,
+    });
 
     assert_answers(&picture, &[("etcd-1", Action::Open(Part::Member("etcd-1".into())))]);
     assert_shows(&picture, &["3 my color deleted a client", "Committed: needs 2 of 3"]);
@@ -262,7 +266,7 @@ fn a_pod_without_a_feasible_node_stays_pending_or_preempts() {
 #[test]
 fn a_scheduler_without_the_lease_stands_by() {
     let picture = picture(Decisions::Scheduler(Scheduling { is_leader: false, ..cycle(&[1], Placement::Bound) }));
-    assert_eq!(picture.body.words(), "Standing by");
+    assert_shows(&picture, &["Standing by", "2. Filter"]);
 }
 
 /// A Deployment that was scaled from 3 to 5, with the error that its ReplicaSet has got.
@@ -295,7 +299,7 @@ fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
 
     assert_looks_like("controllers", &picture);
     assert_answers(&picture, &[("web-1", Action::Open(elements::part("ReplicaSet", &object("web-1"))))]);
-    assert_shows(&picture, &["Desired 5 pods", "Current 3 pods", "created 2 pods", "Deployment ReplicaSet Job"]);
+    assert_shows(&picture, &["Desired 5 pods", "Current 3 pods", "created 2 pods", "Deployment ReplicaSet Others Job"]);
     assert_eq!(picture.lead_in[1], "It counts what is there, and finds 3 pods. That is 2 too few.");
     assert_eq!(picture.sentence, "The ReplicaSet controller wanted 5 pods for web-1 and saw 3, so it created 2 pods.");
 }

@@ -177,15 +177,22 @@ fn a_stopped_process_keeps_its_picture_and_tells_the_consequence() {
 }
 
 #[test]
-fn a_node_without_power_has_no_picture() {
+fn a_node_without_power_has_its_drawing_at_rest() {
     let report = with_process(kubelet_with(&["a"]), |process| {
         process.power = Power::Stopped;
         process.is_node_off = true;
     });
     let slide = slide(&report, None);
 
-    assert_eq!(slide.body, Body::Absent("There is nothing to see until it runs.".into()));
+    assert_eq!(slide.body, Body::AtRest);
     assert!(slide.sentence.is_some_and(|sentence| sentence.text.starts_with("Its node has no power.")));
+}
+
+#[test]
+fn an_inside_without_a_decision_draws_its_stages() {
+    let server = picture(Decisions::ApiServer(ApiRequests { requests: Vec::new(), others: 0 }));
+    assert_shows(&server, &["No request of yours", "1 Authenticate Who is it?", "6 Notify"]);
+    assert_shows(&picture_of(&kubelet_with(&[])), &["No pods on this node", "kubelet asks runtime runs"]);
 }
 
 #[test]
@@ -197,7 +204,7 @@ fn a_lesson_waits_for_your_service_which_then_opens_its_panel() {
         let report = report(Decisions::Proxy(ServiceRules { ports: vec![port] }));
         Slide::new(Some(&report), Choice { lesson: Some(&Lesson::default()), ..Choice::default() }).body
     };
-    assert!(matches!(body(ObjectName::new("kube-system", "kube-dns")), Body::Absent(_)));
+    assert_eq!(body(ObjectName::new("kube-system", "kube-dns")), Body::AtRest);
 
     let Body::Drawn { picture, .. } = body(object("shop")) else { panic!("the Service is yours") };
     assert!(picture.actions().contains(&&super::Action::Open(Part::service("default", "shop"))));
