@@ -63,8 +63,8 @@ fn StoreFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
             asked.set(wanted);
         }
     });
-    // The author's prefix is not a search of yours, which would never be folded.
-    let opened = Memo::new(move |_| KeysQuery { prefix: Vec::new(), ..asked.get() });
+    // The author's prefixes are not a search of yours, which would never be folded.
+    let opened = Memo::new(move |_| KeysQuery { prefixes: Vec::new(), ..asked.get() });
     on_cleanup(move || _ = asked.try_set(KeysQuery::default()));
 
     let scene = Memo::new(move |_| match &*report.read() {
@@ -75,7 +75,7 @@ fn StoreFigure(shown: Signal<bool>, cast: Memo<Cast>) -> impl IntoView {
     use_painter(sentences, move || Some(draw::sentences(&scene.read())));
 
     let painted = use_painter(label, move || {
-        let label = figure::label(report.read().as_ref()?, &query.read().prefix);
+        let label = figure::label(report.read().as_ref()?, &query.read().prefixes);
         let selected = world.shown.part.get();
         Some(marked(label, &|member| Some(selected.as_ref() == Some(member))))
     });

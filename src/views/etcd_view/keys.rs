@@ -39,12 +39,14 @@ pub(super) fn use_store(shown: Signal<bool>, extent: Extent) -> (Memo<KeysView>,
     let now = use_lease_time(keys, shown);
     let restore = super::restore::use_restore();
     let scene = Memo::new(move |_| match &*report.read() {
-        Some(view) if extent == Extent::AllKeys => Scene::of_all_keys(view, &query.read().prefix, now.get()),
-        Some(view) if extent == Extent::Brief => Scene::new(view, &query.read().prefix, now.get()).without_bystanders(),
-        Some(view) if restore.read().is_some() => {
-            Scene::new(view, &query.read().prefix, now.get()).without_restore(view)
+        Some(view) if extent == Extent::AllKeys => Scene::of_all_keys(view, &query.read().prefixes, now.get()),
+        Some(view) if extent == Extent::Brief => {
+            Scene::new(view, &query.read().prefixes, now.get()).without_bystanders()
         }
-        Some(view) => Scene::new(view, &query.read().prefix, now.get()),
+        Some(view) if restore.read().is_some() => {
+            Scene::new(view, &query.read().prefixes, now.get()).without_restore(view)
+        }
+        Some(view) => Scene::new(view, &query.read().prefixes, now.get()),
         None => Scene::loading(),
     });
 
@@ -77,7 +79,7 @@ pub fn LiveStore(shown: Signal<bool>, #[prop(optional)] extent: Extent) -> impl 
 
     // Where height is scarce, the stylesheet only shows the filters on request.
     let wants_filters = RwSignal::new(false);
-    let has_filters = move || wants_filters.get() || query.with(|it| !it.member.is_empty() || !it.prefix.is_empty());
+    let has_filters = move || wants_filters.get() || query.with(|it| !it.member.is_empty() || !it.prefixes.is_empty());
 
     view! {
         <div class="store" class:has-filters=has_filters>
@@ -239,8 +241,11 @@ fn Filters(keys: Memo<KeysView>, query: RwSignal<KeysQuery>) -> impl IntoView {
         move || if is_automatic() { format!("{} (automatic)", keys.read().member) } else { "automatic".into() };
 
     let choose = move |event| query.update(|query| query.member = event_target_value(&event));
-    let filter = move |event| query.update(|query| query.prefix = event_target_value(&event).into_bytes());
-    let prefix = move || String::from_utf8_lossy(&query.read().prefix).into_owned();
+    let filter = move |event| {
+        let typed = event_target_value(&event).into_bytes();
+        query.update(|query| query.prefixes = if typed.is_empty() { Vec::new() } else { vec![typed] });
+    };
+    let prefix = move || String::from_utf8_lossy(query.read().prefixes.first().map_or(&[], Vec::as_slice)).into_owned();
 
     view! {
         <div class="store-filters">

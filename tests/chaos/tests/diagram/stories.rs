@@ -98,7 +98,7 @@ fn frames<T>(page: &Page, name: &str, mut look: impl FnMut(&Caption) -> T) -> Ve
 fn etcd_words(page: &Page, members: &[MemberView]) -> String {
     let worker = page.world.borrow();
     let ring = el("g", "").kids(raft::draw(&Clusters::of(members, &worker.raft), &Overlay::default()));
-    let scene = store::Scene::new(&worker.keys, b"", 0);
+    let scene = store::Scene::new(&worker.keys, &[], 0);
     let tables: Vec<String> = store::draw::tables(&scene, false).iter().map(Node::words).collect();
     format!("{} {} {}", ring.words(), scene.title, tables.join(" "))
 }

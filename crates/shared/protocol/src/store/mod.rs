@@ -18,8 +18,8 @@ pub const REGISTRY: &[u8] = b"/registry/";
 pub struct KeysQuery {
     /// The name of the member. If it is empty, the one that has answered the last command, or else the leader.
     pub member: String,
-    /// Only keys that begin with this.
-    pub prefix: Vec<u8>,
+    /// Only keys that begin with one of these; all keys if there is none.
+    pub prefixes: Vec<Vec<u8>>,
     /// The folders that the learner has opened or closed. Of the others, those with keys of the last command are open.
     pub folders: Vec<(Vec<u8>, bool)>,
     /// How often the learner has asked for more keys.
@@ -48,7 +48,7 @@ pub struct KeysView {
     pub earlier: Option<i64>,
     /// The revision up to which superseded versions were compacted; 0 or less if never.
     pub compacted: i64,
-    /// The number of keys with the query's prefix.
+    /// The number of keys with the query's prefixes.
     pub key_count: u64,
     /// Sorted by key. Only a large store has folders.
     pub rows: Vec<Row>,

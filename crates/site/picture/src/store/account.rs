@@ -16,8 +16,8 @@ pub(super) struct Account {
     pub subjects: Vec<Panel>,
     pub others: Vec<Panel>,
 
-    /// The table only has the keys that begin with this.
-    pub prefix: Vec<u8>,
+    /// The table only has the keys that begin with one of these, if there are any.
+    pub prefixes: Vec<Vec<u8>>,
     pub marks: Vec<KeyMark>,
     /// Whether the command concerns more keys than have marks.
     pub has_unlisted_keys: bool,
@@ -91,6 +91,11 @@ impl Account {
 
     pub fn add(&mut self, detail: impl Into<String>) {
         self.details.push(detail.into());
+    }
+
+    /// Whether a key has a place in the table.
+    pub fn includes(&self, key: &[u8]) -> bool {
+        self.prefixes.is_empty() || self.prefixes.iter().any(|prefix| key.starts_with(prefix))
     }
 }
 

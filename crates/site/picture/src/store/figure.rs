@@ -43,8 +43,10 @@ fn is_restore(command: &LastCommand) -> bool {
 /// What the figure needs from the world.
 pub fn query(cast: &Cast, topic: &Topic) -> KeysQuery {
     let mut query = KeysQuery { waits_for_command: true, ..KeysQuery::default() };
-    if let Some(Target::Keys(prefix)) = cast.targets.iter().find(|target| matches!(target, Target::Keys(_))) {
-        query.prefix = prefix.clone().into_bytes();
+    for target in &cast.targets {
+        if let Target::Keys(prefix) = target {
+            query.prefixes.push(prefix.clone().into_bytes());
+        }
     }
     if let Topic::RestoredKeys(chain) = topic {
         query.member.clone_from(&chain.member);
@@ -68,7 +70,7 @@ pub fn scene(view: &KeysView, topic: &Topic, cast: &Cast, opened: &KeysQuery, no
         directory.content = format!("{} at revision {revision}", directory.content);
     }
 
-    let mut scene = Scene::within(view, &query(cast, topic).prefix, now, account);
+    let mut scene = Scene::within(view, &query(cast, topic).prefixes, now, account);
     if let Topic::RestoredKeys(chain) = topic {
         scene.title = format!("The server {} runs on the restored data", code(&chain.member));
         scene.details.clear();
@@ -99,7 +101,7 @@ pub fn has_box(scene: &Scene) -> bool {
 }
 
 /// The label of the server whose store it is. Its name opens its panel.
-pub fn label(view: &KeysView, prefix: &[u8]) -> Vec<Node<Part>> {
+pub fn label(view: &KeysView, prefixes: &[Vec<u8>]) -> Vec<Node<Part>> {
     let state = |words: &str| el("span", "store-state").text(words);
     if view.member.is_empty() {
         return vec![el("b", "").text("etcd"), state("not started")];
@@ -118,9 +120,10 @@ pub fn label(view: &KeysView, prefix: &[u8]) -> Vec<Node<Part>> {
     };
 
     let keys = count(view.key_count, "key");
-    let content = match prefix {
+    let content = match prefixes {
         [] => format!("{keys} at revision {}", view.revision),
-        _ => format!("{keys} under {}", shown(prefix)),
+        [prefix] => format!("{keys} under {}", shown(prefix)),
+        _ => format!("{keys} under {} prefixes", prefixes.len()),
     };
     vec![name, el("span", "store-place").text(&place), state(&content)]
 }

@@ -76,7 +76,7 @@ impl Scene {
     /// The scene with fewer rows. What you have opened or searched for in the `query` stays.
     pub fn folded(&self, folding: Folding, query: &KeysQuery) -> Self {
         let mut scene = self.clone();
-        if query.more_keys > UNSHORTENED || !query.prefix.is_empty() {
+        if query.more_keys > UNSHORTENED || !query.prefixes.is_empty() {
             return scene;
         }
 

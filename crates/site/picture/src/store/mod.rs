@@ -207,23 +207,23 @@ pub struct Scene {
 }
 
 impl Scene {
-    /// The store with what has happened last. `prefix` is that of the query, and `now` the world time in microseconds.
-    pub fn new(view: &KeysView, prefix: &[u8], now: u64) -> Self {
-        Self::within(view, prefix, now, account::tell(view))
+    /// The store with what has happened last. `prefixes` are those of the query, and `now` the world time in microseconds.
+    pub fn new(view: &KeysView, prefixes: &[Vec<u8>], now: u64) -> Self {
+        Self::within(view, prefixes, now, account::tell(view))
     }
 
     /// The same without the last command. An earlier revision still shows what it has changed.
-    pub fn of_all_keys(view: &KeysView, prefix: &[u8], now: u64) -> Self {
+    pub fn of_all_keys(view: &KeysView, prefixes: &[Vec<u8>], now: u64) -> Self {
         let account = if view.earlier.is_some() { account::tell(view) } else { account::of_store(view) };
-        Self::within(view, prefix, now, account)
+        Self::within(view, prefixes, now, account)
     }
 
-    fn within(view: &KeysView, prefix: &[u8], now: u64, mut account: Account) -> Self {
-        if !prefix.is_empty() {
+    fn within(view: &KeysView, prefixes: &[Vec<u8>], now: u64, mut account: Account) -> Self {
+        if !prefixes.is_empty() {
             // A key that is filtered out must not look as if it did not exist.
-            account.marks.retain(|mark| mark.key.starts_with(prefix));
+            account.marks.retain(|mark| prefixes.iter().any(|prefix| mark.key.starts_with(prefix)));
             account.bounds = None;
-            account.prefix = prefix.to_vec();
+            account.prefixes = prefixes.to_vec();
         }
         Self::with_account(view, now, account)
     }
@@ -293,8 +293,10 @@ fn notes(view: &KeysView, account: &Account) -> Vec<String> {
         notes.push(format!("{} is not running, so you cannot see its store.", view.member));
     }
 
-    if view.running && !account.prefix.is_empty() {
-        let keys = words::counted_keys(view.key_count, &Span::Prefix(account.prefix.clone()));
+    if view.running
+        && let [prefix] = &account.prefixes[..]
+    {
+        let keys = words::counted_keys(view.key_count, &Span::Prefix(prefix.clone()));
         notes.push(format!("You only see the {keys}."));
     }
 

@@ -109,7 +109,7 @@ pub(super) fn lines(view: &KeysView, now: u64, account: &Account) -> Vec<Line> {
     if view.earlier.is_none() {
         place_queues(&mut lines, view);
         for watcher in view.watchers.iter().filter(|watcher| is_worth_showing(view, watcher)) {
-            if watcher.span.start().starts_with(&account.prefix) || lines.iter().any(|line| line.is_in(&watcher.span)) {
+            if account.includes(watcher.span.start()) || lines.iter().any(|line| line.is_in(&watcher.span)) {
                 place_watcher(&mut lines, watcher);
             }
         }
@@ -213,7 +213,7 @@ fn place_marks(lines: &mut Vec<Line>, account: &Account) {
         }
     }
 
-    if hidden.is_empty() && account.prefix.is_empty() {
+    if hidden.is_empty() && account.prefixes.is_empty() {
         let listed = account.marks.iter().filter(|mark| mark.mark.tone == Tone::Delete).count();
         count_further_deletions(lines, account.deleted_count.saturating_sub(listed as u64));
     }

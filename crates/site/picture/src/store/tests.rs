@@ -62,7 +62,7 @@ fn read(span: Span, found: Vec<Version>) -> Action {
 
 /// Each line in short: its key or sentence, `-` if the key is absent, and its marks.
 fn lines_with_prefix(view: &KeysView, prefix: &str) -> Vec<String> {
-    describe_lines(&Scene::new(view, prefix.as_bytes(), 0))
+    describe_lines(&Scene::new(view, &[prefix.into()], 0))
 }
 
 fn describe_lines(scene: &Scene) -> Vec<String> {
@@ -80,7 +80,7 @@ fn describe_lines(scene: &Scene) -> Vec<String> {
 }
 
 fn lines(view: &KeysView) -> Vec<String> {
-    lines_with_prefix(view, "")
+    describe_lines(&Scene::new(view, &[], 0))
 }
 
 fn drawn(view: &KeysView, now: u64) -> String {
@@ -314,6 +314,13 @@ fn a_figure_of_a_large_store_has_your_key_under_one_folder() {
 }
 
 #[test]
+fn a_figure_asks_for_every_prefix_that_its_step_names() {
+    let targets = ["/a/", "/b/"].map(|prefix| lesson::spotlight::Target::Keys(prefix.into())).into();
+    let query = figure::query(&Cast { targets, ..Cast::default() }, &figure::Topic::Command);
+    assert_eq!(query.prefixes, [b"/a/", b"/b/"]);
+}
+
+#[test]
 fn a_figure_tells_of_a_stopped_server_instead_of_an_earlier_write() {
     let view = KeysView { running: false, ..after(Action::Keys(put("color", "blue")), Progress::Done(9)) };
     assert_eq!(
@@ -369,7 +376,7 @@ fn a_write_of_kubernetes_is_no_news_after_your_command() {
 #[test]
 fn the_store_looks_like_its_reference() {
     let view = after(Action::Keys(put("color", "blue")), Progress::Done(9));
-    let scene = Scene::new(&view, b"", 0);
+    let scene = Scene::new(&view, &[], 0);
     crate::reference::check("store", &[draw::sentences(&scene), draw::tables(&scene, true)].concat());
 }
 

@@ -41,12 +41,26 @@ pub(super) fn table(store: &Store, query: &KeysQuery, revision: Option<i64>, foc
         has_folders: false,
         rows: Vec::new(),
     };
-    let key_count = table.count(&query.prefix, &after(&query.prefix));
+    let prefixes = disjoint_prefixes(query);
+    let key_count = prefixes.iter().map(|prefix| table.count(prefix, &after(prefix))).sum();
 
     table.last_keys = focus.iter().filter_map(|span| table.last_key(span)).collect();
     table.has_folders = key_count > SMALL_STORE;
-    table.add_children(&query.prefix, 0);
+    for prefix in prefixes {
+        table.add_children(prefix, 0);
+    }
     (table.rows, key_count)
+}
+
+/// The prefixes of a query in the order of their keys, without those that another one includes.
+fn disjoint_prefixes(query: &KeysQuery) -> Vec<&[u8]> {
+    if query.prefixes.is_empty() {
+        return vec![b""];
+    }
+    let mut prefixes: Vec<&[u8]> = query.prefixes.iter().map(Vec::as_slice).collect();
+    prefixes.sort_unstable();
+    prefixes.dedup_by(|later, earlier| later.starts_with(earlier));
+    prefixes
 }
 
 impl Table<'_> {
@@ -219,6 +233,13 @@ mod tests {
         let keys = |count| [numbered("a/", count), vec!["b/c/d".into(), "c".into()]].concat();
         assert_eq!(rows(&keys(2), &KeysQuery::default(), &[]), "a/00 a/01 b/c/d c");
         assert_eq!(rows(&keys(40), &KeysQuery::default(), &[]), "a/:40 b/c/d c");
+    }
+
+    #[test]
+    fn several_prefixes_give_each_of_their_keys_once_and_in_order() {
+        let keys = [numbered("a/", 2), numbered("b/", 40), numbered("c/", 1)].concat();
+        let query = KeysQuery { prefixes: ["c/", "a/01", "a/"].map(Vec::from).into(), ..KeysQuery::default() };
+        assert_eq!(rows(&keys, &query, &[]), "a/00 a/01 c/00");
     }
 
     #[test]
