@@ -20,7 +20,7 @@ const IMAGE_SIZE: u64 = 62_706_233;
 const PAUSE_USER: u32 = 65_535;
 
 /// The full name of an image, with registry, folder and tag (`distribution/reference`, `ParseNormalizedNamed`).
-fn full_name(image: &str) -> String {
+pub(super) fn full_name(image: &str) -> String {
     let image = normalized(image);
     match image.split_once('/') {
         None => format!("docker.io/library/{image}"),
@@ -36,7 +36,7 @@ pub(super) fn digest_name(name: &str) -> String {
     format!("{repository}@{}", digest.unwrap_or(&id))
 }
 
-fn pod(uid: &str, sandbox: &Sandbox) -> node::Pod {
+pub(super) fn pod(uid: &str, sandbox: &Sandbox) -> node::Pod {
     let (namespace, name) = sandbox.pod.clone();
     node::Pod { namespace, name, uid: uid.to_owned() }
 }

@@ -95,7 +95,9 @@ impl Kubelet {
             started_at: container.started.as_micros(),
             exit_code: container.exit(now).map(|(_, code)| code),
         };
-        let describe_sandbox = |sandbox: &Sandbox| SandboxState {
+        let describe_sandbox = |(uid, sandbox): (&String, &Sandbox)| SandboxState {
+            id: super::cri::pod(uid, sandbox).sandbox_id(),
+            pause_pid: sandbox.pid,
             pod: ObjectName::new(&sandbox.pod.0, &sandbox.pod.1),
             since: sandbox.made.as_micros(),
             address: (!sandbox.ip.is_empty()).then(|| sandbox.ip.clone()),
@@ -103,8 +105,8 @@ impl Kubelet {
             containers: sandbox.containers.iter().map(describe_container).collect(),
         };
 
-        let mut sandboxes: Vec<&Sandbox> = self.runtime.sandboxes.values().collect();
-        sandboxes.sort_by_key(|sandbox| sandbox.made);
+        let mut sandboxes: Vec<(&String, &Sandbox)> = self.runtime.sandboxes.iter().collect();
+        sandboxes.sort_by_key(|(_, sandbox)| sandbox.made);
 
         let pulling = self.workers.values().filter_map(|worker| match &worker.stage {
             Stage::Pulling(_, pull) => Some(pull.image.clone()),

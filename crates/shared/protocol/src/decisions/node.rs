@@ -81,6 +81,9 @@ pub struct RuntimeState {
 /// The sandbox of a pod.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SandboxState {
+    pub id: String,
+    /// The ID of the process `pause`, which holds its namespaces.
+    pub pause_pid: u32,
     pub pod: ObjectName,
     pub since: u64,
     /// `None` in the node's own network.

@@ -230,8 +230,15 @@ impl<'a> Assembly<'a> {
         let name = pressable(name, Action::Open(part("Pod", self.pod)));
 
         let now = if self.step == Some(PodStep::Sandbox) { "is-now" } else { "" };
-        div(&format!("in-sandbox {class} {now}"), vec![name, self.containers(), self.volumes()])
-            .kids_after(self.state())
+        let parts = [Some(name), self.sandbox_details(), Some(self.containers()), Some(self.volumes()), self.state()];
+        div(&format!("in-sandbox {class} {now}"), parts.into_iter().flatten().collect())
+    }
+
+    /// The ID and the process of the sandbox, which only the runtime's own inside shows.
+    fn sandbox_details(&self) -> Option<Node> {
+        let SandboxState { id, pause_pid, is_ready, .. } = self.sandbox?;
+        let is_shown = self.is_subject(Program::Runtime) && self.has_done(PodStep::Sandbox) && *is_ready;
+        is_shown.then(|| span("in-note", &format!("Pod ID {id:.13}, held by the process pause (PID {pause_pid})")))
     }
 
     fn containers(&self) -> Node {
@@ -268,8 +275,10 @@ impl<'a> Assembly<'a> {
         let origin =
             if is_arriving { traveler(short_image(image)) } else { span("in-image in-clipped", short_image(image)) };
 
+        let short_id = self.is_subject(Program::Runtime).then(|| span("in-note", &format!("ID {id:.13}")));
+
         container_card(tone, name, &state)
-            .kid(div("in-origin", vec![origin]))
+            .kid(div("in-origin", vec![origin]).kids_after(short_id))
             .with("title", &format!("{image} {id:.13}"))
     }
 

@@ -4,6 +4,7 @@ use super::elements::{is_system, part};
 use super::etcd;
 use lesson::spotlight::{Spotlight, View};
 use protocol::decisions::{Decisions, ObjectName, Report};
+use protocol::writes::Since;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lesson {
@@ -31,7 +32,8 @@ impl Lesson {
                 }
             }
             Some(Decisions::Proxy(rules)) if !rules.ports.is_empty() => {
-                rules.ports.retain(|it| is_named("Service", &it.service) || !is_built_in(&it.service));
+                let has_subject = rules.ports.iter().any(|it| is_named("Service", &it.service));
+                rules.ports.retain(|it| is_named("Service", &it.service) || !has_subject && !is_built_in(&it.service));
                 if rules.ports.is_empty() {
                     return Err("When this node has rules for a Service of yours, you see here where they lead.");
                 }
@@ -68,6 +70,7 @@ impl Lesson {
             }
             Some(Decisions::Etcd(store))
                 if etcd::trouble(store).is_none()
+                    && !matches!(store.table.since, Since::Watch(_))
                     && (store.table.chain.is_empty() || store.table.began_at < began_at) =>
             {
                 return Err("When a command of yours changes something, you see here how etcd stores it.");

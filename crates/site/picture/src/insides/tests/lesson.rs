@@ -7,7 +7,7 @@ use ::lesson::spotlight::Spotlight;
 /// The decisions of four components about the pod `web` at a time.
 fn about_web(at: u64) -> [Decisions; 4] {
     let pod = PodProgress { since: at, ..node::pod("web", PodStep::Ready) };
-    let sandbox = SandboxState { pod: object("web"), since: at, address: None, is_ready: true, containers: Vec::new() };
+    let sandbox = SandboxState { since: at, address: None, ..node::sandbox(&[]) };
     let actions = vec![protocol::decisions::Action { verb: "delete".into(), resource: "pods".into(), count: 1 }];
     let (comparison, latest, reason, error) = Default::default();
     let pass = Reconciliation {
@@ -46,6 +46,17 @@ fn an_inside_begins_on_your_object_or_that_of_the_step() {
     assert_eq!([are_drawn(5, &first), are_drawn(20, &later)], [[false; 4]; 2]);
     assert_eq!([are_drawn(20, &first), are_drawn(60, &later)], [[true; 4]; 2]);
     assert_eq!(are_drawn(5, &naming), [true, true, true, false]);
+}
+
+#[test]
+fn the_events_of_your_watch_are_drawn_beside_a_step() {
+    let mut store = control_plane::store(0);
+    store.table.since = protocol::writes::Since::Watch(protocol::store::Span::Prefix("/registry/".into()));
+    store.table.others = std::mem::take(&mut store.table.chain);
+
+    let lesson = Lesson::default();
+    let choice = Choice { lesson: Some(&lesson), ..Choice::default() };
+    assert!(Slide::new(Some(&report(Decisions::Etcd(Box::new(store)))), choice).shown.is_some());
 }
 
 #[test]

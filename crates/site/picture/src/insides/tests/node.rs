@@ -63,7 +63,7 @@ fn the_consequence_of_a_failing_probe_depends_on_its_kind() {
 }
 
 /// A sandbox with containers, each with its name, its attempt and its exit code.
-fn sandbox(containers: &[(&str, i64, Option<i64>)]) -> SandboxState {
+pub(super) fn sandbox(containers: &[(&str, i64, Option<i64>)]) -> SandboxState {
     let container = |&(name, attempt, exit_code): &(&str, i64, Option<i64>)| ContainerState {
         id: "0123".into(),
         name: name.into(),
@@ -73,6 +73,8 @@ fn sandbox(containers: &[(&str, i64, Option<i64>)]) -> SandboxState {
         exit_code,
     };
     SandboxState {
+        id: "4567".into(),
+        pause_pid: 890,
         pod: object("web"),
         since: 0,
         address: Some("10.244.1.5".into()),
@@ -98,7 +100,11 @@ fn the_containers_of_a_sandbox_share_its_address() {
     assert_answers(&picture, &[("web", open_pod("web"))]);
     assert_shows(
         &picture,
-        &["nginx redis 2 images", "web sandbox at 10.244.1.5", "app running nginx container cache running"],
+        &[
+            "nginx redis 2 images",
+            "web sandbox at 10.244.1.5 Pod ID 4567, held by the process pause (PID 890)",
+            "app running nginx ID 0123 container cache running",
+        ],
     );
     assert_eq!(
         picture.sentence,
@@ -109,13 +115,13 @@ fn the_containers_of_a_sandbox_share_its_address() {
 #[test]
 fn the_runtime_only_shows_the_latest_attempt_of_a_container() {
     let restarted = runtime(&[("app", 0, Some(1)), ("app", 1, None)]);
-    assert_shows(&restarted, &["10.244.1.5 container app running, after 1 restart"]);
+    assert_shows(&restarted, &["(PID 890) container app running, after 1 restart"]);
     assert!(restarted.sentence.starts_with("The runtime replaced app with a new container."));
     assert!(!restarted.is_trouble);
 
     let crashed = runtime(&[("app", 0, Some(137))]);
     assert!(crashed.sentence.starts_with("The container app of web exited with 137."));
-    assert_shows(&crashed, &["sandbox at 10.244.1.5 container app ✕ exited with 137"]);
+    assert_shows(&crashed, &["sandbox at 10.244.1.5", "container app ✕ exited with 137"]);
     assert!(crashed.is_trouble);
 }
 
