@@ -1,5 +1,7 @@
 //! The world: the cluster and the learner's machine with its terminals, on one clock.
 
+mod terminals;
+
 use crate::{
     cluster::Cluster, hosted::Links, inside::MessageFault, kubernetes::Kubernetes, messages, preparation::Preparation,
     setup::WorldSetup, supervised::Supervision, view, wire,
@@ -8,10 +10,7 @@ use calendar::micros::SECOND;
 use etcd::rpc::KeyValue;
 use kube_runtime::Msg;
 use machine_api::{Job, Machine, MachineRequest, Maker, Network, SessionId};
-use protocol::{
-    Candidate, CommandView, ConsoleChunk, Details, Input as Typed, LabSetup, MemberView, Nodes, PromptView, TerminalId,
-    WireMessage,
-};
+use protocol::{Details, Input as Typed, LabSetup, MemberView, Nodes, TerminalId, WireMessage};
 use sim::{Cause, Input, NodeId};
 use std::sync::Arc;
 
@@ -33,6 +32,8 @@ pub struct World {
     pub(crate) open_files: crate::data_dirs::OpenFiles,
     /// Podman's containers, as the machine last reported them.
     pub(crate) podman_containers: Vec<protocol::ContainerView>,
+    /// The images from whose descriptions containers have started, named as in their pods.
+    pub(crate) described_images: sorted::SortedSet<String>,
     /// When the machine's next timer expires.
     next_timer: Option<u64>,
     /// Whether time is stopped because the code of a program on the learner's machine is loading.
@@ -90,6 +91,7 @@ impl World {
             machine,
             links: Links::new(),
             podman_containers: Vec::new(),
+            described_images: Default::default(),
             next_timer: None,
             fetching: false,
             tasks: Vec::new(),
@@ -305,6 +307,7 @@ impl World {
         if let Some(containers) = turn.podman_containers {
             self.podman_containers = containers;
         }
+        self.described_images.extend(turn.described_images);
         self.send(turn.sendings);
         if !turn.container_events.is_empty() {
             self.cluster.run_until(self.now);
@@ -512,6 +515,7 @@ impl World {
             machine,
             links: Links::new(),
             podman_containers: Vec::new(),
+            described_images: self.described_images.clone(),
             next_timer: None,
             fetching: false,
             tasks: self.tasks.clone(),
@@ -570,27 +574,5 @@ impl World {
     /// The latest `limit` messages sent after the record `cursor`, and the number of further ones. Advances the cursor.
     pub fn wire_since(&self, cursor: &mut u64, limit: usize) -> (Vec<WireMessage>, u64) {
         wire::since(&self.cluster, cursor, limit)
-    }
-
-    /// Takes the pending output of the terminals, up to about `limit` bytes.
-    pub fn take_console(&mut self, limit: usize) -> Vec<ConsoleChunk> {
-        self.machine.output(limit)
-    }
-
-    /// The prompts of the terminals.
-    pub fn prompts(&self) -> Vec<PromptView> {
-        self.machine.prompts()
-    }
-
-    /// The latest commands of all terminals.
-    pub fn commands(&self) -> Vec<CommandView> {
-        let mut commands = self.machine.commands();
-        commands.iter_mut().for_each(|it| it.has_messages |= self.senders.binary_search(&it.id).is_ok());
-        commands
-    }
-
-    /// Completes a line at the cursor: returns where the replaced part begins, and the candidates.
-    pub fn complete(&self, terminal: TerminalId, line: &str, cursor: u32) -> Option<(u32, Vec<Candidate>)> {
-        self.machine.complete(terminal, line, cursor)
     }
 }

@@ -268,8 +268,17 @@ impl Machine for Local {
         let mut requests = if self.setup.kubernetes { self.changed_files() } else { Vec::new() };
         requests.extend(self.hosting.take_requests());
         let container_events = self.containers.as_mut().map_or(Vec::new(), |containers| containers.take_events());
+        let described_images = self.containers.as_mut().map_or(Vec::new(), |it| it.take_described_images());
         let podman_containers = self.podman.get().map(|podman| podman.containers());
-        Turn { next_timer, sendings, requests, container_events, podman_containers, ..Turn::default() }
+        Turn {
+            next_timer,
+            sendings,
+            requests,
+            container_events,
+            described_images,
+            podman_containers,
+            ..Turn::default()
+        }
     }
 
     fn unreported_cpu(&self, container: &str, now: u64) -> u64 {

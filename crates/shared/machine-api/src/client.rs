@@ -168,6 +168,7 @@ impl Remote {
             state.caught_up.sendings.extend(turn.sendings);
             state.caught_up.requests.extend(turn.requests);
             state.caught_up.container_events.extend(turn.container_events);
+            state.caught_up.described_images.extend(turn.described_images);
             match turn.next_timer.filter(|next| *next <= until) {
                 Some(next) => at = next.max(at),
                 None if at < until => at = until,
@@ -234,7 +235,9 @@ impl Machine for MachineClient {
         whole.sendings.extend(turn.sendings);
         whole.requests.extend(turn.requests);
         whole.container_events.extend(turn.container_events);
-        Turn { sendings: whole.sendings, requests: whole.requests, container_events: whole.container_events, ..turn }
+        whole.described_images.extend(turn.described_images);
+        let Turn { sendings, requests, container_events, described_images, .. } = whole;
+        Turn { sendings, requests, container_events, described_images, ..turn }
     }
 
     fn deliver(&mut self, arrival: Arrival) {

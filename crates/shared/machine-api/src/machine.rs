@@ -70,6 +70,8 @@ pub struct Turn {
     pub requests: Vec<MachineRequest>,
     /// Reports of programs in containers for the container runtimes of these nodes.
     pub container_events: Vec<(NodeId, Vec<u8>)>,
+    /// The images of nodes' containers that have been made from a description.
+    pub described_images: Vec<String>,
     /// Podman's containers; `None` if Podman has not run in this turn.
     pub podman_containers: Option<Vec<protocol::ContainerView>>,
 }

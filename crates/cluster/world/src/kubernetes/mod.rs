@@ -272,6 +272,7 @@ impl Reporter for Observer {
         // Pods keep running without etcd. A page that opens during the outage gets the last stored state.
         let store =
             store(cluster).or_else(|| world.history.as_ref().filter(|_| self.registry.is_unread())?.last_store());
+        self.registry.described_images.clone_from(&world.described_images);
         let stored = store.and_then(|store| self.registry.changes(cluster, store));
         let was_silent = stored.is_none();
         let mut changes = stored.unwrap_or(KubernetesNews { more: self.registry.more, ..KubernetesNews::default() });

@@ -28,8 +28,10 @@ pub(super) fn pod(stored: &[u8]) -> Option<PodView> {
 /// The summary of a pod, with what links it to other objects.
 #[derive(Clone, PartialEq)]
 pub(super) struct StoredPod {
-    /// Without its cause and its revision, which depend on other objects.
+    /// Without its cause, its revision and whether it is a stand-in, which depend on more than the pod.
     pub view: PodView,
+    /// See [`missing_programs`].
+    pub missing_programs: Vec<String>,
     pub diagnosis: Diagnosis,
     /// The ports that its containers declare.
     pub ports: Vec<u64>,
@@ -61,7 +63,7 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
         status: summary.reason,
         cause: None,
         workload: workload(&pod),
-        is_stand_in: stand_ins(&pod).next().is_some(),
+        is_stand_in: false,
         is_unstored: false,
         revision: 0,
         restarts: u32::try_from(summary.restarts).unwrap_or(0),
@@ -73,6 +75,7 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
     let replica_set = owner.map_or("", |owner| owner.at("/name").text()).into();
     Some(StoredPod {
         view,
+        missing_programs: missing_programs(&pod).map(str::to_owned).collect(),
         diagnosis: Diagnosis::of(&pod),
         ports,
         ip,
@@ -96,7 +99,7 @@ pub(super) fn summary(pod: &Object) -> pods::Summary {
 }
 
 /// The images of a pod whose programs Kubarium does not have.
-pub(super) fn stand_ins(pod: &Object) -> impl Iterator<Item = &str> {
+pub(super) fn missing_programs(pod: &Object) -> impl Iterator<Item = &str> {
     pod.list("/spec/containers").iter().filter_map(|container| {
         let (image, program) = (container.at("/image").text(), container.at("/command/0").text());
         let known = container_api::find(image);
@@ -193,7 +196,7 @@ pub(super) fn details(cluster: &Cluster, part: &Part) -> Option<Details> {
     }
     let stand_in =
         |image| format!("Kubarium does not have the program of {image}, unless it is described or built here.");
-    let notices = stand_ins(&object).map(stand_in).chain(ledger::of_object(&object));
+    let notices = missing_programs(&object).map(stand_in).chain(ledger::of_object(&object));
     facts.extend(notices.map(|notice| fact("Not simulated", notice)));
     Some(Details { component: part.clone(), facts, ..Details::default() })
 }

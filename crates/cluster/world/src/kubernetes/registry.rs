@@ -17,7 +17,7 @@ use protocol::facts::Endpoint;
 use protocol::{
     Election, KubernetesNews, NodeView, Part, PodPhase, PodState, PodView, Program, ServiceView, WORKERS_MAX,
 };
-use sorted::SortedMap;
+use sorted::{SortedMap, SortedSet};
 use std::net::{Ipv4Addr, SocketAddrV4};
 
 /// The most pods that are reported, besides those of the cluster itself.
@@ -55,6 +55,8 @@ pub(super) struct Registry {
     /// The processes that hold a Lease, if there are several control plane nodes.
     leaders: Vec<Part>,
     pub more: u64,
+    /// The images whose pods are no stand-ins, because they run as they are described.
+    pub described_images: SortedSet<String>,
     /// The pods that have begun to terminate or have gone with the last update, as last seen.
     pub ending: Vec<PodView>,
 }
@@ -151,6 +153,11 @@ pub(super) fn is_ready(cluster: &Cluster) -> bool {
 }
 
 impl Registry {
+    /// One that has not seen a store yet.
+    pub fn new(described_images: SortedSet<String>) -> Self {
+        Self { described_images, ..Self::default() }
+    }
+
     pub fn pod_count(&self) -> usize {
         self.pods.len()
     }
@@ -205,10 +212,11 @@ impl Registry {
         readers.filter_map(|pod| pod.diagnosis.refresh(store, revision).then(|| pod.clone())).collect()
     }
 
-    fn completed(&self, StoredPod { view, diagnosis, replica_set, .. }: StoredPod) -> PodView {
+    fn completed(&self, StoredPod { view, missing_programs, diagnosis, replica_set, .. }: StoredPod) -> PodView {
         let key = format!("/registry/replicasets/{}/{replica_set}", view.namespace);
         let revision = self.revisions.get(key.as_bytes()).map_or(0, |(_, revision)| *revision);
-        PodView { revision, cause: diagnosis.cause, ..view }
+        let is_stand_in = missing_programs.iter().any(|image| !self.described_images.contains(image));
+        PodView { revision, cause: diagnosis.cause, is_stand_in, ..view }
     }
 
     /// Whether one of several schedulers or controller managers is the active one.

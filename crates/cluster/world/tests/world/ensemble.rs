@@ -87,3 +87,15 @@ fn a_deleted_pod_stays_in_its_owner_until_your_next_change() {
     let brief = after(&mut page, "kubectl create configmap brief; kubectl delete configmap brief");
     assert!(brief.items.iter().any(|item| item.is_deleted && item.subject.name == "brief"));
 }
+
+#[test]
+fn an_object_has_the_resource_version_that_kubectl_prints() {
+    let mut page = open();
+    show(&mut page, &["ConfigMap"], Vec::from_iter(Detail::named("ConfigMap.metadata.resourceVersion")));
+    let ensemble = after(&mut page, "kubectl create configmap menu");
+    let menu = ensemble.items.iter().find(|item| item.subject.name == "menu").expect("it is drawn");
+
+    let printed = page.run("kubectl get configmap menu -o yaml");
+    let [(name, value)] = &menu.fields[..] else { panic!("{menu:?}") };
+    assert!(printed.iter().any(|line| line.trim() == format!("{name}: \"{value}\"")), "{printed:?}");
+}

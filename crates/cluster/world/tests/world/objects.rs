@@ -348,6 +348,21 @@ fn an_image_has_a_line_to_the_service_that_it_needs() {
 }
 
 #[test]
+fn a_pod_is_no_stand_in_once_it_starts_from_a_description() {
+    let mut page = open();
+    let start = |page: &mut Page, name: &str| {
+        page.run(&format!("kubectl run {name} --image=example.org/shop:1"));
+        page.wait(5 * SECOND);
+        let state = card(&look(page), "Pod", name).lines[0].clone();
+        (state, page.pods[&protocol::Part::pod("default", name)].is_stand_in)
+    };
+
+    assert_eq!(start(&mut page, "unknown"), ("Stand-in".into(), true));
+    page.run("printf 'image: example.org/shop\\nports: 80\\n' > ~/shop.images");
+    assert_eq!(start(&mut page, "described"), ("Running".into(), false));
+}
+
+#[test]
 fn a_policy_blocks_the_line_of_a_stand_in() {
     let mut page = open();
     page.run("kubectl run shop --image=example.org/shop:1 --env=WEB_HOST=website");

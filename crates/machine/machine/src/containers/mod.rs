@@ -79,6 +79,9 @@ pub trait Runtime {
     /// The events since the last call, with their nodes.
     fn take_events(&mut self) -> Vec<(NodeId, Vec<u8>)>;
 
+    /// The images that have been made from a description since the last call.
+    fn take_described_images(&mut self) -> Vec<String>;
+
     /// See [`machine_api::Machine::unreported_cpu`].
     fn unreported_cpu(&self, id: &str, now: u64) -> u64;
 
@@ -109,6 +112,7 @@ struct Containers {
     volumes: SortedMap<String, Files>,
     pool: Pool,
     events: Vec<(NodeId, Vec<u8>)>,
+    described_images: Vec<String>,
 }
 
 struct Container {
@@ -147,7 +151,8 @@ fn streams(terminal: bool, stdin: bool) -> (Pty, Stdio) {
 impl Containers {
     fn new(setup: Setup, code: Code, net: crate::net::Net, podman: SharedPodman) -> Self {
         let (all, images, volumes) = (SortedMap::new(), SortedMap::new(), SortedMap::new());
-        Self { setup, code, net, podman, all, images, volumes, pool: Pool::new(FILES_MAX), events: Vec::new() }
+        let (events, described_images) = (Vec::new(), Vec::new());
+        Self { setup, code, net, podman, all, images, volumes, pool: Pool::new(FILES_MAX), events, described_images }
     }
 
     fn create(&mut self, key: (NodeId, String), mut spec: Spec, machines: Machines, console: &Files) {
@@ -193,6 +198,7 @@ impl Containers {
         let published = self.podman.get().and_then(|podman| podman.published(image)).or_else(|| {
             let notices = self.net.notices();
             let description = described::find(image, console, &notices)?.ok()?;
+            self.described_images.push(image.to_owned());
             Some(described::build(description, image, &notices, |base| self.copy_of_image(base)))
         });
         match published {
@@ -295,6 +301,10 @@ impl Runtime for Containers {
 
     fn take_events(&mut self) -> Vec<(NodeId, Vec<u8>)> {
         std::mem::take(&mut self.events)
+    }
+
+    fn take_described_images(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.described_images)
     }
 
     fn unreported_cpu(&self, id: &str, now: u64) -> u64 {

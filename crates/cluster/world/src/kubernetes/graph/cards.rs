@@ -1,8 +1,8 @@
 //! Summarizes an object on a card.
 
-use super::super::objects::{pod_state, stand_ins, summary};
+use super::super::objects::{missing_programs, pod_state, summary};
 use super::facts;
-use super::stock::Stored;
+use super::stock::{Stock, Stored};
 use fnv1a::Fnv64;
 use json::Value;
 use kube_api::{Object, pods};
@@ -60,6 +60,19 @@ pub(super) fn flag(card: &mut Card, health: Health, trouble: &str) {
 /// The card of an object, as far as the object itself shows its state.
 pub(super) fn of(stored: &Stored) -> Card {
     describe(stored, facts::of(stored, None))
+}
+
+/// The card of a pod, which says so if a stand-in runs in place of its program.
+pub(super) fn of_pod(pod: &Stored, stock: &Stock) -> Card {
+    let mut card = of(pod);
+    let is_stand_in = missing_programs(&pod.object).any(|image| !stock.described_images.contains(image));
+    if is_stand_in
+        && card.health == Health::Good
+        && let Some(state) = card.lines.first_mut()
+    {
+        *state = "Stand-in".into();
+    }
+    card
 }
 
 /// The card of an object that owns these pods.
@@ -162,7 +175,6 @@ fn pod(card: &mut Card, pod: &Object) {
     let pods::Summary { ready, total, reason, restarts, .. } = summary(pod);
     let (health, state) = match pod_state(pod, &reason) {
         PodState::Terminating | PodState::Completed => (Health::Idle, reason),
-        PodState::Ready if stand_ins(pod).next().is_some() => (Health::Good, "Stand-in".into()),
         PodState::Ready => (Health::Good, reason),
         PodState::NotReady if ready == total => (Health::Busy, "not ready".into()),
         PodState::NotReady => (Health::Busy, format!("{ready}/{total} ready")),

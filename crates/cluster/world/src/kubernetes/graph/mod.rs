@@ -138,6 +138,9 @@ impl Viewer {
         if peers != self.stock.peers {
             (self.stock.peers, self.graph) = (peers, None);
         }
+        if world.described_images != self.stock.described_images {
+            (self.stock.described_images, self.graph) = (world.described_images.clone(), None);
+        }
         let keys = last_known.filter(|_| query.is_calm).map(own_keys::read).filter(|keys| *keys != self.keys);
         if let Some(keys) = keys {
             (self.keys, self.graph) = (keys, None);

@@ -6,6 +6,7 @@ use etcd::{Bytes, rpc::KeyValue, store::Store};
 use json::json;
 use kube_api::{Object, built_in};
 use protocol::Subject;
+use sorted::SortedSet;
 
 const DEFINITION: &str = "CustomResourceDefinition";
 /// The built-in kinds that the view reads.
@@ -53,6 +54,8 @@ pub(in crate::kubernetes) struct Stock {
     further_kinds: Vec<String>,
     /// The servers that programs say they depend on, by the uids of their pods.
     pub peers: Vec<(String, net::Peer)>,
+    /// The images whose pods are no stand-ins, because they run as they are described.
+    pub described_images: SortedSet<String>,
 }
 
 impl Stock {

@@ -154,7 +154,7 @@ impl<'a> Builder<'a> {
         let (mut shown, mut folded) = (Vec::new(), Vec::<(Health, u32)>::new());
         let mut failing = if parent.is_some() { FOLDED.1 } else { BARE_FAILING_MAX };
         for (at, pod) in pods.iter().enumerate() {
-            let mut card = cards::of(pod);
+            let mut card = cards::of_pod(pod, self.stock);
             let is_selected = self.query.selected.as_ref() == Some(&pod.subject);
             let mut stands_out = pods.len() <= most || at < oldest || is_selected;
             if !stands_out && card.health == Health::Bad && failing > 0 {

@@ -50,7 +50,7 @@ pub(super) fn of(world: &World, command: &CommandView) -> Option<Story> {
     if grouping.drafts.is_empty() {
         return without_writes(world, command);
     }
-    let story = of_writes(cluster, command, record, store, &course, &grouping, naming)?;
+    let story = of_writes(world, command, record, store, &course, &grouping, naming)?;
     // In a lab, finding out which component does not act is your task.
     let is_lab = world.history.as_ref().is_some_and(|history| history.is_lab);
     let awaits = course.awaits().map(|words| if is_lab { writes::REACTION } else { words });
@@ -65,15 +65,15 @@ fn without_writes(world: &World, command: &CommandView) -> Option<Story> {
         return crate::story::of(world, command);
     }
     let (store, rules) = (store(cluster)?, Rules::of(cluster));
-    let now = update(&mut Registry::default(), stored_objects(store, 0), store, &rules);
+    let now = update(&mut Registry::new(world.described_images.clone()), stored_objects(store, 0), store, &rules);
     let news = steps.iter().map(|_| KubernetesNews::default()).collect();
-    let objects = graph::still(&Stock::at(store, 0), &rules);
+    let objects = graph::still(&stock_of(world, store), &rules);
     finish(cluster, command, steps, now, news).map(|story| Story { objects, ..story })
 }
 
 /// `store` has the objects as they were before the first write.
 fn of_writes(
-    cluster: &Cluster,
+    world: &World,
     command: &CommandView,
     record: &ClusterWrites,
     store: &Store,
@@ -81,13 +81,13 @@ fn of_writes(
     Grouping { drafts, rest }: &Grouping,
     naming: Naming,
 ) -> Option<Story> {
-    let writes = &course.writes;
-    let mut registry = Registry::default();
+    let (cluster, writes) = (&world.cluster, &course.writes);
+    let mut registry = Registry::new(world.described_images.clone());
     let mut stored = stored_objects(store, 0);
     // The trace does not have the rules. Those of a working kube-proxy have followed the endpoints.
     let rules = Some(Rules::of(cluster)).filter(|rules| rules.are_frozen(cluster)).unwrap_or_default();
     let before = update(&mut registry, stored.clone(), store, &rules);
-    let mut stock = Stock::at(store, 0);
+    let mut stock = stock_of(world, store);
     let objects = graph::still(&stock, &rules);
 
     // Gives a step the objects as some writes have left them, and returns the changes for the diagram.
@@ -197,6 +197,13 @@ fn event_of(write: &Write, watcher: Part, kind: Option<EventKind>) -> StepEvent 
         revision: write.revision,
         headline: difference.headline.clone(),
     }
+}
+
+/// The objects in a store, for the pictures of a story.
+fn stock_of(world: &World, store: &Store) -> Stock {
+    let mut stock = Stock::at(store, 0);
+    stock.described_images.clone_from(&world.described_images);
+    stock
 }
 
 /// The changes that lead to some stored objects, with the events in a store.

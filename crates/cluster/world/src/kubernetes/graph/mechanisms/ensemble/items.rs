@@ -5,7 +5,7 @@ use super::{Reader, Stored, is_named, is_workload, node_of, owners, pod_spec, sl
 use crate::kubernetes::graph::cards::{self, count, first, plain};
 use crate::kubernetes::graph::facts::{is_chosen, pairs, requirements};
 use crate::kubernetes::graph::{space, workloads::revision_of};
-use crate::kubernetes::objects::{node_view, summary};
+use crate::kubernetes::objects::node_view;
 use crate::kubernetes::services::endpoints;
 use json::Value;
 use protocol::facts::{Endpoint, Facts, RouteRule, ServiceAddress, ServiceFacts};
@@ -68,10 +68,6 @@ fn summarize(item: &mut Item, reader: &Reader, stored: &Stored, facts: &Facts) {
         (_, Facts::Pod(pod)) => {
             // The last line is its node.
             item.notes.pop();
-            // Its card takes an image that you have built for a stand-in.
-            if item.health == Health::Good {
-                item.state = Some(summary(object).reason);
-            }
             item.is_replica = owners(reader, stored).next().is_some();
             item.cause = pod.cause.as_ref().map(|cause| cause.words.clone());
         }
@@ -218,6 +214,10 @@ fn add_detail(item: &mut Item, reader: &Reader, stored: &Stored, facts: &Facts, 
         }
         (Detail::Versions, "Node", _) => {
             item.notes.push(format!("kubelet {}", object.text("/status/nodeInfo/kubeletVersion")));
+        }
+        // etcd has this field as the revision of the key, and not in its value.
+        (Detail::Field { kind, path }, own, _) if kind == own && path == "metadata.resourceVersion" => {
+            item.fields.push(("resourceVersion".into(), stored.revision.to_string()));
         }
         (Detail::Field { kind, path }, own, _) if kind == own => {
             let name = path.rsplit('.').find(|part| part.parse::<usize>().is_err()).unwrap_or(path);
