@@ -39,7 +39,7 @@ impl Chapters {
         let router: Router = expect_context();
         let world = ReadingFacet::from_context();
         let note = router.route.get_untracked();
-        let own_place = book.chapter_at(reading.status().read_untracked().place.unwrap_or(0));
+        let own_place = book.chapter_at(reading.status().read_untracked().passed);
         let (places, book) = (StoredValue::new(places), StoredValue::new(Arc::new(book)));
 
         let by_default = move || {

@@ -57,6 +57,8 @@ pub struct StepsStatus {
     pub levels: Vec<Option<Level>>,
     /// The index of the step of a note at which the reader has stopped, if that is neither its beginning nor its end.
     pub place: Option<usize>,
+    /// How many steps of a note come before the reader's place: all of them once the note is finished.
+    pub passed: usize,
     /// The [draw](lesson::step::Task::draws) of the last step.
     pub draw: usize,
     /// It grows whenever the reader begins steps again, whose help then has to be folded.
@@ -142,6 +144,7 @@ impl Steps {
             to_undo: self.deed_to_undo(cluster),
             levels: self.standing.levels.clone(),
             place: self.standing.last_place().filter(|place| (1..self.tasks.len()).contains(place)),
+            passed: self.standing.last_place().unwrap_or(0),
             draw: self.tries.draw(),
             new_tries: self.new_tries,
             cue: self.cue,

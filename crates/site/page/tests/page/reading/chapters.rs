@@ -197,6 +197,17 @@ fn a_half_done_note_of_release_0_7_keeps_its_place_and_its_cluster() {
 }
 
 #[test]
+fn a_finished_note_opens_at_its_last_chapter() {
+    let mut reader = Reader::at_chapter(Browser::start(), &sample(), 2);
+    reader.enter("etcdctl put c1 x");
+    reader.enter("etcdctl put c2 x");
+    reader.tab.close();
+
+    let reader = Reader::at_chapter(reader.browser, &sample(), 0);
+    assert_eq!(book_of(&sample()).chapter_at(reader.status().passed), Some(2));
+}
+
+#[test]
 fn an_earlier_step_that_fails_is_named() {
     let text = "---\ntitle: T\nsummary: S.\nsection: A\nlayout: chapters\n---\n\
         ## a\n```step broken\nLook\n--- do\nls\n--- check\nexit 1\n```\n## b\n```step look\nLook\n--- do\nls\n```\n";
