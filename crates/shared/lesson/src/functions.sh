@@ -30,6 +30,10 @@ dead_end() {
   exit 1
 }
 
+count_as_helped() {
+  echo 'Reached with help.'
+}
+
 record_data() {
   local what=$1
   shift

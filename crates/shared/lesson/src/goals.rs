@@ -11,6 +11,8 @@ use protocol::Verdict;
 const MISSING: &str = "Goals not reached:";
 /// What the function `dead_end` prints before its reason.
 const DEAD_END: &str = "Dead end: ";
+/// What the function `count_as_helped` prints.
+const HELPED: &str = "Reached with help.";
 
 /// Converts a check to a script that checks every item, and prints what is missing for the first one that fails. A
 /// check without items is unchanged. Also returns the numbers of the checked items.
@@ -79,6 +81,11 @@ pub fn marks(verdict: &Verdict, item_count: usize) -> Vec<bool> {
 /// Whether the check has found that no further command can reach the goal.
 pub fn is_dead_end(verdict: &Verdict) -> bool {
     !verdict.reached && verdict.says.starts_with(DEAD_END)
+}
+
+/// Whether the check has passed, but has found that the learner did not get there alone.
+pub fn is_helped(verdict: &Verdict) -> bool {
+    verdict.reached && verdict.says.lines().any(|line| line == HELPED)
 }
 
 #[cfg(test)]

@@ -156,7 +156,8 @@ impl Steps {
         effects.push(Effect::FinishStep(self.tasks[index].id.clone()));
 
         let is_suggested = |script: &str| self.turn.suggestions.iter().any(|tip| is_same_command(tip, script));
-        if self.transcript.entries.last().is_some_and(|entry| is_suggested(&entry.script)) {
+        let has_followed_tip = self.transcript.entries.last().is_some_and(|entry| is_suggested(&entry.script));
+        if has_followed_tip || self.turn.attempt.is_helped {
             self.add_help(index, Help::Advice);
         }
 

@@ -71,6 +71,18 @@ fn only_an_answer_of_your_own_is_done_alone_and_the_last_step_finishes_the_note(
 }
 
 #[test]
+fn a_check_can_count_an_answer_as_helped() {
+    let note =
+        NOTE.replace("key_is {{fruit}} ripe", "key_is {{fruit}} ripe || exit\n! key_is guess x || count_as_helped");
+    let mut reader = Reader::arrive(Browser::start(), &parse(&note));
+    for line in ["etcdctl put color blue", "etcdctl get color", "etcdctl put guess x", "etcdctl put fig ripe"] {
+        reader.enter(line);
+    }
+    assert_eq!(reader.levels(), [Some(Helped), Some(Alone), Some(Helped)]);
+    assert_eq!(reader.missed_steps(), ["on-your-own"]);
+}
+
+#[test]
 fn no_sequence_of_buttons_earns_more_than_seen() {
     let buttons = [Request::Solve, Request::Solve, Request::Again, Request::Cancel, Request::Repair];
     let buttons: Vec<Request> = buttons.into_iter().chain((0..IDS.len()).map(Request::GoTo)).collect();

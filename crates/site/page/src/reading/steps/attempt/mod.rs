@@ -116,6 +116,8 @@ pub(super) struct Attempt {
     /// What the check has found missing.
     objection: String,
     is_dead_end: bool,
+    /// See [`goals::is_helped`].
+    pub is_helped: bool,
     /// Whether the console has shown all that the step asks of it, and what it lacks if it has been compared.
     is_output_accepted: bool,
     mismatch: Option<String>,
@@ -384,6 +386,7 @@ impl Attempt {
         self.is_reached = verdict.reached && !self.is_refused() && !self.is_check_early;
         self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
         self.is_dead_end = goals::is_dead_end(verdict);
+        self.is_helped = goals::is_helped(verdict);
     }
 
     /// Whether a verdict can finish the step, or says what it still needs.
