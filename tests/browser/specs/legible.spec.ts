@@ -133,14 +133,12 @@ const APPLICATIONS = [
   },
 ];
 
-/** Creates an application, adds a pod to it, and waits until that is ready. Returns the command that has added it. */
-async function scaleUp(site: Site, { name, namespace, setup }: (typeof APPLICATIONS)[number]): Promise<string> {
+/** Creates an application, adds a pod to it, and waits until that is ready. */
+async function scaleUp(site: Site, { name, namespace, setup }: (typeof APPLICATIONS)[number]) {
   if (setup.length > 0) await site.outputOf(setup.join('; '), 120_000);
-  const command = `kubectl -n ${namespace} scale deployment ${name} --replicas=${setup.length > 0 ? 2 : 4}`;
-  await site.run(command);
+  await site.run(`kubectl scale -n ${namespace} deployment ${name} --replicas=4`);
   await expect(site.log).toContainText('scaled');
   await site.outputOf(`kubectl -n ${namespace} rollout status deployment ${name}`);
-  return command;
 }
 
 for (const application of APPLICATIONS) {
@@ -178,7 +176,8 @@ for (const application of APPLICATIONS) {
   test(`each step of Follow is legible with ${name}, also in a presentation`, async ({ site, page }) => {
     test.slow();
     await site.ready('./');
-    await button(page, `Follow: ${await scaleUp(site, application)}`).click();
+    await scaleUp(site, application);
+    await page.getByRole('button', { name: /^Follow: kubectl scale/ }).click();
     const follow = player(page, /^Follow /);
     await ended(follow);
 

@@ -19,7 +19,7 @@ test('a rollout with a probe is followed to its end, and a link outlasts a reloa
   await page.keyboard.press('Escape');
 
   await site.lookInside('etcd controlplane');
-  const ready = page.getByRole('table', { name: 'Writes' }).getByRole('row', { name: /Pods of prod\/web-.*×2.*Ready: False True/ });
+  const ready = page.getByRole('table', { name: 'Writes' }).getByRole('row', { name: /Pods of prod\/ ?web-.*×2.*Ready: False True/ });
   await ready.getByRole('button', { name: /^kubelet on/ }).click();
   const sees = site.inside.getByRole('group', { name: 'Sees', exact: true });
   await expect(sees).toContainText(/prod\/web….*nodeName: worker/);

@@ -81,7 +81,7 @@ pub fn kind_icon(kind: &str) -> Node {
 /// Puts it before the name on a card.
 pub fn with_icon(mut card: Node, kind: &str) -> Node {
     let name = &mut card.kids[0];
-    name.kids = vec![kind_icon(kind), span("", &std::mem::take(&mut name.text))];
+    name.kids = vec![kind_icon(kind), el("span", "").path(&std::mem::take(&mut name.text))];
     card
 }
 

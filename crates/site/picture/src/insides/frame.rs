@@ -157,7 +157,7 @@ fn write_lines(title: &str, row: &WriteRow, naming: Naming, relation: &str, link
     let object = match &difference.object {
         Some(object) => {
             let name = naming.subject(&object.subject);
-            let name = el("b", "in-clipped").with("title", &name).text(&name);
+            let name = el("b", "in-clipped").with("title", &name).path(&name);
             let line = div("in-object", vec![span("", &object.subject.kind), name]);
             pressable(line, Action::Open(Part::of(&object.subject)))
         }

@@ -109,7 +109,11 @@ fn trouble_lines(record: &Record, width: f32) -> Vec<String> {
     if record.head.wordings.first() == Some(&record.trouble) && record.head.has_room_for(&record.trouble, width) {
         return Vec::new();
     }
-    wrap(&record.trouble, STRONG, width - draw::NOTE_MARGINS, 2)
+    wrap_trouble(record, width, 2)
+}
+
+fn wrap_trouble(record: &Record, width: f32, rows: usize) -> Vec<String> {
+    wrap(&record.trouble, STRONG, width - draw::NOTE_MARGINS, rows)
 }
 
 /// All rows that records could have at a width, each with its rank and the index of its record.
@@ -162,7 +166,10 @@ impl List {
         for (index, record) in records.iter().enumerate() {
             let has = |line: Line| chosen.iter().any(|(_, own, of)| (*own, *of) == (line, index));
             let trouble = trouble_lines(record, place.first.w);
-            let is_whole = has(Line::Head) && (0..trouble.len()).all(|number| has(Line::Trouble(number)));
+            let trouble_rows = (0..trouble.len()).filter(|number| has(Line::Trouble(*number))).count();
+            let is_whole = has(Line::Head) && trouble_rows == trouble.len();
+            // With fewer rows than it needs, it has to end in an ellipsis.
+            let trouble = wrap_trouble(record, place.first.w, trouble_rows);
             let rows = if has(Line::Head) { shown_rows(record, trouble, &has) } else { Vec::new() };
 
             let is_gist = |head: &Row| {
@@ -237,4 +244,30 @@ fn shown_rows(record: &Record, trouble: Vec<String>, has: &dyn Fn(Line) -> bool)
         }
     }
     rows
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_trouble_that_loses_a_row_ends_in_an_ellipsis() {
+        let record = Record {
+            rank: Rank::Cause,
+            head: Row::note("web".into(), Health::Bad),
+            own_words: None,
+            inner: Vec::new(),
+            trouble: "The rollout is stuck: pods of revision 2 are failing".into(),
+            notes: Vec::new(),
+            intent: String::new(),
+        };
+        let last_row = |rows| {
+            let place = Place::within(Rect::new(0.0, 0.0, 300.0, 120.0), rows, 24.0);
+            let list = List::new(std::slice::from_ref(&record), 0, false, Some(place), &|_| false);
+            list.rows.last().unwrap().row.wordings.concat()
+        };
+
+        assert!(last_row(2).ends_with('…'), "{}", last_row(2));
+        assert!(last_row(3).ends_with("failing"), "{}", last_row(3));
+    }
 }

@@ -128,7 +128,7 @@ impl Rows<'_> {
 
 fn object(row: &WriteRow, store: &Revisions) -> Vec<Node> {
     let difference = &row.difference;
-    let name = |name: &str| el("b", "in-clipped").with("title", name).text(&cut(name, 100));
+    let name = |name: &str| el("b", "in-clipped").with("title", name).path(&cut(name, 100));
     let similar = row.common.as_ref().map(|_| {
         let count = row.similar + 1;
         let words = match store.table.is_cut || store.table.is_partial {
