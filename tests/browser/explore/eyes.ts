@@ -187,7 +187,7 @@ function makeEyes({ hold, release, nextFrame }: ReturnType<typeof makeBackground
   /** What can be closed, in the order in which it was opened. */
   let layers: Element[] = [];
   function updateLayers() {
-    const closers = all('button').filter((button) => /^(Close|Back to (the|now))\b/.test(nameOf(button)));
+    const closers = all('button').filter((button) => button.matches('.way-back') || /^(Close|Back to (the|now))\b/.test(nameOf(button)));
     const regions = closers.flatMap((closer) => closer.closest(`${REGIONS}, [role=group]`) ?? []).filter((region) => !region.matches(PANES));
     const open = [...regions, ...all(POPUPS)];
     layers = [...new Set([...layers.filter((layer) => open.includes(layer)), ...open])];

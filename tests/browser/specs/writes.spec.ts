@@ -43,7 +43,7 @@ test('each write shows who made it and who acted next, in a watch, in Follow and
   expect(await violations(page, '.insides')).toEqual([]);
 
   // The pod has a node by now, but not at this revision.
-  await table.getByRole('button', { name: /^etcdctl get \/registry\/pods\/default\/web-.* --rev=\d+$/ }).click();
+  await table.getByRole('button', { name: /^etcdctl get/ }).filter({ hasText: /\/registry\/pods\/default\/web-.* --rev=\d+$/ }).click();
   const yaml = page.getByRole('region', { name: /^\/registry\/pods\/.* at revision/ });
   await expect(yaml).toContainText('phase: Pending');
   await expect(yaml).not.toContainText('nodeName');

@@ -158,7 +158,11 @@ impl Shown {
         {
             self.opened.close_panel();
         }
-        self.opened.closeups.retain(|other| discriminant(other) != discriminant(&closeup));
+        // The details, the log and the YAML of a part take each other's place, like tabs.
+        let is_replaced = |other: &Closeup| {
+            discriminant(other) == discriminant(&closeup) || other.is_of_selection() && closeup.is_of_selection()
+        };
+        self.opened.closeups.retain(|other| !is_replaced(other));
         self.opened.closeups.push(closeup);
     }
 

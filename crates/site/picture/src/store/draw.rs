@@ -228,7 +228,7 @@ impl Keys<'_> {
 
     /// It has the action of its row.
     fn button(&self, text: &str) -> Node {
-        if self.is_live { key_button(text) } else { el("span", "").path(text) }
+        if self.is_live { el("button", "").with("type", "button") } else { el("span", "") }.path(text)
     }
 
     /// The cell with a key, without the prefix of the folder around it.
@@ -246,16 +246,10 @@ impl Keys<'_> {
                 self.button(&text).with("aria-expanded", &is_open.to_string())
             }
             LineKind::Folder { .. } => self.button(&text),
-            _ => key_button(&text),
+            _ => el("button", "").with("type", "button").path(&text),
         };
         data_cell("th", "", text.len()).with("scope", "row").kid(name)
     }
-}
-
-/// A button with a key as its text. Without a label, a screen reader would pause between the key's segments.
-fn key_button(key: &str) -> Node {
-    let button = el("button", "").with("type", "button").path(key);
-    if button.kids.is_empty() { button } else { button.with("aria-label", key) }
 }
 
 /// A cell for a key or a value with this many bytes. A table would break even a short one to make room for marks.

@@ -106,18 +106,13 @@ fn fold_button(store: &Revisions, is_unfolded: bool) -> Node {
 fn read_button(store: &Revisions, row: &WriteRow) -> Node {
     let revision = if row.is_compacted { String::new() } else { format!(" --rev={}", row.version().revision) };
     let key = quoted(&row.difference.key);
-    let get = format!("etcdctl get {key}{revision}");
-    let command = format!("{get}{}", connection_flags(store));
-
+    let command = format!("etcdctl get {key}{revision}{}", connection_flags(store));
     let title = format!("Run {command}");
     let reading = Reading { command, version: row.version(), is_object: row.difference.object.is_some() };
 
     let words =
         vec![span("", "etcdctl get "), el("span", "").path(&key), span("", " "), span("in-word", revision.trim())];
-    button("writes-link writes-command", Action::Read(reading), "")
-        .kids(words)
-        .with("aria-label", &get)
-        .with("title", &title)
+    button("writes-link writes-command", Action::Read(reading), "").kids(words).with("title", &title)
 }
 
 /// The flags with which `etcdctl` reaches the member, each after a space.
