@@ -18,11 +18,14 @@ const DIRECTORIES_MAX: usize = 32;
 /// The variable from which a check learns where a restore has stopped.
 const BROKEN_LINK: &str = "BROKEN_LINK";
 
-/// A start of a member with other data than it had before.
+/// A start of a member from a restore, without its data, or with its data back.
 #[derive(Clone, Debug)]
 pub(crate) struct DataChange {
     /// The world time in microseconds.
     at: u64,
+    /// A cache from before this world time has other objects than the member. A restore of the very keys that the
+    /// member had outdates no cache.
+    outdates_before: u64,
     data_dir: String,
     data: Data,
 }
@@ -104,7 +107,12 @@ impl World {
             None => None,
         };
         if let Some(data) = data {
-            let change = DataChange { at: self.now(), data_dir: member.data_dir.clone(), data };
+            let outdates_before = if before.is_some_and(|before| has_same_keys(before, disk)) {
+                self.data_changes.get(&member.node).map_or(0, |earlier| earlier.outdates_before)
+            } else {
+                self.now()
+            };
+            let change = DataChange { at: self.now(), outdates_before, data_dir: member.data_dir.clone(), data };
             self.data_changes.insert(member.node, change);
         } else if self.data_changes.get(&member.node).is_some_and(|change| change.data_dir != member.data_dir) {
             self.data_changes.remove(&member.node);
@@ -189,13 +197,13 @@ impl World {
         let Some(api_server) = api_server.filter(|process| self.cluster.is_running(*process)) else {
             return Reload::NoApiServer;
         };
-        if self.has_listed_before(api_server, change.at) {
+        if self.has_listed_before(api_server, change.outdates_before) {
             return Reload::Missed(vec![StaleComponent { program: Program::ApiServer, node }]);
         }
 
         // The other components can read from any API server, as soon as the first members have this data.
         let alike = self.data_changes.values().filter(|other| other.data == change.data);
-        let first_start = alike.map(|other| other.at).fold(change.at, u64::min);
+        let first_start = alike.map(|other| other.outdates_before).fold(change.outdates_before, u64::min);
         let mut stale = Vec::new();
         for component in self.cluster.components() {
             if self.has_listed_before(component.node, first_start)
@@ -251,6 +259,12 @@ impl World {
         };
         logs.take(DIRECTORIES_MAX).filter_map(read).collect()
     }
+}
+
+/// Whether two disks have the same keys, with the same history.
+fn has_same_keys(one: &DataDir, other: &DataDir) -> bool {
+    let hash = |disk: &DataDir| disk.snapshot()?.store().hash_kv(0).ok();
+    hash(one).is_some_and(|found| Some(found) == hash(other))
 }
 
 fn has_kubernetes(store: &Store) -> bool {

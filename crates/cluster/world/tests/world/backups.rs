@@ -55,10 +55,7 @@ const RESTORES: [(&str, &str); 15] = [
     ("etcdctl snapshot save $file; bump; switch", "does not have the ConfigMap|has been changed or overwritten"),
     ("truncate -s 10000 $file; restore", "does not have the ConfigMap|has been changed or overwritten"),
     ("printf '#' >> $file; restore", "does not have the ConfigMap|has been changed or overwritten"),
-    (
-        "cp /var/lib/etcd/member/snap/db /tmp/s; sleep 10; from=/tmp/s restore --skip-hash-check; switch",
-        "does not have the",
-    ),
+    ("cp /var/lib/etcd/member/snap/db /tmp/s; from=/tmp/s restore --skip-hash-check; switch", "does not have the"),
     ("restore", "etcd on controlplane runs with the hostPath /var/lib/etcd, but you restored into /var/lib/etcd-"),
     ("restore; mistake", "hostPath|looks for its data in /var/lib/etcd-|its mountPath is /var/lib/etcd."),
     ("bump; mv $manifests/kube-apiserver.yaml /root; switch", "no API server runs"),
