@@ -62,7 +62,8 @@ fn sync(view: &mut View, key: &str) -> Plan {
         return plan;
     }
     let desired = deployment.as_deployment().spec().replicas().unwrap_or(1);
-    let current = sets.new.as_ref().map_or(0, |set| set.replicas);
+    // The pods that exist, as in kubectl's column UP-TO-DATE. The ReplicaSet asks for them earlier.
+    let current = sets.new.as_ref().map_or(0, |set| set.status().replicas());
     plan.compared(desired.max(0) as usize, current.max(0) as usize);
     if let Some(condition) = status::paused(view, deployment) {
         plan.then(kinds::DEPLOYMENTS.update_status(status::with_condition(deployment, condition)));

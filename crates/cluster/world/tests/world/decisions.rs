@@ -2,7 +2,7 @@
 
 use crate::stored::Page;
 use calendar::micros::SECOND;
-use protocol::decisions::{Component, Decisions, Placement, SchedulingCycle};
+use protocol::decisions::{Comparison, Component, Decisions, Placement, SchedulingCycle};
 use protocol::{Nodes, Program, Session, Setup};
 
 /// The part of a pod's spec that selects the nodes of [`cluster`].
@@ -155,4 +155,21 @@ fn a_controller_reports_an_error_until_its_retry_succeeds() {
     create(&mut page, "v1, kind: ServiceAccount", "name: late", "");
     page.wait(15 * SECOND);
     assert_eq!(error(&mut page), None);
+}
+
+#[test]
+fn the_deployment_controller_counts_only_the_pods_that_exist() {
+    let mut page = cluster();
+    let counts = |page: &mut Page| crate::insides::last_pass(page, "deployment-controller").latest;
+
+    let template =
+        format!("{{metadata: {{labels: {{app: shop}}}}, spec: {{serviceAccountName: late, {ON_TEST_NODES}}}}}");
+    let spec = format!("spec: {{replicas: 2, selector: {{matchLabels: {{app: shop}}}}, template: {template}}}");
+    create(&mut page, "apps/v1, kind: Deployment", "name: shop", &spec);
+    page.wait(3 * SECOND);
+    assert_eq!(counts(&mut page), Some(Comparison { desired: 2, current: 0 }));
+
+    create(&mut page, "v1, kind: ServiceAccount", "name: late", "");
+    page.wait(15 * SECOND);
+    assert_eq!(counts(&mut page), Some(Comparison { desired: 2, current: 2 }));
 }
