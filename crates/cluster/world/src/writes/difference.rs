@@ -113,7 +113,8 @@ fn written(object: &Object) -> WrittenObject {
     }
 }
 
-/// A line with only the last part of its name. A label, a condition and an endpoint keep what identifies them.
+/// A line with only the last part of its name. A label, a condition and an endpoint keep what identifies them, and the
+/// field of a status or a reference keeps its parent, without which it would pass for the object's own field.
 fn short(line: &Line) -> Line {
     let name = line.name.as_str();
     let item = |list: &str| name.strip_prefix(list)?.split_once("].");
@@ -123,7 +124,11 @@ fn short(line: &Line) -> Line {
         (Some((condition, "status")), ..) => condition.to_owned(),
         (_, Some((address, "conditions.ready")), _) => format!("{address} ready"),
         (.., Some(key)) => key.rsplit('/').next().unwrap_or(key).to_owned(),
-        _ => name.rsplit('.').next().unwrap_or(name).to_owned(),
+        _ => match name.rsplit('.').collect::<Vec<_>>()[..] {
+            [field, parent, ..] if parent == "status" || parent.ends_with("Ref") => format!("{parent}.{field}"),
+            [field, ..] => field.to_owned(),
+            [] => String::new(),
+        },
     };
     Line { name, ..line.clone() }
 }
@@ -215,6 +220,15 @@ mod tests {
         let found = difference(b"/registry/secrets/a/b", Some(b"k8s:enc:aescbc:v1:a"), Some(b"k8s:enc:aescbc:v1:b"));
         assert_eq!((found.encoding, found.headline), (Encoding::Encrypted, Headline::Rewritten));
         assert!(found.lines.is_empty() && found.object.is_none());
+    }
+
+    #[test]
+    fn a_short_name_does_not_pass_for_another_field() {
+        let short_name = |name: &str| short(&Line { name: name.into(), before: None, after: None }).name;
+
+        assert_eq!(short_name("spec.replicas"), "replicas");
+        assert_eq!(short_name("status.replicas"), "status.replicas");
+        assert_eq!(short_name("spec.claimRef.kind"), "claimRef.kind");
     }
 
     #[test]
