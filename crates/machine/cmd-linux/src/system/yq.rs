@@ -58,7 +58,10 @@ pub async fn run(process: &Process) -> i32 {
         operands.remove(0);
     }
     // A file without a filter is printed completely.
-    let is_file = |word: &String| operands.len() == 1 && process.fs().exists(&process.path(word));
+    let is_file = |word: &String| {
+        let path = process.path(word);
+        operands.len() == 1 && process.fs().exists(&path) && !process.fs().is_dir(&path)
+    };
     let filter =
         if operands.is_empty() || is_file(&operands[0]) { ".".to_owned() } else { filter_of(&operands.remove(0)) };
     let in_place = options.has("-i --inplace");
