@@ -33,9 +33,12 @@ pub fn main(words: Vec<String>) -> Result<()> {
     setup::for_release()?;
     let build = Build { out, base, dev: false };
     build.run_with(notes.as_ref())?;
-    // Only the check enforces the budgets, so that they cannot keep a site from being published.
-    for excess in size::measure(&build.out)? {
-        println!("note: {excess}");
+    // With notes, the output ends with the list of published files, which the sizes would push off the screen.
+    if notes.is_none() {
+        // Only the check enforces the budgets, so that they cannot keep a site from being published.
+        for excess in size::measure(&build.out)? {
+            println!("note: {excess}");
+        }
     }
     let place = if build.base == site::ANYWHERE { "any path" } else { &build.base };
     println!("{} is ready for a static host, to be served under {place}", build.out.display());
