@@ -14,11 +14,10 @@ test('a drawing, an inside, the store and a scene answer in the panel', { tag: '
   await expect(named('Pod menu')).toHaveAttribute('aria-pressed', 'true');
   expect(await violations(page, '.mechanism-view')).toEqual([]);
 
-  await site.ready('notes/kube-scheduler');
-  await expect(page.locator('.lesson-inside')).toContainText('When you create a pod', SLOW);
-  await site.run('kubectl run shop --image=nginx');
-  await named(/^worker1/).press('Space', SLOW);
-  await expect(panel.getByRole('heading', { level: 2 })).toContainText('worker1');
+  await site.ready('notes/container-runtime');
+  await expect(page.locator('.lesson-inside')).toContainText('held by the process pause', SLOW);
+  await named(/^jukebox/).press('Space', SLOW);
+  await expect(panel.getByRole('heading', { level: 2 })).toContainText('jukebox');
   expect(await violations(page, '.lesson-inside')).toEqual([]);
 
   await site.ready('notes/what-kubernetes-keeps');
