@@ -54,6 +54,10 @@ pub struct Config {
     pub max_token_seconds: Option<i64>,
     /// `--event-ttl` in seconds
     pub event_seconds: i64,
+    /// `--default-not-ready-toleration-seconds`
+    pub not_ready_seconds: i64,
+    /// `--default-unreachable-toleration-seconds`
+    pub unreachable_seconds: i64,
     /// `--kubernetes-service-node-port`
     pub own_node_port: Option<i64>,
     pub serving: serving::Serving,
@@ -90,6 +94,8 @@ impl Default for Config {
             extends_tokens: true,
             max_token_seconds: None,
             event_seconds: 3_600,
+            not_ready_seconds: 300,
+            unreachable_seconds: 300,
             own_node_port: None,
             serving: Default::default(),
             gates: Default::default(),

@@ -49,6 +49,10 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
     noted(Offered::read(invocation).map(|offered| config.offered = offered));
     noted(own_node_port(invocation, config.node_ports).map(|port| config.own_node_port = port));
     noted(duration(invocation, "event-ttl").map(|ttl| config.event_seconds = ttl.unwrap_or(usual.event_seconds)));
+    let not_ready = integer(invocation, "default-not-ready-toleration-seconds");
+    noted(not_ready.map(|seconds| config.not_ready_seconds = seconds.unwrap_or(usual.not_ready_seconds)));
+    let unreachable = integer(invocation, "default-unreachable-toleration-seconds");
+    noted(unreachable.map(|seconds| config.unreachable_seconds = seconds.unwrap_or(usual.unreachable_seconds)));
     if invocation.switch(RELOAD_FLAG) == Some(true) && invocation.flag("encryption-provider-config").is_none() {
         noted(Err(format!("--{RELOAD_FLAG} must be set with --encryption-provider-config")));
     }
@@ -81,6 +85,13 @@ fn duration(invocation: &Invocation, name: &str) -> Result<Option<i64>, String> 
     let nanos = calendar::duration::parse(text)
         .map_err(|why| format!("invalid argument {text:?} for \"--{name}\" flag: {why}"))?;
     Ok(Some(nanos / 1_000_000_000))
+}
+
+/// The value of a flag with a whole number, if it is given.
+fn integer(invocation: &Invocation, name: &str) -> Result<Option<i64>, String> {
+    let Some(text) = invocation.flag(name) else { return Ok(None) };
+    let number = text.parse().map_err(|why| format!("invalid argument {text:?} for \"--{name}\" flag: {why}"))?;
+    Ok(Some(number))
 }
 
 /// The node port of the Service `kubernetes`.

@@ -48,7 +48,8 @@ pub static FLAGS: &[Marks] = &[
          service-account-key-file service-account-max-token-expiration service-account-signing-key-file \
          service-cluster-ip-range service-node-port-range tls-cert-file tls-private-key-file token-auth-file \
          authentication-config encryption-provider-config-automatic-reload event-ttl kubernetes-service-node-port \
-         runtime-config tls-min-version allow-privileged api-audiences kubelet-certificate-authority service-account-issuer",
+         runtime-config tls-min-version allow-privileged api-audiences kubelet-certificate-authority service-account-issuer \
+         default-not-ready-toleration-seconds default-unreachable-toleration-seconds",
     )
     .inert(TUNING)
     .gaps(&[

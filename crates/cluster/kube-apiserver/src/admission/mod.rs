@@ -44,7 +44,7 @@ pub(super) fn create(
                 pods::set_priority(context, value)?;
             }
             if has("DefaultTolerationSeconds") {
-                pods::add_default_tolerations(value);
+                pods::add_default_tolerations(config, value);
             }
             classes::apply_runtime_class(context, value)?;
             plugins::admit_pod(context, value)?;
@@ -140,7 +140,7 @@ pub(super) fn update(
     let has = |name: &str| config.plugins.is_enabled(name);
     if resource.plural == "pods" && resource.group.is_empty() && request.subresource.is_empty() {
         if has("DefaultTolerationSeconds") {
-            pods::add_default_tolerations(value);
+            pods::add_default_tolerations(config, value);
         }
         if has("Priority") {
             pods::keep_priority(old, value);

@@ -134,10 +134,10 @@ pub(super) fn keep_priority(old: &Object, pod: &mut Value) {
     }
 }
 
-/// By default, a pod tolerates a node that is not ready or unreachable for five minutes.
-pub(super) fn add_default_tolerations(pod: &mut Value) {
+/// Lets a pod tolerate a node that is not ready or unreachable for the server's default times, unless it has its own.
+pub(super) fn add_default_tolerations(config: &crate::Config, pod: &mut Value) {
     let given = pod["spec"]["tolerations"].items();
-    let is_missing = |default: &&Value| {
+    let is_missing = |default: &Value| {
         !given.iter().any(|toleration| {
             let effect = &toleration["effect"];
             let any_key = toleration["key"].text().is_empty();
@@ -145,6 +145,16 @@ pub(super) fn add_default_tolerations(pod: &mut Value) {
                 && (effect.is_null() || effect == "" || effect == "NoExecute")
         })
     };
-    let all: Vec<Value> = given.iter().chain(TOLERATIONS.iter().filter(is_missing)).cloned().collect();
+    let mut all = given.to_vec();
+    for (default, seconds) in TOLERATIONS.iter().zip([config.not_ready_seconds, config.unreachable_seconds]) {
+        if is_missing(default) {
+            let mut toleration = default.clone();
+            // A write would end the sharing.
+            if toleration["tolerationSeconds"] != seconds {
+                toleration["tolerationSeconds"] = seconds.into();
+            }
+            all.push(toleration);
+        }
+    }
     pod["spec"]["tolerations"] = all.into();
 }
