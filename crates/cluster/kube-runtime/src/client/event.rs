@@ -213,7 +213,9 @@ impl Recorder {
     }
 
     fn is_spam(&mut self, now: Time, event: &EventSpec) -> bool {
-        let full_at = self.spam.entry(hash(0, &[&event.component, event.about("uid")])).or_insert(0);
+        // Each type has its own allowance, so warnings cannot crowd out normal events (`getSpamKey`).
+        let key = hash(event.is_warning.into(), &[&event.component, event.about("uid")]);
+        let full_at = self.spam.entry(key).or_insert(0);
         let next = (*full_at).max(now.0) + REFILL;
         let is_spam = next > now.0 + BURST * REFILL;
         if !is_spam {
