@@ -91,6 +91,9 @@ pub enum InvalidTransaction {
 /// `txn` has panicked on a comparison of a lease, although it is well-formed.
 pub struct LeaseComparison;
 
+/// The client itself has refused a request for its size.
+pub struct TooLargeToSend;
+
 /// The gist of a successful response.
 pub enum Reply {
     Keys {

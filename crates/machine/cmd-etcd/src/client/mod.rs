@@ -192,6 +192,7 @@ impl Client {
             let picked = self.0.balancer.pick().await;
             attempt.reach(Some(&picked.endpoint));
             if size > limit {
+                self.0.process.record_fact(|| crate::facts::TooLargeToSend);
                 let text = format!("trying to send message larger than max ({size} vs. {limit})");
                 return Err(Status::new(Code::ResourceExhausted, text));
             }

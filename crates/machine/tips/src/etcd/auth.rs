@@ -33,6 +33,9 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let user = setting(call, "user");
     let user = user.split(':').next()?;
     match operands[..] {
+        ["", ..] if is(errors::user_empty()) && call.path == ["user", "add"] => {
+            Some(say!("A user needs a name. If it comes from a variable, check that the variable is set."))
+        }
         _ if is(errors::user_empty()) && user.is_empty() => {
             Some(say!("Authentication is enabled, so you have to log in. Add `--user NAME:PASSWORD`."))
         }

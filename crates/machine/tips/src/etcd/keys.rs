@@ -6,6 +6,30 @@ use crate::finding::{Finding, closest, is_number, only, say};
 use cmd_etcd::facts::{Reply, V2Command};
 use etcd_api::rpc::errors;
 
+/// A kind that Kubernetes does not store under the name of its resource (`SpecialDefaultResourcePrefixes` in
+/// `pkg/kubeapiserver/default_storage_factory_builder.go`).
+struct Folder {
+    resource: &'static str,
+    stored: &'static str,
+    reason: &'static str,
+}
+
+const FOLDERS: [Folder; 5] = [
+    Folder { resource: "nodes", stored: "minions", reason: "nodes under their old name, `minions`" },
+    Folder { resource: "services", stored: "services/specs", reason: "Services under `/registry/services/specs`" },
+    Folder {
+        resource: "endpoints",
+        stored: "services/endpoints",
+        reason: "Endpoints under `/registry/services/endpoints`",
+    },
+    Folder { resource: "ingresses", stored: "ingress", reason: "Ingresses under `/registry/ingress`" },
+    Folder {
+        resource: "replicationcontrollers",
+        stored: "controllers",
+        reason: "ReplicationControllers under `/registry/controllers`",
+    },
+];
+
 pub fn put(call: &Call<'_>) -> Option<Finding> {
     let operands = call.operands();
     match operands[..] {
@@ -249,11 +273,8 @@ fn no_such_key(call: &Call<'_>, key: &str) -> Option<Finding> {
         let finding = say!("No key begins with `{key}`. The empty prefix, `\"\" --prefix`, matches all keys.");
         return call.offer_target(finding.at(key), call.without(&["prefix"]).replace(key, &["", "--prefix"]));
     }
-    if call.verb() == "get" && key == "/registry/nodes" || key.starts_with("/registry/nodes/") {
-        return call.offer_target(
-            say!("Kubernetes stores nodes under their old name, `minions`.").at(key),
-            call.args.replace(key, &[&key.replace("nodes", "minions")]),
-        );
+    if let Some(finding) = other_folder(call, key) {
+        return Some(finding);
     }
     if has_prefix {
         let end = usize::from(key.ends_with('/'));
@@ -281,6 +302,17 @@ fn no_such_key(call: &Call<'_>, key: &str) -> Option<Finding> {
         ),
     };
     call.offer_target(finding.at(key), call.args.replace(key, &[other]))
+}
+
+/// A key of Kubernetes under the name of its resource, which is stored elsewhere.
+fn other_folder(call: &Call<'_>, key: &str) -> Option<Finding> {
+    let path = key.strip_prefix("/registry/")?;
+    let (resource, rest) = path.split_at(path.find('/').unwrap_or(path.len()));
+    let is_in = |folder: &Folder| format!("{path}/").starts_with(&format!("{}/", folder.stored));
+    let folder = FOLDERS.iter().find(|folder| folder.resource == resource).filter(|_| !FOLDERS.iter().any(is_in))?;
+
+    let finding = say!("Kubernetes stores {}.", folder.reason).at(key);
+    call.offer_target(finding, call.args.replace(key, &[&format!("/registry/{}{rest}", folder.stored)]))
 }
 
 /// A key that only version 2 of the API has.

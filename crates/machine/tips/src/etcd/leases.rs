@@ -68,6 +68,14 @@ fn lifetime(call: &Call<'_>, operands: &[&str]) -> Option<Finding> {
         ));
     }
     let [time] = operands else { return None };
+    if let Some(&Reply::Granted { seconds, .. }) = call.run.fact().as_deref()
+        && time.parse().is_ok_and(|asked: i64| asked < seconds)
+    {
+        return Some(say!(
+            "etcd has granted {seconds} seconds, its minimum. A lease has to outlast the election of a new leader, so the \
+             minimum is one and a half election timeouts, rounded up."
+        ));
+    }
     if !call.has_failed() || is_number(time) {
         return None;
     }

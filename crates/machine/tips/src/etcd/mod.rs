@@ -7,6 +7,8 @@ mod keys;
 mod leases;
 mod members;
 pub mod other_api;
+pub mod pod;
+mod refusals;
 pub mod server;
 
 pub use connection::{CERTIFICATES, ETCDCTL_ALIAS};
@@ -46,6 +48,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     connection::explain(call)
         .or_else(|| Some(auth::explain(call)?.or_see("etcd-authentication")))
         .or_else(by_command)
+        .or_else(|| refusals::explain(call))
         .or_else(|| general(call))
 }
 
@@ -201,6 +204,9 @@ fn transaction(call: &Call<'_>) -> Option<Finding> {
                  there are none."
             )
         }
+        InvalidTransaction::Comparison(line) | InvalidTransaction::Request(line) if line.ends_with(':') => say!(
+            "`{line}` is a heading, but a transaction has none. It has three parts, and a blank line ends each: {PARTS}."
+        ),
         InvalidTransaction::Comparison(line) => {
             say!(
                 "`{line}` is not a valid comparison. Write it like `value(\"key\") = \"text\"`: both sides in double \

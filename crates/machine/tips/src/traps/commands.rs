@@ -20,7 +20,7 @@ pub fn explain(call: &Call<'_>, changes: &[Change]) -> Option<Finding> {
         ["rollout", "undo"] => repeated_undo(call),
         ["rollout", "restart"] => unapplied_file(call),
         ["set", "image"] => same_image(call, changes),
-        ["exec"] => snapshot_in_container(call),
+        ["exec"] => crate::etcd::pod::lost_result(call),
         ["get" | "describe"] => contradiction(call).or_else(|| unapplied_file(call)).or_else(|| only_rehearsed(call)),
         _ => None,
     }
@@ -127,23 +127,6 @@ fn same_image(call: &Call<'_>, changes: &[Change]) -> Option<Finding> {
          tag of its own."
     );
     Some(finding.see("deployments"))
-}
-
-fn snapshot_in_container(call: &Call<'_>) -> Option<Finding> {
-    let file = saved_in_container(&call.args.words())?.to_owned();
-    let finding = say!(
-        "`{file}` is inside the container, not on the node, and is lost with it. Of the node's directories, etcd's \
-         pod can write to `/var/lib/etcd`, so save it there."
-    );
-    Some(finding.at(&file).see("backup-and-restore"))
-}
-
-/// The file that `kubectl exec` has saved a snapshot to, unless it is in a volume of etcd's static pod.
-pub fn saved_in_container<'a>(words: &[&'a str]) -> Option<&'a str> {
-    let is_in_pod = words.contains(&"exec") && words.iter().any(|word| word.starts_with("etcd-"));
-    let file = words.windows(3).find(|three| three[..2] == ["snapshot", "save"]).filter(|_| is_in_pod)?[2];
-    let is_mounted = file.starts_with("/var/lib/etcd/") || file.starts_with("/etc/kubernetes/pki/etcd/");
-    (!is_mounted && !file.starts_with('-')).then_some(file)
 }
 
 /// You look at the cluster, or restart its pods, right after changing a file that you have applied earlier.

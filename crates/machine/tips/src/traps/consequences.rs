@@ -5,6 +5,7 @@ use super::cluster::Cluster;
 use super::{access, commands, history};
 use crate::case::Case;
 use crate::declared::Call;
+use crate::etcd::pod;
 use crate::finding::{Finding, is_among, say};
 
 pub fn explain(case: &Case<'_>) -> Option<Finding> {
@@ -12,26 +13,48 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
         return None;
     }
     let Some(call) = Call::new(case).filter(|call| call.tool == "kubectl") else {
-        return snapshot_elsewhere(case).or_else(|| only_enabled(case));
+        return snapshot_elsewhere(case).or_else(|| appended_line_break(case)).or_else(|| only_enabled(case));
     };
+    if let Some(finding) = pod::unseen_path(case) {
+        return Some(finding);
+    }
 
     let cluster = Some(Cluster::new(&call)).filter(|_| call.is_valid);
     commands::only_rehearsed(&call)
         .or_else(|| cluster.and_then(|cluster| access::of_refusal(&cluster).or_else(|| lost_file(&cluster))))
 }
 
-/// You use a snapshot on the node that you have saved in etcd's container.
+/// You use a snapshot or a data directory on the node that you have written in etcd's container.
 fn snapshot_elsewhere(case: &Case<'_>) -> Option<Finding> {
     history::runs(case).iter().find_map(|earlier| {
         let words = earlier.words();
-        let file = commands::saved_in_container(&words).filter(|file| case.args.has(file) && !case.exists(file))?;
+        let file = pod::written_in_container(case, &words).filter(|file| case.args.has(file) && !case.exists(file))?;
 
+        let (done, verb) = if earlier.has(&["save"]) { ("saved", "Save") } else { ("restored", "Restore") };
         let finding = say!(
-            "You have saved `{file}` inside etcd's container, so it is not on the node. Save it under `/var/lib/etcd`, \
+            "You have {done} `{file}` inside etcd's container, so it is not on the node. {verb} it under `/var/lib/etcd`, \
              which the pod shares with the node."
         );
         Some(finding.at(file).see("backup-and-restore"))
     })
+}
+
+/// You compare a file with the copy that `etcdctl get` has printed, and that is one line break longer.
+fn appended_line_break(case: &Case<'_>) -> Option<Finding> {
+    let ["cmp" | "diff", .., one, other] = case.args.words()[..] else { return None };
+    let earlier = history::runs(case);
+    let printed: Vec<String> =
+        earlier.iter().filter(|it| it.has(&["--print-value-only"])).flat_map(|it| it.written_files()).collect();
+    let (copy, original) =
+        [(one, other), (other, one)].into_iter().find(|(copy, _)| printed.contains(&case.path(copy)))?;
+
+    let content = |name: &str| case.run.files()?.read(&case.path(name)).ok();
+    let finding = say!(
+        "`{copy}` is one byte longer, because `--print-value-only` prints a line break after the value. The stored \
+         value is intact, and `head -c -1` removes that byte."
+    );
+    (content(copy)?.strip_suffix(b"\n")? == content(original)?.as_slice())
+        .then(|| finding.at(copy).see("key-value-store"))
 }
 
 fn only_enabled(case: &Case<'_>) -> Option<Finding> {

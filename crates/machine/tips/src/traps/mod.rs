@@ -19,6 +19,8 @@ mod placement;
 mod reading;
 mod settings;
 
+pub use history::read;
+
 use crate::case::Case;
 use crate::declared::Call;
 use crate::finding::{Finding, is_among};

@@ -144,8 +144,9 @@ fn outdated(cluster: &Cluster<'_>, change: &Change, pod: &Value, how: Use) -> Fi
 }
 
 pub fn of_change(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
-    of_component(change).or_else(|| file_as_variables(cluster, change)).or_else(|| {
-        let restarts = cluster.line.runs().iter().any(|run| run.args.iter().any(|word| word == "restart"));
+    let has = |wanted: &str| cluster.line.runs().iter().any(|run| run.args.iter().any(|word| word == wanted));
+    let restarts = has("restart");
+    of_component(change, restarts || has("delete")).or_else(|| file_as_variables(cluster, change)).or_else(|| {
         let (pod, how) = outdated_pods(cluster, change)?.into_iter().find(|(_, how)| *how != Use::Files)?;
         let is_replaced = cluster.workload(&pod).is_some_and(|workload| is_rolling(&workload));
         (!restarts && !is_replaced).then(|| outdated(cluster, change, &pod, how))
@@ -187,8 +188,8 @@ fn shows_old_value(cluster: &Cluster<'_>, change: &Change) -> bool {
     replaced.any(|(_, old)| old.text().as_bytes() == output || *old == STANDARD.encode(&output))
 }
 
-/// The ConfigMaps of kubeadm, which no running component watches.
-fn of_component(change: &Change) -> Option<Finding> {
+/// The ConfigMaps of kubeadm, which no running component watches. `restarts` says whether the line replaces pods too.
+fn of_component(change: &Change, restarts: bool) -> Option<Finding> {
     if change.resource != "configmaps" || change.namespace != "kube-system" || !change.alters("/data") {
         return None;
     }
@@ -200,6 +201,13 @@ fn of_component(change: &Change) -> Option<Finding> {
                  Change `/var/lib/kubelet/config.yaml` on each node, and restart its kubelet."
             )
             .see("kubelet"),
+        ),
+        "kube-proxy" if !restarts => Some(
+            say!(
+                "kube-proxy only reads this ConfigMap when it starts, so its pods keep their old settings. Replace them \
+                 with `kubectl rollout restart daemonset kube-proxy -n kube-system`."
+            )
+            .see("kube-proxy"),
         ),
         "kubeadm-config" => Some(
             say!(
