@@ -1,7 +1,8 @@
 //! etcd servers that each look healthy, but disagree: about certificates, about their cluster, or about their data.
 
 use crate::case::{Case, Visit};
-use crate::members::{Etcdctl, current, works};
+use crate::etcdctl::Etcdctl;
+use crate::members::{current, works};
 use crate::verdict::{Fault, Verdict};
 use crate::{Member, Refusal, control_plane, restores};
 
@@ -137,7 +138,7 @@ pub fn moved(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
 
 /// Explains why the members of kubeadm's control plane nodes no longer form one cluster, if a restore has divided them.
 pub fn restored_apart(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
-    let hosts = Some(control_plane::hosts(case)).filter(|hosts| hosts.len() > 1 && *etcdctl == Etcdctl::Kubeadm)?;
+    let hosts = Some(control_plane::hosts(case)).filter(|hosts| hosts.len() > 1 && etcdctl.is_kubeadm)?;
     let mut members = restores::restored_members(case);
     members.retain(|member| hosts.contains(member));
     let mut servers = working(case);

@@ -4,6 +4,7 @@ use crate::Scene;
 use crate::actions::Action;
 use crate::blame::Blamed;
 use crate::calls::FailedCall;
+use crate::etcdctl::Etcdctl;
 use crate::verdict::{Fault, State, Verdict};
 use etcd::server::{Inside, Server};
 use etcd::store::Store;
@@ -151,6 +152,8 @@ pub struct Case<'a> {
     pub scene: &'a dyn Scene,
     /// While a client of etcd is examined, the server that it has asked. Other clusters say nothing about it.
     pub asked: Option<&'a Server>,
+    /// How the commands about a client of etcd reach its server.
+    pub etcdctl: Etcdctl,
     /// While the request of a program on a node to a Service is examined, that machine.
     pub sender: Option<String>,
     chain: Vec<Box<dyn Link>>,
@@ -168,6 +171,7 @@ impl<'a> Case<'a> {
         Self {
             scene,
             asked: None,
+            etcdctl: Etcdctl::default(),
             sender: None,
             chain: Vec::new(),
             seen: Vec::new(),

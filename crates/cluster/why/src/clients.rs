@@ -3,14 +3,16 @@
 
 use crate::case::Case;
 use crate::changes::{Change, Topic};
+use crate::etcdctl::Etcdctl;
 use crate::members;
 use crate::verdict::{Fault, Verdict};
 use etcd::Bytes;
-use etcd::rpc::{Permission, Status, errors};
+use etcd::apply::holds_for_all;
+use etcd::rpc::{KeyValue, Permission, Status, errors};
 use etcd::server::Inside;
 use etcd::store::{KeyRange, RangeOptions};
 use machine_api::by_hand::OwnUnit;
-use machine_api::tips::{Setback, TypedLine};
+use machine_api::tips::{Comparison, Setback, TypedLine};
 
 /// What stands in the way of a client.
 pub enum Cause {
@@ -78,6 +80,16 @@ pub enum Cause {
         id: i64,
         is_revoked: bool,
     },
+    /// A comparison of a transaction was false for this pair, or for a key that did not exist.
+    FalseComparison {
+        comparison: Comparison,
+        found: Option<KeyValue>,
+        revision: i64,
+    },
+}
+
+fn add(case: &mut Case, cause: Cause) {
+    case.add((case.etcdctl.clone(), cause));
 }
 
 /// Whether a unit has variables for `etcdctl`.
@@ -92,6 +104,7 @@ fn variable<'a>(unit: &'a OwnUnit, start: &str) -> Option<&'a str> {
 /// Explains the failure of a client, and returns whether its cause is in etcd.
 pub fn refusal(case: &mut Case, unit: &OwnUnit) -> bool {
     let Some(last) = unit.log.last().filter(|_| is_client(unit)) else { return false };
+    case.etcdctl = Etcdctl::of_cluster(case, false);
     let error = unit.log.iter().rfind(|line| line.starts_with("Error"));
     let is = |status: Status| error.is_some_and(|line| line.contains(&status.message));
     let user = || variable(unit, "ETCDCTL_USER=")?.split(':').next();
@@ -115,6 +128,7 @@ pub fn refusal(case: &mut Case, unit: &OwnUnit) -> bool {
 pub fn setback(case: &mut Case, line: &TypedLine) -> Fault {
     let setback = line.etcd_setback.as_ref()?;
     case.asked = Some(case.scene.server_asked_by(line)?);
+    case.etcdctl = Etcdctl::of_line(line, case.etcd().is_some_and(|etcd| etcd.auth.is_enabled()));
     let fault = explain(case, line, setback);
     case.asked = None;
     fault
@@ -124,8 +138,9 @@ fn explain(case: &mut Case, line: &TypedLine, setback: &Setback) -> Fault {
     match setback {
         Setback::NoLogin { user } => login(case, user)?,
         Setback::Compacted => compacted(case),
+        Setback::Comparisons { all, revision } => false_comparisons(case, all, *revision)?,
         Setback::Denied { user, key } => {
-            case.add(Cause::Denied { user: user.clone(), key: key.clone() });
+            add(case, Cause::Denied { user: user.clone(), key: key.clone() });
             key.as_ref().and_then(|key| near_miss(case, user, key)).or_else(|| permissions(case, user))?;
         }
         Setback::NoKey(key) => {
@@ -138,12 +153,28 @@ fn explain(case: &mut Case, line: &TypedLine, setback: &Setback) -> Fault {
         }
         Setback::Queued { name, behind } => {
             case.value(behind)?;
-            case.add(Cause::Queued { name: name.clone() });
+            add(case, Cause::Queued { name: name.clone() });
             lock(case, name)?;
             return Some(Verdict::CommandWaits(line.text.clone()));
         }
     }
     Some(Verdict::CommandFailed(line.text.clone()))
+}
+
+/// The comparisons of a transaction that were false at a revision, if the store still has that.
+fn false_comparisons(case: &mut Case, all: &[Comparison], revision: i64) -> Option<()> {
+    let (store, before) = (case.store()?, case.length());
+    for comparison in all {
+        let range = KeyRange::new(&comparison.compare.key, &comparison.compare.range_end);
+        let pairs = store.range(&range, RangeOptions { revision, ..RangeOptions::default() }).ok()?.kvs;
+        if !holds_for_all(&comparison.compare, &pairs) {
+            add(
+                case,
+                Cause::FalseComparison { comparison: comparison.clone(), found: pairs.into_iter().next(), revision },
+            );
+        }
+    }
+    (case.length() > before).then_some(())
 }
 
 /// The key or the range of a request, if it has had keys and has none now. `end` is empty for a single key.
@@ -162,9 +193,9 @@ fn lost_keys(case: &mut Case, key: Bytes, end: Bytes) -> Option<()> {
     };
 
     if let [deletion, earlier] = &versions[..] {
-        case.add(empty);
+        add(case, empty);
         deleted(case, &deletion.kv.key, earlier.kv.lease);
-        case.add(Cause::History { key, end, revision: Some(deletion.kv.mod_revision - 1) });
+        add(case, Cause::History { key, end, revision: Some(deletion.kv.mod_revision - 1) });
         return Some(());
     }
 
@@ -174,9 +205,9 @@ fn lost_keys(case: &mut Case, key: Bytes, end: Bytes) -> Option<()> {
     let Change::Delete { .. } = case.change_of_key(written)? else { return None };
     case.latest_change(&|topic| *topic == Topic::History)?;
 
-    case.add(empty);
+    add(case, empty);
     case.blame_key(written);
-    case.add(Cause::History { key, end, revision: None });
+    add(case, Cause::History { key, end, revision: None });
     Some(())
 }
 
@@ -188,7 +219,7 @@ fn deleted(case: &mut Case, key: &[u8], id: i64) {
         Some(Change::Delete { .. }) => case.blame_key(key),
         Some(_) if has_lease_ended => {
             let revocation = Topic::RevokedLease(id);
-            case.add(Cause::LeaseEnded { id, is_revoked: case.has_change(&revocation) });
+            add(case, Cause::LeaseEnded { id, is_revoked: case.has_change(&revocation) });
             case.blame_change(&|topic| *topic == revocation);
         }
         _ => case.give_up(),
@@ -202,8 +233,8 @@ fn near_miss(case: &mut Case, user: &str, key: &str) -> Option<()> {
         let permissions = auth.role_permissions(&role).ok()?;
         let Some(flaw) = permissions.iter().find_map(|permission| flaw(permission, key)) else { continue };
 
-        case.add(Cause::Role { user: user.into(), role: role.clone(), permissions });
-        case.add(flaw);
+        add(case, Cause::Role { user: user.into(), role: role.clone(), permissions });
+        add(case, flaw);
         case.blame_change(&|topic| *topic == Topic::Permissions(role.clone()));
         return Some(());
     }
@@ -222,15 +253,18 @@ fn flaw(permission: &Permission, key: &str) -> Option<Cause> {
 }
 
 fn compacted(case: &mut Case) {
-    case.add(Cause::Compacted);
+    add(case, Cause::Compacted);
     case.blame_change(&|topic| *topic == Topic::History);
 }
 
 fn login(case: &mut Case, user: &str) -> Option<()> {
-    case.add(match case.etcd()?.auth.user_roles(user) {
-        Ok(_) => Cause::WrongPassword { user: user.into() },
-        Err(_) => Cause::NoUser { user: user.into() },
-    });
+    add(
+        case,
+        match case.etcd()?.auth.user_roles(user) {
+            Ok(_) => Cause::WrongPassword { user: user.into() },
+            Err(_) => Cause::NoUser { user: user.into() },
+        },
+    );
     case.blame_change(&|topic| *topic == Topic::Login(user.to_owned()));
     Some(())
 }
@@ -239,10 +273,13 @@ fn permissions(case: &mut Case, user: &str) -> Option<()> {
     let auth = case.etcd()?.auth;
     let roles = auth.user_roles(user).ok()?;
     if roles.is_empty() {
-        case.add(Cause::NoRole { user: user.into() });
+        add(case, Cause::NoRole { user: user.into() });
     }
     for role in &roles {
-        case.add(Cause::Role { user: user.into(), role: role.clone(), permissions: auth.role_permissions(role).ok()? });
+        add(
+            case,
+            Cause::Role { user: user.into(), role: role.clone(), permissions: auth.role_permissions(role).ok()? },
+        );
     }
     let matters = |topic: &Topic| match topic {
         Topic::Grant { user: of, .. } | Topic::Login(of) => of == user,
@@ -260,10 +297,10 @@ fn permissions(case: &mut Case, user: &str) -> Option<()> {
 fn value(case: &mut Case, key: &str) -> Option<()> {
     let (versions, _) = case.store()?.history(key.as_bytes(), 2);
     let latest = versions.first()?;
-    case.add(Cause::Value { key: key.into(), value: (!latest.tombstone).then(|| latest.kv.value.clone()) });
+    add(case, Cause::Value { key: key.into(), value: (!latest.tombstone).then(|| latest.kv.value.clone()) });
     if let Some(earlier) = versions.get(1).filter(|earlier| !earlier.tombstone) {
         let revision = latest.kv.mod_revision - 1;
-        case.add(Cause::PreviousValue { key: key.into(), value: earlier.kv.value.clone(), revision });
+        add(case, Cause::PreviousValue { key: key.into(), value: earlier.kv.value.clone(), revision });
     }
     case.blame_key(key.as_bytes());
     Some(())
@@ -272,11 +309,14 @@ fn value(case: &mut Case, key: &str) -> Option<()> {
 /// The holder of a lock (etcd: client/v3/concurrency/mutex.go).
 fn lock(case: &mut Case, name: &str) -> Option<()> {
     let holder = case.stored(&format!("{name}/")).into_iter().min_by_key(|kv| kv.create_revision)?;
-    case.add(Cause::Lock { name: name.into(), key: holder.key.to_lossy() });
-    case.add(match case.etcd()?.lessor.time_to_live(case.scene.now(), holder.lease, false) {
-        Some(lease) => Cause::Lease { id: holder.lease, seconds: lease.granted_ttl },
-        None => Cause::NoLease { key: holder.key.to_lossy() },
-    });
+    add(case, Cause::Lock { name: name.into(), key: holder.key.to_lossy() });
+    add(
+        case,
+        match case.etcd()?.lessor.time_to_live(case.scene.now(), holder.lease, false) {
+            Some(lease) => Cause::Lease { id: holder.lease, seconds: lease.granted_ttl },
+            None => Cause::NoLease { key: holder.key.to_lossy() },
+        },
+    );
     case.blame_key(&holder.key);
     Some(())
 }

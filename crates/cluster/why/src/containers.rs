@@ -4,7 +4,7 @@ use crate::actions::at;
 use crate::case::Case;
 use crate::control_plane::STATIC_PODS;
 use crate::defaults::{self, Amount};
-use crate::fields::{field, node_of};
+use crate::fields::{condition, field, node_of};
 use crate::logs::{Log, Source};
 use crate::processes::KUBE_PROXY;
 use crate::verdict::{Fault, State};
@@ -18,6 +18,10 @@ use protocol::Fault as Press;
 
 /// For this many seconds after a restart, a container that runs still counts as restarting.
 const SETTLING: u64 = 120;
+/// A program that has run for this many seconds has worked.
+const PROVEN: u64 = 60;
+/// The namespace of containerd that `ctr` uses unless you name another.
+const CTR_NAMESPACE: &str = "default";
 /// The reason for the end of a container that ran when its node went down. That is no fault of the container.
 const LOST_IN_REBOOT: &str = "Unknown";
 
@@ -46,9 +50,28 @@ pub enum Cause {
     InitRunning,
     Unready(Probe),
     AwaitsProbe(Probe),
-    ProbeFails { probe: Probe, times: i64, since: u64, result: String },
-    Complains { line: String, source: Source },
-    LogsToFile { file: String, source: Source },
+    ProbeFails {
+        probe: Probe,
+        times: i64,
+        since: u64,
+        result: String,
+    },
+    /// The probe has succeeded in this container.
+    ProbeHasPassed(Probe),
+    /// It has ended only once, after this many seconds.
+    HasRun {
+        seconds: u64,
+    },
+    /// Its image is in the namespace of containerd that `ctr` uses.
+    ImageOfCtr,
+    Complains {
+        line: String,
+        source: Source,
+    },
+    LogsToFile {
+        file: String,
+        source: Source,
+    },
 }
 
 /// Why an image is not pulled.
@@ -128,6 +151,52 @@ impl Container {
     fn blame_memory_limit(&self, case: &mut Case) {
         if !defaults::blame(case, &self.pod, self.spec(), "memory", Amount::Limit) {
             self.blame(case, field!(Container.resources));
+        }
+    }
+
+    /// For how many seconds a run has lasted.
+    fn duration(case: &Case, run: ContainerStateTerminated) -> Option<u64> {
+        Some(case.time(run.finished_at())?.checked_sub(case.time(run.started_at())?)? / SECOND)
+    }
+
+    /// Whether a probe that fails now has succeeded before.
+    fn has_passed(&self, case: &Case, probe: Probe) -> bool {
+        match probe {
+            // The condition is false from the start, unless it has changed since.
+            Probe::Readiness => {
+                let changed = |name| case.time(condition(&self.pod, name)?.last_transition_time());
+                let begun =
+                    changed("Initialized").max(self.pod.as_pod().status().start_time().and_then(|it| case.time(it)));
+                changed("ContainersReady").zip(begun).is_some_and(|(changed, begun)| changed > begun + 2 * SECOND)
+            }
+            // A probe that never succeeds ends its container within a known time.
+            Probe::Liveness if !self.spec().startup_probe().is_set() => {
+                let (state, settings) = (self.status().state().terminated(), self.probe(probe).0);
+                let run = state.if_set().unwrap_or(self.status().last_state().terminated());
+                let failing =
+                    (settings.failure_threshold() + 1) * (settings.period_seconds() + settings.timeout_seconds());
+                let grace = settings.termination_grace_period_seconds().or(self
+                    .pod
+                    .as_pod()
+                    .spec()
+                    .termination_grace_period_seconds());
+                let longest = settings.initial_delay_seconds() + failing + grace.unwrap_or(0);
+                Self::duration(case, run).is_some_and(|seconds| seconds > longest.unsigned_abs())
+            }
+            Probe::Liveness | Probe::Startup => false,
+        }
+    }
+
+    /// Names the change behind an end of its program. If that has worked for a while and has ended only once, its
+    /// specification explains nothing.
+    fn blame_end(&self, case: &mut Case, run: ContainerStateTerminated) {
+        let is_once = self.pod.as_pod().spec().restart_policy() == "Always" && self.status().restart_count() <= 1;
+        match Self::duration(case, run).filter(|seconds| is_once && !self.is_init && *seconds >= PROVEN) {
+            Some(seconds) => {
+                case.about(self, Cause::HasRun { seconds });
+                case.give_up();
+            }
+            None => self.blame_unless_stand_in(case, ""),
         }
     }
 
@@ -221,8 +290,20 @@ fn waiting(case: &mut Case, container: &Container) {
             return;
         }
     };
+    let is_elsewhere = matches!(pull, Pull::Never) && has_ctr_image(case, container);
     case.about(container, Cause::NoImage(pull));
+    if is_elsewhere {
+        case.about(container, Cause::ImageOfCtr);
+    }
     container.blame(case, field!(Container.image));
+}
+
+/// Whether the node of a container has its image in the namespace that `ctr` uses.
+fn has_ctr_image(case: &Case, container: &Container) -> bool {
+    let path = format!("{}/{CTR_NAMESPACE}", machine_api::node::OTHER_IMAGES);
+    let Some(list) = case.scene.file(&case.machine(node_of(&container.pod)), &path) else { return false };
+    let identity = |image: &str| (container_api::repository(image), container_api::tag(image).to_owned());
+    String::from_utf8_lossy(&list).lines().any(|image| identity(image) == identity(container.spec().image()))
 }
 
 /// Explains the latest end of a container.
@@ -253,7 +334,7 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
     } else if end.exit_code() == 0 {
         case.about(container, Cause::Ended(End::Success));
         case.about(container, Cause::NeedsProcess);
-        container.blame_unless_stand_in(case, "");
+        container.blame_end(case, end);
     } else {
         case.about(container, Cause::Ended(End::Code(end.exit_code())));
         if is_killed && blame_button(case, container, end) {
@@ -269,7 +350,7 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
         }
         if !follow(case, container, line.as_deref()) && !line.is_some_and(|line| blame_settings(case, container, &line))
         {
-            container.blame_unless_stand_in(case, "");
+            container.blame_end(case, end);
         }
     }
 }
@@ -350,7 +431,13 @@ fn probe_fails(case: &mut Case, container: &Container, probe: Probe, event: Even
     let number =
         port.and_then(|port| routes::number(pod, &port)).filter(|_| container.status().state().running().is_set());
     let is_closed = number.is_some_and(|port| routes::closed(case, pod, port, false));
-    if is_closed || !follow_last_line(case, container, probe != Probe::Readiness, &["kube-probe", "[notice]"]) {
+    if !is_closed && follow_last_line(case, container, probe != Probe::Readiness, &["kube-probe", "[notice]"]) {
+        return;
+    }
+    if container.has_passed(case, probe) {
+        case.about(container, Cause::ProbeHasPassed(probe));
+        case.give_up();
+    } else {
         container.blame_unless_stand_in(case, &probe.pointer());
     }
 }

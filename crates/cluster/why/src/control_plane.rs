@@ -2,9 +2,9 @@
 
 use crate::case::{Case, Visit};
 use crate::changes::Topic;
+use crate::etcdctl::Etcdctl;
 use crate::fields::controller;
 use crate::logs::Source;
-use crate::members::Etcdctl;
 use crate::processes::{API_SERVER, CONTROLLER_MANAGER, Component, KUBELET, Role, SCHEDULER, imposed};
 use crate::verdict::{Fault, Verdict};
 use crate::{exits, logs, members, nodes, processes, units};
@@ -14,7 +14,7 @@ use kube_runtime::client::pods::is;
 use kube_runtime::invocation::beneath;
 use kube_types::Typed;
 use machine_api::MANIFESTS;
-use machine_api::node::{Container, Service};
+use machine_api::node::{Container, Request, Response, Service};
 use protocol::{Fault as Press, Nodes};
 
 /// What kubeadm runs on each control plane node.
@@ -48,7 +48,7 @@ const CONNECTION_FLAGS: [(&str, &[&str]); 3] = [
 pub enum Cause {
     NoManifest,
     /// Its kubelet reads another directory, whose path may be unknown.
-    OtherDirectory(Option<String>),
+    OtherDirectory(String),
     Exited {
         code: i64,
         restarts: i64,
@@ -169,7 +169,7 @@ pub fn has_only_etcd(case: &Case) -> bool {
 
 /// How a client reaches etcd.
 pub fn etcdctl(case: &Case) -> Etcdctl {
-    if units::is_plain(case) { Etcdctl::Plain } else { Etcdctl::Kubeadm }
+    Etcdctl::of_cluster(case, !units::is_plain(case))
 }
 
 /// The faults of etcd.
@@ -258,8 +258,13 @@ fn down(case: &mut Case, component: &Component) {
         case.about(component, Cause::NeedsKubelet { has_manifest });
         nodes::kubelet(case, node)
     };
-    if case.scene.journal().overlooks_manifest(node, &format!("{}.yaml", component.role.name())) {
-        case.about(component, Cause::OtherDirectory(static_pod_path(case, node)));
+    if let Some(folder) = other_folder(case, node)
+        && case.scene.file(node, &format!("{folder}/{}.yaml", component.role.name())).is_none()
+    {
+        case.about(component, Cause::OtherDirectory(folder));
+        if case.blame_fault(component, &[Press::Stop]) {
+            return;
+        }
         case.blame_files_for(node, STATIC_POD_PATH, &|path| path == KUBELET_SETTINGS);
         return;
     }
@@ -283,10 +288,10 @@ fn down(case: &mut Case, component: &Component) {
     }
 }
 
-fn static_pod_path(case: &Case, node: &str) -> Option<String> {
-    let settings = case.scene.journal().file(node, KUBELET_SETTINGS)?.to_lossy();
-    let value = settings.lines().find_map(|line| line.strip_prefix(STATIC_POD_PATH)?.strip_prefix(':'))?;
-    Some(value.trim().trim_matches(['"', '\'']).to_owned()).filter(|path| path.trim_end_matches('/') != MANIFESTS)
+/// The `staticPodPath` with which a node's kubelet has started, unless that is the usual one.
+fn other_folder(case: &Case, node: &str) -> Option<String> {
+    let Response::Folder(folder) = case.ask(node, &Request::ManifestFolder)? else { return None };
+    (folder != MANIFESTS).then_some(folder)
 }
 
 /// Quotes a component's error, and names the changes in its files. Returns whether there are any of either.

@@ -53,8 +53,6 @@ pub struct Journal {
     pub(crate) forward: Option<crate::forwards::Forward>,
     /// The settings of the nodes that have reported any, by node and whether they are its manifests.
     files: SortedMap<(String, bool), SortedMap<String, Bytes>>,
-    /// The names of the manifests that a kubelet reads, for each node on which they are in another directory.
-    other_manifests: SortedMap<String, Vec<String>>,
     /// Changes of etcd and of units. They have their own limit, because clients write all the time.
     pub changes: Changes,
     /// What the setup has staged, if this is an incident.
@@ -215,17 +213,6 @@ impl Journal {
     /// Whether a node has reported its manifests, and this one is not among them.
     pub(crate) fn lacks_manifest(&self, node: &str, path: &str) -> bool {
         self.files.get(&(node.to_owned(), true)).is_some_and(|files| !files.contains_key(path))
-    }
-
-    /// Whether a node's kubelet reads another directory than the usual one, which lacks a manifest with this name.
-    pub(crate) fn overlooks_manifest(&self, node: &str, name: &str) -> bool {
-        self.other_manifests.get(node).is_some_and(|names| !names.iter().any(|other| other == name))
-    }
-
-    /// Notes the names of the manifests that a node's kubelet reads; `None` if they are those in the usual directory.
-    pub fn other_manifests(&mut self, node: &str, names: Option<Vec<String>>) {
-        self.other_manifests.remove(node);
-        self.other_manifests.extend(names.map(|names| (node.to_owned(), names)));
     }
 
     fn add(&mut self, at: u64, by: By, what: What) {

@@ -1,8 +1,8 @@
 //! Your last command: its tip, or else its own error. The state of a cluster does not show what a client has got wrong.
 
 use crate::case::{Answer, Case};
+use crate::etcdctl::Etcdctl;
 use crate::exits::message;
-use crate::members::Etcdctl;
 use crate::verdict::{Fault, Verdict};
 use crate::{Scene, clients, wording};
 use calendar::micros::SECOND;
@@ -225,7 +225,7 @@ fn go_on(case: &mut Case, words: &[String], code: Option<i32>) {
     let has_kubeadm = case.scene.nodes().is_some_and(|nodes| !nodes.is_plain());
     let lead = match program {
         "helm" | "kubectl" => Some(Lead::Events),
-        "etcdctl" => Some(Lead::Members(if has_kubeadm { Etcdctl::Kubeadm } else { Etcdctl::Plain })),
+        "etcdctl" => Some(Lead::Members(Etcdctl::of_cluster(case, has_kubeadm))),
         "crictl" | "kubeadm" | "systemctl" => Some(Lead::Journal),
         _ => CLIENTS.contains(&program).then_some(Lead::Ports),
     };

@@ -20,7 +20,9 @@ mod containers;
 mod control_plane;
 mod debrief;
 mod defaults;
+mod etcdctl;
 mod exits;
+mod extent;
 mod fields;
 mod finding;
 mod forwards;
@@ -32,6 +34,7 @@ mod journal;
 mod labels;
 mod last_command;
 mod logs;
+mod loopback;
 mod members;
 mod names;
 mod nodes;
@@ -101,8 +104,9 @@ pub fn of_object(scene: &dyn Scene, subject: &Subject) -> Option<Finding> {
 /// The fault of a request that a command line has sent over the network of the nodes, or to the API server.
 pub fn of_line(scene: &dyn Scene, line: &TypedLine) -> Option<Finding> {
     let case = &mut Case::new(scene);
-    if let Some(verdict) =
-        registry::refusal(case, line).or_else(|| case.suspect(&mut |case| forwards::closed(case, line)))
+    if let Some(verdict) = registry::refusal(case, line)
+        .or_else(|| case.suspect(&mut |case| forwards::closed(case, line)))
+        .or_else(|| loopback::of_line(case, line))
     {
         return Finding::of(&case.close(Subject::default(), verdict));
     }

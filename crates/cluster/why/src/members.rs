@@ -3,6 +3,7 @@
 use crate::agreement::Audience;
 use crate::case::{Answer, Case, Visit};
 use crate::changes::Topic;
+use crate::etcdctl::Etcdctl;
 use crate::processes::{self, Component, Role, imposed};
 use crate::scene::{CutLink, Member};
 use crate::verdict::{Fault, Verdict};
@@ -10,14 +11,6 @@ use crate::{agreement, exits, restores, units};
 use etcd::rpc::{AlarmType, KeyValue};
 use machine_api::by_hand::Phase;
 use protocol::{Fault as Press, Subject};
-
-/// What `etcdctl` needs to reach a cluster.
-#[derive(Clone, Copy, PartialEq)]
-pub enum Etcdctl {
-    Plain,
-    /// The certificates that kubeadm has issued.
-    Kubeadm,
-}
 
 /// About the cluster that an [`Etcdctl`] reaches. Sizes are in kB.
 pub enum Cause {
@@ -81,13 +74,14 @@ pub type Down = fn(&mut Case, &Member, &Component);
 
 /// Whatever is wrong in a world with only etcd.
 pub fn overview(case: &mut Case) -> Answer {
+    let etcdctl = &Etcdctl::of_cluster(case, false);
     let fault = etcd(case)
         .or_else(|| case.scene.units().iter().find_map(|(node, unit)| units::failed(case, node, unit)))
         .or_else(|| exits::latest(case))
-        .or_else(|| agreement::examine(case, &Etcdctl::Plain))
+        .or_else(|| agreement::examine(case, etcdctl))
         .or_else(|| restores::unused(case, &case.scene.restore_chains()));
     if case.scene.members().is_empty() && fault.is_none() {
-        case.about(&Etcdctl::Plain, Cause::NoServer);
+        case.about(etcdctl, Cause::NoServer);
     } else if fault.is_none() {
         fine(case);
     }
@@ -96,21 +90,22 @@ pub fn overview(case: &mut Case) -> Answer {
 
 /// Says that all members run, and why a stopped server does not contradict that.
 pub fn fine(case: &mut Case) {
+    let etcdctl = &Etcdctl::of_cluster(case, false);
     let (members, _) = current(case);
     let is_outsider = |server: &Member| !server.view.running && members.iter().all(|member| member.name != server.name);
     let outsiders: Vec<String> =
         case.scene.members().into_iter().filter(is_outsider).map(|server| server.name).collect();
 
-    case.about(&Etcdctl::Plain, Cause::Fine);
+    case.about(etcdctl, Cause::Fine);
     if !outsiders.is_empty() {
-        case.about(&Etcdctl::Plain, Cause::Outsiders(outsiders));
+        case.about(etcdctl, Cause::Outsiders(outsiders));
     }
-    case.about(&Etcdctl::Plain, Cause::DataUnchecked);
+    case.about(etcdctl, Cause::DataUnchecked);
 }
 
 /// The faults of an etcd cluster whose members have no supervisor.
 pub fn etcd(case: &mut Case) -> Fault {
-    cluster(case, unsupervised, &Etcdctl::Plain)
+    cluster(case, unsupervised, &Etcdctl::of_cluster(case, false))
 }
 
 /// The members that the cluster still has, and how many of them vote.
@@ -172,8 +167,11 @@ pub fn has_quorum(case: &Case) -> bool {
 /// The faults of an etcd cluster.
 pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     let (members, voters) = current(case);
-    let is_slow = |member: &Member| case.scene.process(&member.name).is_some_and(|process| process.slow_disk);
-    let broken: Vec<&Member> = members.iter().filter(|member| !works(case, member) || is_slow(member)).collect();
+    // A member with a stopped clock starts no election, but it still votes and stores entries.
+    let is_impaired = |member: &Member| {
+        case.scene.process(&member.name).is_some_and(|process| process.slow_disk || process.stopped_clock)
+    };
+    let broken: Vec<&Member> = members.iter().filter(|member| !works(case, member) || is_impaired(member)).collect();
     let (voting, links) = (working_voters(case, &members), cut_links(case, &members));
     let (working, needed) = (voting.len(), voters / 2 + 1);
     let leader = voting.iter().find(|voter| voter.member.is_leader() && voter.reached >= needed);
@@ -228,7 +226,7 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
         links.iter().for_each(|link| case.blame_cut(link));
     }
     for member in broken {
-        let component = Component::member(member, *etcdctl);
+        let component = Component::member(member, etcdctl);
         if !imposed(case, &component) {
             down(case, member, &component);
         }

@@ -1,6 +1,7 @@
 //! The cluster's DNS: the way to CoreDNS, and its answer.
 
 use crate::case::Case;
+use crate::extent::{self, Extent};
 use crate::fields::{field, is_headless, node_of, ports};
 use crate::services::Endpoint;
 use crate::{control_plane, pods, services};
@@ -11,16 +12,33 @@ use machine_api::why::Lookup;
 
 const SYSTEM: &str = "kube-system";
 pub const DOMAIN: &str = "cluster.local";
+/// The address of the name server that kubeadm gives to the kubelets.
+const USUAL_SERVER: &str = "10.96.0.10";
 
 /// Why a name does not resolve.
 pub enum Cause {
-    DnsPolicy { pod: Object },
-    Unresolved { name: String, client: Option<Object> },
+    DnsPolicy {
+        pod: Object,
+    },
+    Unresolved {
+        name: String,
+        client: Object,
+    },
+    /// For any pod. `server` is the address of the cluster's name server.
+    LookupsFail {
+        name: String,
+        server: String,
+        extent: Extent,
+    },
     NoService,
-    NoPort { service: Object },
+    NoPort {
+        service: Object,
+    },
     NoSuchName,
     ServerFailure,
-    Forwarded { address: String },
+    Forwarded {
+        address: String,
+    },
     Corefile(Object),
 }
 
@@ -32,6 +50,12 @@ fn query_port(service: &Object) -> Option<ServicePort<'_>> {
 fn servers(case: &Case) -> Vec<Endpoint> {
     let Some(dns) = case.get("Service", SYSTEM, "kube-dns") else { return Vec::new() };
     services::endpoints(case, &dns, query_port(&dns).map_or("", ServicePort::name))
+}
+
+/// Which lookups fail, given that some do.
+pub fn extent(case: &Case) -> Extent {
+    let Some(dns) = case.get("Service", SYSTEM, "kube-dns") else { return Extent::All };
+    query_port(&dns).map_or(Extent::All, |port| extent::of(case, &dns, port))
 }
 
 /// The answer of one of the name servers.
@@ -68,7 +92,7 @@ pub fn cluster_address(case: &Case) -> Option<String> {
 /// Whether a pod has another name server than the cluster's.
 fn asks_elsewhere(spec: PodSpec) -> bool {
     match spec.dns_policy() {
-        "None" => spec.dns_config().nameservers().first() != Some("10.96.0.10"),
+        "None" => spec.dns_config().nameservers().first() != Some(USUAL_SERVER),
         "ClusterFirst" => spec.host_network(),
         policy => policy == "Default",
     }
@@ -100,7 +124,17 @@ pub fn server_fails(case: &mut Case, client: Option<&Object>) -> bool {
 
 fn query_fails(case: &mut Case, service: &Object, client: Option<&Object>) -> bool {
     let name = format!("{}.{}.svc.{DOMAIN}", service.name(), service.namespace());
-    case.add(Cause::Unresolved { name: name.clone(), client: client.cloned() });
+    let cause = match client {
+        Some(client) => Cause::Unresolved { name: name.clone(), client: client.clone() },
+        None => match extent(case) {
+            Extent::Nothing => return false,
+            extent => {
+                let server = cluster_address(case).unwrap_or_else(|| USUAL_SERVER.to_owned());
+                Cause::LookupsFail { name: name.clone(), server, extent }
+            }
+        },
+    };
+    case.add(cause);
     if server_fails(case, client) {
         return true;
     }

@@ -63,6 +63,11 @@ pub fn has_kubelet(case: &Case, node: &str) -> bool {
     case.works(&case.component(KUBELET, node))
 }
 
+/// Whether the machine of a node is not switched off.
+pub fn has_power(case: &Case, node: &str) -> bool {
+    case.process(&case.component(Role::Machine, node)).is_none_or(|process| process.power != Power::Stopped)
+}
+
 /// Whether a Node has no kubelet at all, not even a stopped one.
 pub fn is_only_object(case: &Case, node: &Object) -> bool {
     case.process(&case.component(KUBELET, node.name())).is_none()
@@ -200,7 +205,7 @@ pub fn kubelet(case: &mut Case, node: &str) -> bool {
         return false;
     }
     let machine = &case.component(Role::Machine, node);
-    if case.process(machine).is_some_and(|process| process.power == Power::Stopped) {
+    if !has_power(case, node) {
         case.about(machine, processes::Cause::NoPower);
         case.blame_fault(machine, &[Press::Stop]);
     } else {

@@ -193,7 +193,7 @@ fn faults(case: &mut Case) -> Vec<Answer> {
         if let Some(service) = case.get("Service", "default", "kubernetes") {
             ask(case, None, &mut |case| {
                 has_names = !names::unresolved(case, &service, None);
-                (!has_names).then_some(Verdict::NoDns)
+                (!has_names).then(|| Verdict::NoDns(names::extent(case)))
             });
         }
         let leaving = case.select("Namespace", "", &Object::is_terminating);
@@ -201,8 +201,10 @@ fn faults(case: &mut Case) -> Vec<Answer> {
             let is_own =
                 matches!((object.namespace(), object.name()), ("default", "kubernetes") | ("kube-system", "kube-dns"));
             // A failure of DNS is reported once, and not for each Service.
-            let is_news =
-                |verdict: &Verdict| has_names || !matches!(verdict, Verdict::Object(_, State::UnreachableByName));
+            let is_news = |verdict: &Verdict| {
+                has_names
+                    || !matches!(verdict, Verdict::Object(_, State::UnreachableByName | State::PartlyUnreachableByName))
+            };
             if !(is_own && object.kind() == "Service") {
                 ask(case, Some(object), &mut |case| others::object(case, object).filter(is_news));
             }

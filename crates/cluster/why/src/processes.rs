@@ -1,7 +1,7 @@
 //! The components of a cluster, and the faults that are imposed on their processes from outside.
 
 use crate::case::{Case, Visit};
-use crate::members::Etcdctl;
+use crate::etcdctl::Etcdctl;
 use crate::{Member, Process};
 use calendar::micros::SECOND;
 use kube_runtime::files::machine_id;
@@ -50,7 +50,7 @@ pub struct Component {
     /// Whether the cluster has one control plane node.
     pub is_single: bool,
     /// For etcd as a member, and not as a static pod: how a client reaches it.
-    pub endpoint: Option<(Etcdctl, String)>,
+    pub endpoint: Option<Etcdctl>,
 }
 
 impl Component {
@@ -59,8 +59,8 @@ impl Component {
         protocol::Subject { kind: "Node".into(), namespace: String::new(), name: self.node.clone() }
     }
 
-    pub fn member(member: &Member, etcdctl: Etcdctl) -> Self {
-        let endpoint = Some((etcdctl, member.client_url.clone()));
+    pub fn member(member: &Member, etcdctl: &Etcdctl) -> Self {
+        let endpoint = Some(etcdctl.at(&member.client_url));
         Self { role: Role::Etcd, node: member.node.clone(), process: member.name.clone(), is_single: false, endpoint }
     }
 }

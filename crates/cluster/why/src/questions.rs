@@ -4,7 +4,7 @@ use crate::case::{Answer, Case};
 use crate::inquest::Asker;
 use crate::verdict::{Fault, Verdict};
 use crate::ways::Failure;
-use crate::{clients, forwards, last_command, nodes, others, overview, requests, sent, units, ways, wording};
+use crate::{clients, forwards, last_command, loopback, nodes, others, overview, requests, sent, units, ways, wording};
 use machine_api::tips::TypedLine;
 use machine_api::why::Question;
 use net::Url;
@@ -91,7 +91,9 @@ impl Answers {
 }
 
 fn of_line(case: &mut Case, line: &TypedLine) -> Fault {
-    case.suspect(&mut |case| clients::setback(case, line)).or_else(|| forwards::closed(case, line))
+    case.suspect(&mut |case| clients::setback(case, line))
+        .or_else(|| forwards::closed(case, line))
+        .or_else(|| loopback::of_line(case, line))
 }
 
 /// Whether a question is about what your last failed line has waited for, or got no connection to.

@@ -13,7 +13,7 @@ const ENCRYPTED: &[u8] = b"k8s:enc:";
 /// The key of a value that is no object.
 pub struct Undecodable {
     pub key: String,
-    pub etcdctl: crate::members::Etcdctl,
+    pub etcdctl: crate::etcdctl::Etcdctl,
 }
 
 /// The file of an encryption configuration that cannot read plain values.

@@ -45,13 +45,23 @@ pub fn number(pod: &Object, port: &Value) -> Option<u16> {
     u16::try_from(port.as_i64().or_else(named)?).ok()
 }
 
+/// Whether a connection to a port of a pod finds a program. On the node's network, programs outside of containers
+/// listen, too.
+pub fn listens(case: &Case, pod: &Object, port: u16, is_udp: bool) -> bool {
+    pod.as_pod().spec().host_network() || route(case, node_of(pod), pod_ip(pod), (pod_ip(pod), port), is_udp).listens
+}
+
+/// The address and port to which the rules of a node send a connection to a Service.
+pub fn destination(case: &Case, node: &Object, service: &Object, (port, is_udp): (u16, bool)) -> Option<(String, u16)> {
+    route(case, node.name(), node_ip(node), (service.as_service().spec().cluster_ip(), port), is_udp).translated
+}
+
 /// Says that nothing in a pod listens on a port, and returns whether that is so.
 pub fn closed(case: &mut Case, pod: &Object, port: u16, is_udp: bool) -> bool {
-    let route = route(case, node_of(pod), pod_ip(pod), (pod_ip(pod), port), is_udp);
-    // On the node's network, programs outside of containers listen, too.
-    if route.listens || pod.as_pod().spec().host_network() {
+    if listens(case, pod, port, is_udp) {
         return false;
     }
+    let route = route(case, node_of(pod), pod_ip(pod), (pod_ip(pod), port), is_udp);
     case.add(Cause::Closed { pod: pod.clone(), port, open: route.ports, is_local: route.local_ports.contains(&port) });
     true
 }
@@ -65,7 +75,7 @@ pub fn stale(
     ready: &[Endpoint],
 ) -> bool {
     let spec = service.as_service().spec();
-    let flaw = match route(case, node.name(), node_ip(node), (spec.cluster_ip(), port), is_udp).translated {
+    let flaw = match destination(case, node, service, (port, is_udp)) {
         Some((address, _)) if ready.iter().any(|endpoint| endpoint.address == address) => return false,
         Some((address, _)) => Flaw::Stale { address },
         None if spec.internal_traffic_policy() == Some("Local") => Flaw::LocalOnly,

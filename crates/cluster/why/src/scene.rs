@@ -94,7 +94,7 @@ pub struct Process {
 impl Process {
     /// Whether it runs and can talk to others.
     pub fn works(self) -> bool {
-        self.power == Power::Running && !(self.cut_outgoing || self.cut_incoming || self.stopped_clock)
+        self.power == Power::Running && !(self.cut_outgoing || self.cut_incoming)
     }
 }
 

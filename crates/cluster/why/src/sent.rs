@@ -7,7 +7,7 @@ use crate::objects::parse;
 use crate::policies::Direction;
 use crate::verdict::Verdict;
 use crate::ways::Failure;
-use crate::{ingresses, names, policies, requests, responses, services};
+use crate::{ingresses, loopback, names, policies, requests, responses, services};
 use kube_api::Object;
 use kube_runtime::host::Container;
 use kube_runtime::journal::{End, Fate, Question};
@@ -179,7 +179,7 @@ fn closed_on_node(case: &mut Case, failure: &Failure) -> bool {
         return false;
     }
 
-    if WEB_PORTS.contains(&way.last.to.port()) {
+    if !loopback::explain(case, &address, way.last.to.port()) && WEB_PORTS.contains(&way.last.to.port()) {
         let all = case.list("Ingress", "");
         let _ = all.iter().any(|ingress| case.confirm(&mut |case| ingresses::no_controller(case, ingress)));
     }

@@ -1,6 +1,7 @@
 //! Services: selector, endpoints, ports, and what stands between a client and the pods.
 
 use crate::case::{Case, Visit};
+use crate::extent::{self, Extent};
 use crate::fields::{field, is_alias, is_headless, labels, node_ip, node_of, ports, selector_of, template};
 use crate::policies::Direction;
 use crate::processes::CONTROLLER_MANAGER;
@@ -31,6 +32,10 @@ pub enum Cause {
     NoExternalIp,
     Endpoints(usize),
     NoEndpoints,
+    /// It still counts as ready, although its node has no power.
+    DeadEndpoint {
+        pod: Object,
+    },
     ExplainedAbove,
     LocalOnly {
         node: String,
@@ -69,6 +74,8 @@ pub enum Cause {
     ControllerWorks,
     MatchesUnready {
         pods: usize,
+        /// Whether a listing shows one as ready, because its kubelet has not reported since.
+        looks_ready: bool,
     },
     MatchesNone,
     ClosestMatch(Object),
@@ -99,11 +106,18 @@ pub fn service(case: &mut Case, service: &Object) -> Fault {
         case.about(service, Cause::Alias);
         return None;
     }
-    if ports(service).iter().any(|port| unreachable(case, service, port, None)) {
-        return State::Unreachable.of(service);
+    if let Some(port) = ports(service).iter().find(|port| unreachable(case, service, *port, None)) {
+        return match extent::of(case, service, port) {
+            Extent::All => State::Unreachable,
+            Extent::FromNode(_) => State::UnreachableOnSomeNodes,
+            Extent::ToPod(_) => State::PartlyUnreachable,
+            Extent::Nothing => State::AboutToFail,
+        }
+        .of(service);
     }
     if names::unresolved(case, service, None) {
-        return State::UnreachableByName.of(service);
+        let is_everywhere = matches!(names::extent(case), Extent::All);
+        return if is_everywhere { State::UnreachableByName } else { State::PartlyUnreachableByName }.of(service);
     }
     let broken = case.suspect(&mut |case| {
         case.about(service, Cause::DependsOnAnother);
@@ -209,10 +223,9 @@ pub fn unreachable(case: &mut Case, service: &Object, port: ServicePort, client:
     }
     let (is_udp, asked) = (port.protocol() == "UDP", port.port() as u16);
     let servers: Vec<(&Object, u16)> = ready.iter().filter_map(|one| Some((one.pod.as_ref()?, one.port))).collect();
-    let mut nodes = case.select("Node", "", &|node| client.is_none_or(|pod| node_of(pod) == node.name()));
+    let mut nodes = extent::client_nodes(case);
+    nodes.retain(|node| client.is_none_or(|pod| node_of(pod) == node.name()));
     nodes.retain(|node| case.sender.as_ref().is_none_or(|sender| case.machine(node.name()) == *sender));
-    // A Node without a machine has no rules, and no client that needs them.
-    nodes.retain(|node| !nodes::is_only_object(case, node));
     let has_rules = !is_headless(service) && port.protocol() != "SCTP";
     let is_blocked = |case: &mut Case| match client {
         Some(client) => {
@@ -227,9 +240,20 @@ pub fn unreachable(case: &mut Case, service: &Object, port: ServicePort, client:
     case.confirm(&mut |case| {
         case.about(service, Cause::Endpoints(ready.len()));
         has_rules && nodes.iter().any(|node| routes::stale(case, node, service, (asked, is_udp), &ready))
+            || servers.iter().any(|(pod, _)| without_power(case, service, pod))
             || servers.iter().any(|(pod, _)| wrong_port(case, service, port, pod))
             || is_blocked(case)
     })
+}
+
+/// Explains that an endpoint is on a node without power, and returns whether it is.
+fn without_power(case: &mut Case, service: &Object, pod: &Object) -> bool {
+    let Some(node) = case.get("Node", "", node_of(pod)).filter(|node| !nodes::has_power(case, node.name())) else {
+        return false;
+    };
+    case.about(service, Cause::DeadEndpoint { pod: pod.clone() });
+    nodes::node(case, &node);
+    true
 }
 
 /// One of the other pods in a Service's namespace, if policies block all of them.
@@ -294,7 +318,8 @@ fn no_endpoints(case: &mut Case, service: &Object, port: ServicePort) {
             case.about(service, Cause::ControllerWorks);
         }
     } else if !matching.is_empty() {
-        case.about(service, Cause::MatchesUnready { pods: matching.len() });
+        let looks_ready = matching.iter().any(|pod| is(pod, "ContainersReady"));
+        case.about(service, Cause::MatchesUnready { pods: matching.len(), looks_ready });
         pods::worst(case, &matching);
     } else {
         no_match(case, service, port);

@@ -1,5 +1,6 @@
 //! What a rule concludes. The page shows it as the question that the chain of causes answers.
 
+use crate::extent::Extent;
 use crate::objects::Named;
 use crate::processes::{Component, Role};
 use crate::ways::Failure;
@@ -66,7 +67,7 @@ pub enum Verdict {
     EtcdFine,
     NoApi,
     NoConnection,
-    NoDns,
+    NoDns(Extent),
     ClusterFine,
     /// There are more faults than answers.
     More,
@@ -118,13 +119,16 @@ pub enum State {
     RolloutStuck,
     NotUpdated,
     NoPods,
+    LosesPods,
     Suspended,
     Incomplete,
     AtLimit,
     BlocksEvictions,
     // Services and routes.
     Unreachable,
+    PartlyUnreachable,
     UnreachableByName,
+    PartlyUnreachableByName,
     UnreachableFromConsole,
     UnreachableOnSomeNodes,
     NoExternalIp,

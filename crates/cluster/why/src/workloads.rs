@@ -9,8 +9,8 @@ use crate::verdict::{Fault, State};
 use crate::{calls, containers, control_plane, nodes, others, pods, routes, scheduling};
 use json::{Value, json};
 use kube_api::{Object, selector};
-use kube_runtime::client::pods::{is, is_active};
-use kube_types::Typed;
+use kube_runtime::client::pods::{is, is_active, tolerates};
+use kube_types::{Taint, Typed};
 use std::cmp::Reverse;
 
 /// The kinds that these rules explain, owners first.
@@ -33,6 +33,7 @@ pub enum Cause {
     Rollout { old: usize },
     PodsFine,
     ReplacedPod,
+    PinnedTo { node: String },
     LeavesOut { nodes: Vec<Object>, reason: Exclusion },
     ScaledToZero,
     Partition(i64),
@@ -112,6 +113,7 @@ pub fn workload(case: &mut Case, workload: &Object) -> Fault {
         let deeper = (is_short || is_unseen)
             .then(|| missing(case, workload, makers.first()))
             .flatten()
+            .or_else(|| (wanted > 0).then(|| evicted_again(case, workload)).flatten())
             .or_else(|| pods::worst(case, &failed))
             .or_else(|| pods::worst(case, &others))
             .or_else(|| held(case, workload));
@@ -169,6 +171,22 @@ pub fn scaled_to_zero(case: &mut Case, workload: &Object) -> bool {
         case.blame(workload, field!(Deployment.spec.replicas));
     }
     is_zero
+}
+
+/// A workload whose pods bypass the scheduler, to a node whose taint evicts them.
+fn evicted_again(case: &mut Case, workload: &Object) -> Fault {
+    let spec = template(workload).spec();
+    // A DaemonSet creates no pod for such a node.
+    let node = case.get("Node", "", spec.node_name()).filter(|_| workload.kind() != "DaemonSet")?;
+    let evicts = |taint: &Taint| {
+        let is_tolerated = spec.tolerations().iter().any(|toleration| tolerates(toleration, *taint));
+        taint.effect() == "NoExecute" && !nodes::is_automatic(*taint) && !is_tolerated
+    };
+    let taint = node.as_node().spec().taints().iter().find(evicts)?;
+
+    case.about(workload, Cause::PinnedTo { node: node.name().into() });
+    nodes::tainted(case, &node, taint);
+    State::LosesPods.of(workload)
 }
 
 /// A workload that does not roll out its template.

@@ -138,7 +138,7 @@ impl World {
     }
 
     /// The sockets of a node, the listening ones first.
-    fn sockets(&self, node: &str) -> Vec<Socket> {
+    pub(crate) fn sockets(&self, node: &str) -> Vec<Socket> {
         let nodes = self.cluster.setup().nodes;
         let member = self.cluster.find(node).filter(|_| !nodes.is_plain());
         let here = self.cluster.on_nodes().filter(|member| nodes.name(self.cluster.machine_of(member)) == node);

@@ -85,16 +85,6 @@ impl World {
         }
     }
 
-    /// Notes the manifests that a node's kubelet has been given. They come from its `staticPodPath`, so a change in
-    /// them need not be a change of any file.
-    pub(crate) fn note_static_pods(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
-        let usual = self.manifests(node);
-        let are_usual = usual.len() == files.len() && files.iter().all(|file| usual.contains(file));
-
-        self.note_manifests(Some(self.now()), node, &usual);
-        self.journal.other_manifests(node, (!are_usual).then(|| files.iter().map(|(name, _)| name.clone()).collect()));
-    }
-
     /// Notes a node's manifests: as a change by a program at this time, or else as the effect of a button.
     pub(crate) fn note_manifests(&mut self, at: Option<u64>, node: &str, files: &[(String, Vec<u8>)]) {
         let setup = self.cluster.setup();
@@ -228,6 +218,9 @@ impl Scene for World {
     }
 
     fn ask(&self, node: &str, request: &Request) -> Option<Response> {
+        if matches!(request, Request::Sockets) {
+            return Some(Response::Sockets(self.sockets(node)));
+        }
         let components = ["systemd", "kubelet", "machine", "container runtime"];
         components.iter().find_map(|name| self.cluster.answer(&format!("{name} {node}"), request))
     }

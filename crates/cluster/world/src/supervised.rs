@@ -13,6 +13,13 @@ use sim::NodeId;
 
 /// The directory for manifests that are disabled.
 pub(crate) const PARKED: &str = "/etc/kubernetes";
+
+/// Where a button moves a manifest, seen from the kubelet's folder.
+#[derive(Clone, Copy)]
+enum Move {
+    Out,
+    Back,
+}
 const KUBELET: &str = "kubelet controlplane";
 
 /// Files of a machine: path and content.
@@ -95,12 +102,14 @@ impl World {
                 let answer = self.answer(&node, request);
                 self.machine.notify(program, Event::Answer(answer));
             }
-            MachineRequest::Manifests { node, files } => {
+            MachineRequest::Manifests { node, folder, files } => {
                 files
                     .iter()
                     .for_each(|(_, text)| self.give_notices(ledger::of_manifest(&String::from_utf8_lossy(text))));
-                self.note_static_pods(&node, &files);
-                self.manifests_changed(&node, files);
+                if folder == MANIFESTS {
+                    self.note_manifests(Some(self.now()), &node, &files);
+                }
+                self.manifests_changed(&node, &folder, files);
             }
             MachineRequest::Disk { node, files } => {
                 self.note_disk(&node, &files);
@@ -120,7 +129,7 @@ impl World {
     /// Ends a process and prevents its restart.
     pub(crate) fn stop_process(&mut self, name: &str) {
         self.systemctl(name, UnitVerb::Stop);
-        self.move_manifest(name, MANIFESTS, PARKED);
+        self.move_manifest(name, Move::Out);
         self.kill(name);
     }
 
@@ -129,7 +138,7 @@ impl World {
         if self.systemctl(name, UnitVerb::Start) {
             return;
         }
-        self.move_manifest(name, PARKED, MANIFESTS);
+        self.move_manifest(name, Move::Back);
         self.start(name);
     }
 
@@ -155,15 +164,24 @@ impl World {
     }
 
     /// Moves the manifest of a process, unless it was already moved.
-    fn move_manifest(&mut self, name: &str, from: &str, to: &str) {
+    fn move_manifest(&mut self, name: &str, direction: Move) {
         let Some((node, file)) = self.manifest_of(name) else { return };
+        let folder = match self.cluster.answer(&format!("kubelet {node}"), &machine_api::node::Request::ManifestFolder)
+        {
+            Some(machine_api::node::Response::Folder(folder)) => folder,
+            _ => MANIFESTS.to_owned(),
+        };
+        let (from, to) = match direction {
+            Move::Out => (folder.as_str(), PARKED),
+            Move::Back => (PARKED, folder.as_str()),
+        };
         let (from, to) = (self.on_node(&node, &format!("{from}/{file}")), self.on_node(&node, &format!("{to}/{file}")));
         if self.move_file(&from, &to) {
-            let files = self.manifests(&node);
-            if let Some(supervision) = self.supervision {
+            let files = self.manifests(&node, &folder);
+            if let Some(supervision) = self.supervision.filter(|_| folder == MANIFESTS) {
                 (supervision.note_manifests)(self, &node, &files);
             }
-            self.manifests_changed(&node, files);
+            self.manifests_changed(&node, &folder, files);
         }
     }
 
@@ -176,20 +194,20 @@ impl World {
         is_copied
     }
 
-    /// The names and contents of the files in a node's usual directory of manifests.
-    pub(crate) fn manifests(&self, node: &str) -> Vec<(String, Vec<u8>)> {
-        let folder = self.on_node(node, MANIFESTS);
+    /// The names and contents of the files in a node's directory of manifests.
+    pub(crate) fn manifests(&self, node: &str, folder: &str) -> Vec<(String, Vec<u8>)> {
+        let folder = self.on_node(node, folder);
         let read = |name: String| Some((name.clone(), self.machine.read(&format!("{folder}/{name}"))?));
         self.machine.list(&folder).into_iter().filter_map(|entry| read(entry.name)).collect()
     }
 
     /// Handles a change in a node's directory of manifests.
-    pub(crate) fn manifests_changed(&mut self, node: &str, files: Vec<(String, Vec<u8>)>) {
+    pub(crate) fn manifests_changed(&mut self, node: &str, folder: &str, files: Vec<(String, Vec<u8>)>) {
         let Some(kubelet) = self.cluster.node(&format!("kubelet {node}")) else { return };
         // The kubelet ignores manifests whose name begins with a dot.
         let files: Vec<_> = files.into_iter().filter(|(name, _)| !name.starts_with('.')).collect();
         if let Some(component) = self.cluster.component_mut(kubelet) {
-            component.on_disk(MANIFESTS, &files);
+            component.on_disk(folder, &files);
         }
         self.cluster.send_to(kubelet, Msg::Manifests);
     }

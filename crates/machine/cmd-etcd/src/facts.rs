@@ -164,6 +164,9 @@ pub fn setback(line: &shell::record::Line) -> Option<Setback> {
     let run = line.runs().into_iter().rfind(|run| run.fact::<Connection>().is_some())?;
     let key = || Some(run.fact::<RequestedKey>()?.0.clone());
     if run.code() == Some(0) {
+        if let Some(comparisons @ Setback::Comparisons { .. }) = run.fact::<Setback>().as_deref() {
+            return Some(comparisons.clone());
+        }
         let Reply::Keys { count: 0, .. } = *run.fact()? else { return None };
         return match run.fact::<RequestedRange>() {
             Some(range) => Some(Setback::NoKeys { key: range.0.clone(), end: range.1.clone() }),

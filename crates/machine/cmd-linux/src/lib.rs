@@ -5,6 +5,7 @@
 
 mod busybox;
 mod curl;
+mod lacking;
 mod privileges;
 mod service;
 mod system;

@@ -50,7 +50,7 @@ pub async fn run(process: Process, services: Services) -> i32 {
     };
     match services.why(question).await {
         Some(Ok(answers)) => {
-            process.print(answers.iter().map(text).collect::<Vec<_>>().join("\n")).await;
+            process.print(answers.iter().map(|why| text(&process, why)).collect::<Vec<_>>().join("\n")).await;
             0
         }
         Some(Err(error)) => fail(&error, 1),
@@ -98,11 +98,32 @@ fn namespace_of_context(process: &Process) -> String {
     namespace.filter(|namespace| !namespace.is_empty()).unwrap_or_else(|| "default".into())
 }
 
-fn text(why: &Why) -> String {
+/// A command as it works in this shell. `etcdctl` refuses a flag whose variable is set too, so such a flag becomes an
+/// assignment before the command.
+fn for_shell(process: &Process, command: &str) -> String {
+    let Some(mut rest) = command.strip_prefix("etcdctl ") else { return command.to_owned() };
+    let (mut assignments, mut flags) = (String::new(), String::new());
+
+    // The flags for the connection come first, and each has a value.
+    while let Some((flag, after)) = rest.strip_prefix("--").and_then(|rest| rest.split_once(' '))
+        && let Some(value) = shell::tokens(after).first().map(|token| &after[..token.span.end])
+    {
+        let variable = format!("ETCDCTL_{}", flag.to_uppercase().replace('-', "_"));
+        if process.var(&variable).is_some_and(|value| !value.is_empty()) {
+            assignments.push_str(&format!("{variable}={value} "));
+        } else {
+            flags.push_str(&format!("--{flag} {value} "));
+        }
+        rest = after[value.len()..].trim_start();
+    }
+    format!("{assignments}etcdctl {flags}{rest}")
+}
+
+fn text(process: &Process, why: &Why) -> String {
     let mut text = format!("{}\n", why.question);
     for (index, step) in why.steps.iter().enumerate() {
         text.push_str(&format!("{:>2}. {}\n", index + 1, step.text));
-        text.extend(step.command.iter().map(|command| format!("      $ {command}\n")));
+        text.extend(step.command.iter().map(|command| format!("      $ {}\n", for_shell(process, command))));
     }
     text
 }

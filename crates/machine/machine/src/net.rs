@@ -150,9 +150,12 @@ impl State {
         self.shown(node, &direct).filter(is_it)
     }
 
-    /// Whether an endpoint stands for a port on the loopback interface of another machine than the learner's.
+    /// Whether an endpoint stands for a port on the loopback interface of its machine. The programs of another machine
+    /// than the learner's reach such a port at that machine's address, in place of `localhost`.
     fn is_local_only(&self, to: &Endpoint) -> bool {
-        self.local_only.iter().any(|(host, port)| *host == to.host && *port == to.port)
+        let is_of_daemon =
+            machine_api::node::LOOPBACK_PORTS.contains(&to.port) && self.names.kernel(&to.host).is_some();
+        is_of_daemon || self.local_only.iter().any(|(host, port)| *host == to.host && *port == to.port)
     }
 
     /// Whether a gateway leads to an endpoint.
@@ -302,7 +305,7 @@ impl Net {
         state.last_call += 1;
         let id = state.last_call;
         let mut call = Call::default();
-        let is_hidden = state.is_local_only(to) && to.host != self.address();
+        let is_hidden = state.is_local_only(to) && self.1.as_deref() != Some(&to.host);
         let found = if is_hidden { Err(CallError::Refused) } else { state.resolve(to) };
         match (state.find_socket(self.address(), to), found) {
             (Some(socket), _) => call = state.hand_over(id, socket, message(id)),

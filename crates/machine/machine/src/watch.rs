@@ -3,8 +3,8 @@
 
 use machine_api::by_hand::{ADDED_NETWORK, OPEN_FILES, RUNTIME_HELPERS, places};
 use machine_api::{LOADED_UNITS, MANIFESTS, MachineRequest};
-use program::resolver::text;
 use shell::Files;
+use sorted::SortedMap;
 use std::rc::Rc;
 
 /// Directories with files that the kubelet or its unit reads.
@@ -36,7 +36,6 @@ const LARGEST: u64 = 256 << 10;
 const MOST: usize = 500;
 /// The state of the kernel.
 const KERNEL: [&str; 3] = ["/proc/swaps", ADDED_NETWORK, machine_api::firewall::PATH];
-const CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
 /// Single files that affect the kubelet or containerd.
 const SETTINGS: [&str; 8] = [
@@ -58,7 +57,11 @@ type Found = Vec<(String, Rc<Vec<u8>>)>;
 #[derive(Clone, Default)]
 pub(crate) struct Watched {
     changes: u64,
-    manifests: Found,
+    /// The manifests in each folder that the kubelet's files have ever named. A kubelet keeps the folder with which it
+    /// has started, whatever its files say by now.
+    manifests: SortedMap<String, Found>,
+    /// The folders that they name now.
+    named: Vec<String>,
     others: Found,
 }
 
@@ -123,13 +126,19 @@ fn pointed_to(found: &Found) -> Vec<String> {
     paths
 }
 
-/// The manifest directory from the kubelet's configuration.
-fn folder_of_manifests(files: &Files) -> String {
-    let opened = text(files, &format!("{OPEN_FILES}/kubelet"));
-    let config: String = opened.lines().chain([CONFIG]).map(|path| text(files, path) + "\n").collect();
-    let named = config.lines().find_map(|line| line.strip_prefix("staticPodPath:"));
-    let named = named.map(|path| path.trim().trim_matches(['"', '\'']).trim_end_matches('/'));
-    named.filter(|path| path.starts_with('/')).unwrap_or(MANIFESTS).to_owned()
+/// The folders of static pods that these files name, in a setting or a flag of the kubelet.
+fn manifest_folders(found: &Found) -> Vec<String> {
+    const NAMES: [&str; 2] = ["staticPodPath", "--pod-manifest-path"];
+    let mut folders = Vec::new();
+    for text in found.iter().filter_map(|(_, content)| str::from_utf8(content).ok()) {
+        for rest in NAMES.iter().flat_map(|name| text.split(name).skip(1)) {
+            let is_separator = |c: char| c.is_whitespace() || "\"'=:,}".contains(c);
+            let value = rest.split(is_separator).find(|word| !word.is_empty());
+            folders
+                .extend(value.filter(|path| path.starts_with('/')).map(|path| path.trim_end_matches('/').to_owned()));
+        }
+    }
+    folders
 }
 
 /// The files that affect the start of a kubelet, with their contents. Files that only the other files name are
@@ -207,21 +216,33 @@ impl Watched {
         // A machine exists before the files of its packages are on it.
         let is_installed = !self.others.is_empty() || files.exists("/etc/machine-id");
         let others = if is_installed { of_kubelet(files) } else { Vec::new() };
+        let mut has_other_folders = false;
         if others != self.others {
             for (path, _) in others.iter().filter(|(_, content)| !content.is_empty()) {
                 files.with(|vfs| vfs.mark_used(path));
             }
             requests.push(MachineRequest::Disk { node: node.to_owned(), files: sent(&others) });
-            self.others = others;
+
+            let named = manifest_folders(&others);
+            has_other_folders = !self.named.is_empty() && named != self.named;
+            (self.others, self.named) = (others, named);
         }
-        let folder = folder_of_manifests(files);
-        let manifests = of_folder(files, &folder);
-        if manifests != self.manifests {
-            for (name, _) in &manifests {
-                files.with(|vfs| vfs.mark_used(&format!("{folder}/{name}")));
+
+        for folder in self.named.iter().map(String::as_str).chain([MANIFESTS]) {
+            if !self.manifests.contains_key(folder) {
+                self.manifests.insert(folder.to_owned(), Found::new());
             }
-            requests.push(MachineRequest::Manifests { node: node.to_owned(), files: sent(&manifests) });
-            self.manifests = manifests;
+        }
+        for (folder, known) in self.manifests.iter_mut() {
+            let manifests = of_folder(files, folder);
+            if manifests != *known || has_other_folders {
+                for (name, _) in &manifests {
+                    files.with(|vfs| vfs.mark_used(&format!("{folder}/{name}")));
+                }
+                let (node, folder) = (node.to_owned(), folder.clone());
+                requests.push(MachineRequest::Manifests { node, folder, files: sent(&manifests) });
+                *known = manifests;
+            }
         }
         requests
     }

@@ -138,7 +138,7 @@ pub enum MachineRequest {
     Ask { program: u64, node: String, request: node::Request },
     /// A program has changed a node's directory of static pod manifests ([`crate::MANIFESTS`]); `files` is its current
     /// content.
-    Manifests { node: String, files: Vec<(String, Vec<u8>)> },
+    Manifests { node: String, folder: String, files: Vec<(String, Vec<u8>)> },
     /// A program has changed the files that determine how a node's kubelet starts; `files` has the path and content of
     /// all of them. The content is omitted for files that only have to exist.
     Disk { node: String, files: Vec<(String, Vec<u8>)> },

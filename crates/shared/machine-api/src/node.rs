@@ -50,6 +50,8 @@ pub enum Request {
     },
     /// A kubelet only answers this while it waits for its serving certificate.
     AwaitsCertificate,
+    /// The folder from which a kubelet reads its static pods. One without such a folder does not answer.
+    ManifestFolder,
 }
 
 /// A request to the container runtime.
@@ -85,6 +87,7 @@ pub fn missing_cri_plugin(endpoint: &str) -> String {
 pub enum Response {
     /// The node has accepted a change.
     Done,
+    Folder(String),
     /// Paths and contents.
     Disk(Vec<(String, String)>),
     Processes(Vec<Process>),
@@ -441,3 +444,10 @@ pub struct LogFile {
     pub link: String,
     pub content: String,
 }
+
+/// The ports that a node only opens on its loopback interface: the kubelet's `healthzPort`, and that of kube-proxy's
+/// `metricsBindAddress`.
+pub const LOOPBACK_PORTS: [u16; 2] = [10_248, 10_249];
+
+/// The folder with a file for each namespace of containerd besides the kubelet's, which lists its images.
+pub const OTHER_IMAGES: &str = "/var/lib/containerd/images";

@@ -66,6 +66,19 @@ pub enum Setback {
         name: String,
         behind: String,
     },
+    /// A transaction with these comparisons has run its requests for failure. It has compared at this revision.
+    Comparisons {
+        all: Vec<Comparison>,
+        revision: i64,
+    },
+}
+
+/// A condition of a transaction.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Comparison {
+    /// The beginning of its line.
+    pub text: String,
+    pub compare: etcd_api::rpc::Compare,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

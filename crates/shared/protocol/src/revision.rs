@@ -46,6 +46,8 @@ pub enum Quirk {
     IndentingNano,
     /// A machine with etcd 3.3 or 3.4 has `etcdutl`, which came with 3.5. A log may run it.
     EarlyEtcdutl,
+    /// A kubelet follows another `staticPodPath` as soon as its file is saved. A log may lack the restart.
+    LiveStaticPodPath,
 }
 
 impl Quirk {
@@ -63,7 +65,7 @@ impl Quirk {
             | Self::DataOutsideVolumes => 1,
             Self::ForcedUpgrades | Self::FewerFolders | Self::KeysEndExec => 2,
             Self::ZerosInSnapshots | Self::IndentingNano => 3,
-            Self::EarlyEtcdutl => 4,
+            Self::EarlyEtcdutl | Self::LiveStaticPodPath => 4,
         }
     }
 }

@@ -308,7 +308,8 @@ impl<'a> ClusterContext<'a> {
             let images = manifests.iter().flat_map(|(_, text)| text.lines());
             let images = images.filter_map(|line| line.trim().strip_prefix("image: "));
             config.images = images.map(str::to_owned).collect();
-            config.manifests = manifests.into_iter().map(|(file, text)| (file.to_owned(), text.into())).collect();
+            let files = manifests.into_iter().map(|(file, text)| (file.to_owned(), text.into())).collect();
+            config.manifests.insert(kubelet::MANIFESTS.to_owned(), files);
         }
         config.host = Some(system);
         let (kubelet, runtime) = (NodeId(KUBELET + node), NodeId(CONTAINERD + node));

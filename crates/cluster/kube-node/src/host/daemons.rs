@@ -23,14 +23,18 @@ const FORWARD_TIMEOUT: Micros = Micros::secs(2);
 const FORWARDS: usize = 32;
 
 impl Host {
+    /// Whether a packet for this node is for a port on its loopback interface, but has not come that way. The node's
+    /// shell sends such packets to the node's address, and only for `localhost`.
+    pub(super) fn misses_loopback(&self, packet: &Packet) -> bool {
+        let is_of_shell =
+            self.flows.get(&packet.flow).is_some_and(|flow| matches!(flow.origin, Origin::Outside { .. }));
+        let is_local = packet.to.starts_with("127.") || is_of_shell && packet.source == self.config.ip;
+        machine_api::node::LOOPBACK_PORTS.contains(&packet.port) && !is_local
+    }
+
     /// Delivers a packet for the node's own address to the kubelet or kube-proxy. Returns whether one has the port.
     pub(super) fn deliver_to_daemon(&mut self, packet: &Packet, out: &mut Out) -> bool {
         let Packet { flow, port, request, .. } = packet;
-        // These two are only open on the loopback interface.
-        if matches!(*port, KUBELET_HEALTH_PORT | metrics::PORT) && packet.source != self.config.ip {
-            return false;
-        }
-
         let http = if let PacketRequest::Http(request) = request { Some(request) } else { None };
         if matches!(*port, KUBELET_PORT | KUBELET_HEALTH_PORT) || self.read_only_port == Some(*port) {
             // Only the metrics servers that the hosts implement send no headers.

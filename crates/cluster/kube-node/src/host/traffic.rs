@@ -229,6 +229,10 @@ impl Host {
             }
             _ => {}
         }
+        if on_node && self.misses_loopback(&packet) {
+            self.record_fate(&packet, Fate::Closed);
+            return self.send_answer(flow, PacketAnswer::Refused);
+        }
         if on_node && self.deliver_to_daemon(&packet, out) {
             return self.record_fate(&packet, Fate::Daemon);
         }

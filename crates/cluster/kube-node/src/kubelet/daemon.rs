@@ -2,7 +2,6 @@
 
 use super::actor::Kubelet;
 use super::startup::Disk;
-use super::statics::MANIFESTS;
 use super::{BOOT_ID, INSTALLED_FILES};
 use certificate::{Certificate, ServerTls};
 use kube_runtime::Log;
@@ -38,14 +37,14 @@ impl Daemon for Kubelet {
     }
 
     fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {
-        if folder == MANIFESTS {
-            self.config.manifests = files.iter().cloned().collect();
-        } else if folder == BOOT_ID {
+        if folder == BOOT_ID {
             self.config.boots += 1;
             self.setup.has_rebooted = true;
             self.runtime.reboot();
         } else if folder == INSTALLED_FILES {
             files.iter().for_each(|(path, content)| self.setup.disk.replace(path, Some(content)));
+        } else if folder != "/" {
+            self.config.manifests.insert(folder.to_owned(), files.iter().cloned().collect());
         } else if files.is_empty() {
             // A node without its files has to be set up again.
             (self.config.is_set_up, self.setup.certificate) = (false, None);
@@ -88,6 +87,7 @@ impl Daemon for Kubelet {
         match request {
             Request::Journal(Service::Kubelet) => Some(Response::Journal(self.log.lines().cloned().collect())),
             Request::AwaitsCertificate => self.has_no_certificate().then_some(Response::Done),
+            Request::ManifestFolder => self.setup.settings.manifest_folder.clone().map(Response::Folder),
             Request::Cri(request) => self.cri(request, now),
             Request::Processes => Some(Response::Processes(self.processes(now))),
             Request::Sockets => {

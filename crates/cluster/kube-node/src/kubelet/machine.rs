@@ -31,8 +31,8 @@ pub struct Config {
     pub version: String,
     pub labels: Vec<(String, String)>,
     pub taints: Vec<Value>,
-    /// The static pod manifests, by file name.
-    pub manifests: SortedMap<String, Vec<u8>>,
+    /// The manifests in each folder that may be its `staticPodPath`, by file name.
+    pub manifests: SortedMap<String, SortedMap<String, Vec<u8>>>,
     /// The images that the node has initially.
     pub images: Vec<String>,
     /// The programs that are separate processes when a static pod runs them.

@@ -62,4 +62,4 @@ pub use actor::Kubelet;
 pub use by_hand::RUNTIME_SOCKET;
 pub use local_probes::is_local_probe;
 pub use machine::Config;
-pub use statics::Program;
+pub use statics::{MANIFESTS, Program};

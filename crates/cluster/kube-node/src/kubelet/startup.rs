@@ -54,8 +54,8 @@ pub(super) struct Failure {
 pub(super) struct Settings {
     /// The whole configuration, with drop-ins and flags.
     pub(super) all: Value,
-    /// Whether it has a `staticPodPath`.
-    pub(super) reads_manifests: bool,
+    /// `staticPodPath`, without a slash at its end.
+    pub(super) manifest_folder: Option<String>,
     /// `clusterDNS`
     pub(super) dns: Vec<String>,
     /// `clusterDomain`
@@ -288,7 +288,10 @@ impl Disk {
                 .or_else(|| self.file(config["authentication"]["x509"]["clientCAFile"].as_str()?))
                 .unwrap_or_default()
                 .to_vec(),
-            reads_manifests: config["staticPodPath"].as_str().is_some_and(|path| !path.is_empty()),
+            manifest_folder: config["staticPodPath"]
+                .as_str()
+                .filter(|path| !path.is_empty())
+                .map(|path| path.trim_end_matches('/').to_owned()),
             thresholds: Thresholds::of(&config),
             signs_serving: config["serverTLSBootstrap"] == true,
             sysctls: configured.filter_map(|name| name.as_str().map(str::to_owned)).collect(),

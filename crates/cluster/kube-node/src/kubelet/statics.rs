@@ -17,7 +17,7 @@ use sim::{Micros, NodeId, Time};
 use std::sync::{Arc, LazyLock};
 
 /// The manifest folder of kubeadm, which it sets in the kubelet's configuration (`staticPodPath`).
-pub(super) const MANIFESTS: &str = "/etc/kubernetes/manifests";
+pub const MANIFESTS: &str = "/etc/kubernetes/manifests";
 
 /// The interval of attempts to reconnect to the runtime.
 const LOOK_AGAIN: Micros = Micros::secs(1);
@@ -43,18 +43,26 @@ pub struct Program {
 impl Kubelet {
     /// Compares the manifests with the running static pods.
     pub(super) fn read_manifests(&mut self, now: Time, out: &mut Out) {
+        if self.config.revision.keeps(protocol::Quirk::LiveStaticPodPath)
+            && self.setup.settings.manifest_folder.is_some()
+            && let Ok(saved) = self.setup.disk.start(self.config.revision)
+        {
+            self.setup.settings.manifest_folder = saved.manifest_folder.or(Some(MANIFESTS.to_owned()));
+        }
+
         let mut wanted: Vec<Object> = Vec::new();
-        for (file, content) in self.config.manifests.iter().filter(|_| self.setup.settings.reads_manifests) {
+        let folder = self.setup.settings.manifest_folder.as_deref().unwrap_or_default();
+        for (file, content) in self.config.manifests.get(folder).into_iter().flatten() {
+            let path = format!("{folder}/{file}");
             match manifest(content) {
-                Ok(manifest) => wanted.push(static_pod(&manifest, "file", &self.config, now)),
+                Ok(manifest) => wanted.push(static_pod(&manifest, Some(&path), &self.config, now)),
                 Err(why) => {
-                    let path = format!("{MANIFESTS}/{file}");
                     let text = format!("\"Could not process manifest file\" path={path:?} err={why:?}");
                     self.log.error(now, "file_linux.go:115", &text);
                 }
             }
         }
-        wanted.extend(self.url_pods.manifests.iter().map(|manifest| static_pod(manifest, "http", &self.config, now)));
+        wanted.extend(self.url_pods.manifests.iter().map(|manifest| static_pod(manifest, None, &self.config, now)));
         let cause = out.cause();
         for (uid, worker) in self.workers.iter_mut().filter(|(_, worker)| worker.is_static) {
             if worker.lifecycle == Lifecycle::Active && !wanted.iter().any(|pod| pod.uid() == uid) {
@@ -238,7 +246,10 @@ impl Kubelet {
         };
         let Some(worker) = self.workers.values().find(runs_it) else {
             return Some(match known.is_static {
-                true => format!("not by itself: no manifest in {MANIFESTS} runs it"),
+                true => {
+                    let folder = self.setup.settings.manifest_folder.as_deref().unwrap_or("a staticPodPath");
+                    format!("not by itself: no manifest in {folder} runs it")
+                }
                 false => "not by itself: no pod on this node runs it".to_owned(),
             });
         };
@@ -377,10 +388,15 @@ pub(super) fn manifest(content: &[u8]) -> Result<Value, String> {
     }
 }
 
-/// Creates the pod for a manifest on this node.
-fn static_pod(manifest: &Value, source: &str, config: &Config, now: Time) -> Object {
+/// Creates the pod for a manifest on this node. `path` is its file, or `None` if it comes from a URL.
+fn static_pod(manifest: &Value, path: Option<&str>, config: &Config, now: Time) -> Object {
     use sha2::Digest;
-    let digest = sha2::Sha256::digest(manifest.to_string().as_bytes());
+    let source = if path.is_some() { "file" } else { "http" };
+    // The same manifest in another file is another pod (`pkg/kubelet/config/common.go`, `applyDefaults`). The usual
+    // path adds nothing to the hash, so that the IDs in stored commands stay valid.
+    let usual = format!("{MANIFESTS}/{}.yaml", manifest["metadata"]["name"].text());
+    let origin = path.filter(|path| *path != usual).unwrap_or_default();
+    let digest = sha2::Sha256::digest(format!("{manifest}{origin}").as_bytes());
     let hash: String = digest.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
     let mut pod = manifest.clone();
     let name = format!("{}-{}", pod["metadata"]["name"].text(), config.name);

@@ -161,7 +161,8 @@ fn container_status(
     status["restartCount"] = last.map_or(0, |last| last.attempt).into();
     let image = spec["image"].text();
     status["image"] = match last {
-        Some(last) => normalized(&last.image).into(),
+        // The runtime reports the name (`kuberuntime_container.go`, `toKubeContainerStatus`).
+        Some(last) => full_name(&last.image).into(),
         None => image.into(),
     };
     status["imageID"] = last.map_or(Text::default(), |last| last.image_id.clone()).into();
@@ -254,6 +255,16 @@ fn probe_says(worker: &PodWorker, name: &str, spec: &Value, which: &'static str,
 pub(super) fn normalized(image: &str) -> String {
     let last = image.rsplit('/').next().unwrap_or(image);
     if last.contains(':') || image.contains('@') { image.to_owned() } else { format!("{image}:latest") }
+}
+
+/// The full name of an image, with registry, folder and tag (`distribution/reference`, `ParseNormalizedNamed`).
+pub(super) fn full_name(image: &str) -> String {
+    let image = normalized(image);
+    match image.split_once('/') {
+        None => format!("docker.io/library/{image}"),
+        Some((registry, _)) if registry.contains(['.', ':']) || registry == "localhost" => image,
+        Some(_) => format!("docker.io/{image}"),
+    }
 }
 
 /// A value in the format of a digest, which is the same for the same image.

@@ -51,7 +51,7 @@ impl Symptom {
             (Verdict::CommandFailed(_), _) if last_command::may_be_fault_of_cluster(case) => {
                 Self::Line(last_command::to_repeat(case)?)
             }
-            (Verdict::NoDns, _) => Self::Names,
+            (Verdict::NoDns(_), _) => Self::Names,
             (Verdict::Down(it) | Verdict::Idle(it) | Verdict::Unready(it), _) => Self::Component(it.clone()),
             (Verdict::CallsFail(component), _) => Self::Calls(component.clone()),
             (Verdict::Object(_, State::Fine | State::Absent | State::Replacement | State::Terminating), _) => {

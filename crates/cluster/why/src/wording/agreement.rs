@@ -4,7 +4,7 @@ use super::words::{listed, on_node, quote};
 use super::{say, show};
 use crate::agreement::{Audience, Cause};
 use crate::case::{Link, Purpose};
-use crate::members::Etcdctl;
+use crate::etcdctl::Etcdctl;
 use protocol::Step;
 
 impl Link for (Etcdctl, Cause) {
@@ -49,7 +49,7 @@ impl Link for (Etcdctl, Cause) {
                     true => format!(" of one member each: {}", listed(&clusters.concat())),
                     false => format!(": {}", each(clusters, "one with")),
                 };
-                let list = format!("{etcdctl} --endpoints {endpoint} member list -w table");
+                let list = format!("{} member list -w table", etcdctl.at(endpoint));
 
                 show(
                     format!("No. They form {} separate clusters{which}.", clusters.len()),
@@ -99,7 +99,7 @@ impl Link for (Etcdctl, Cause) {
                     "The members have applied the same entries, but their keys have different hashes: {}.",
                     each(versions, "one on")
                 ),
-                format!("{etcdctl} endpoint hashkv --cluster"),
+                etcdctl.for_all("endpoint hashkv"),
             ),
             Cause::RaftDoesNotRepair => say(
                 "Raft copies new entries, but never compares old data. A member that differs from the majority has to \

@@ -2,10 +2,11 @@
 
 use super::logs::logged;
 use super::notes;
-use super::words::{clock, count, describe, plain, quote, short, title};
+use super::words::{clock, count, describe, on_node, plain, quote, short, title};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::containers::{Cause, Container, End, Probe, Pull};
+use crate::fields::node_of;
 use crate::objects::subject;
 use container_api::Missing;
 use protocol::{Step, Subject};
@@ -25,19 +26,21 @@ impl Link for (Container, Cause) {
             }
             Cause::SharesPortsInPod | Cause::SharesPortsWithNode => Purpose::Detail,
             Cause::AwaitsProbe(_) | Cause::InitRunning => Purpose::Waiting,
-            Cause::LogsToFile { .. } => Purpose::Aside,
+            Cause::ImageOfCtr => Purpose::Detail,
+            Cause::LogsToFile { .. } | Cause::ProbeHasPassed(_) | Cause::HasRun { .. } => Purpose::Aside,
             _ => Purpose::Fact,
         }
     }
 
     fn note(&self) -> Option<&'static str> {
         match self.1 {
-            Cause::NoImage(_) => Some(notes::IMAGES),
+            Cause::NoImage(_) | Cause::ImageOfCtr => Some(notes::IMAGES),
             Cause::MemoryLimit(_) => Some(notes::LIMITS),
             Cause::InitRunning | Cause::Unready(_) | Cause::AwaitsProbe(_) | Cause::ProbeFails { .. } => {
                 Some(notes::PROBES)
             }
             Cause::NeedsProcess => Some(notes::CONTAINERS),
+            Cause::ProbeHasPassed(_) | Cause::HasRun { .. } => None,
             Cause::Complains { .. } | Cause::LogsToFile { .. } => Some(notes::DEBUGGING),
             _ => Some(notes::POD_DOES_NOT_START),
         }
@@ -84,6 +87,19 @@ impl Link for (Container, Cause) {
                 let (action, times) = (action(container, *probe), count(times, "time"));
                 let result = if result.is_empty() { ".".to_owned() } else { format!(": {}", quote(result)) };
                 format!("The probe {action}, and has failed {times} since {}{result}", clock(*since))
+            }
+            Cause::ProbeHasPassed(probe) => {
+                return say(format!(
+                    "The same {probe} has succeeded in this pod before, so something has changed since."
+                ));
+            }
+            Cause::HasRun { seconds } => format!("Before that, it had run for {}.", count(seconds, "second")),
+            Cause::ImageOfCtr => {
+                return show(
+                    "The image is in containerd's namespace default, but the kubelet only sees the namespace k8s.io. \
+                     To put it there, give ctr the flag -n k8s.io.",
+                    on_node(node_of(&container.pod), "ctr images list -q"),
+                );
             }
             Cause::Complains { line, source } => {
                 return logged(format!("{it} is ready, but logs: {}", quote(line)), source);

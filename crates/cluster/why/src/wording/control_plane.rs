@@ -41,7 +41,7 @@ impl Link for (Component, Cause) {
                 on_node(&it.node, &format!("ls {MANIFESTS}")),
             ),
             Cause::OtherDirectory(path) => {
-                let (name, path) = (it.role.name(), path.as_deref().unwrap_or("another directory"));
+                let name = it.role.name();
                 let text = format!(
                     "{it} is not running, because the kubelet's {STATIC_POD_PATH} is {path}, which has no {name}.yaml. \
                      The kubelet no longer reads {MANIFESTS}."

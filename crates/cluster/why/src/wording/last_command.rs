@@ -74,7 +74,7 @@ fn go_on(lead: &Lead) -> Step {
         ),
         Lead::Members(etcdctl) => show(
             "Look at the leader, the size and the errors of each member.",
-            format!("{etcdctl} endpoint status --cluster -w table"),
+            etcdctl.for_all("endpoint status -w table"),
         ),
         Lead::Journal => {
             show("Read the latest messages of the services on that machine.", "journalctl -n 30 --no-pager")

@@ -1,26 +1,45 @@
 //! etcd's quorum and alarms.
 
-use super::words::{count, listed};
+use super::words::{count, listed, shell_word};
 use super::{notes, say, show};
 use crate::case::{Link, Purpose};
-use crate::members::{Cause, Etcdctl};
+use crate::etcdctl::Etcdctl;
+use crate::members::Cause;
 use protocol::Step;
 use std::fmt;
 
-const HEALTH: &str = "endpoint health --cluster";
+const HEALTH: &str = "endpoint health";
 const MEMBERS: &str = "member list -w table";
-const OVERVIEW: &str = "endpoint status --cluster -w table";
-const SIZES: &str = "endpoint status --cluster -w json";
+const OVERVIEW: &str = "endpoint status -w table";
+const SIZES: &str = "endpoint status -w json";
 
 impl fmt::Display for Etcdctl {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
         const PKI: &str = "/etc/kubernetes/pki/etcd";
-        match self {
-            Self::Plain => write!(out, "etcdctl"),
-            Self::Kubeadm => {
-                write!(out, "etcdctl --cacert {PKI}/ca.crt --cert {PKI}/server.crt --key {PKI}/server.key")
-            }
+        write!(out, "etcdctl")?;
+        if self.is_kubeadm {
+            write!(out, " --cacert {PKI}/ca.crt --cert {PKI}/server.crt --key {PKI}/server.key")?;
         }
+        for word in &self.typed_flags {
+            write!(out, " {}", shell_word(word))?;
+        }
+        if !self.endpoints.is_empty() {
+            write!(out, " --endpoints {}", shell_word(&self.endpoints.join(",")))?;
+        }
+        if self.is_slow {
+            write!(out, " --dial-timeout 30s --command-timeout 30s")?;
+        }
+        if self.needs_login {
+            write!(out, " --user root")?;
+        }
+        Ok(())
+    }
+}
+
+impl Etcdctl {
+    /// A command of the group `endpoint` that asks every member.
+    pub(super) fn for_all(&self, arguments: &str) -> String {
+        format!("{self} {arguments}{}", if self.endpoints.is_empty() { " --cluster" } else { "" })
     }
 }
 
@@ -134,6 +153,7 @@ impl Link for (Etcdctl, Cause) {
                 return say(format!("The key {key} has {size} kB, and has been written {times}."));
             }
         };
-        show(text, format!("{etcdctl} {arguments}"))
+        let is_for_all = [HEALTH, OVERVIEW, SIZES].contains(&arguments);
+        show(text, if is_for_all { etcdctl.for_all(arguments) } else { format!("{etcdctl} {arguments}") })
     }
 }

@@ -18,6 +18,7 @@ mod inquest;
 pub mod labels;
 mod last_command;
 mod logs;
+mod loopback;
 mod members;
 mod names;
 mod nodes;

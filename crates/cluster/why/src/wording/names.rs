@@ -2,12 +2,15 @@
 
 use super::notes;
 use super::show;
-use super::words::{describe, title, within, yaml};
+use super::words::{describe, on_node, title, within, yaml};
 use crate::case::{Link, Purpose};
+use crate::extent::Extent;
+use crate::fields::pod_ip;
 use crate::names::Cause;
 use kube_types::Typed;
 use protocol::Step;
 
+const ASKS: &str = "Pods ask CoreDNS for it, through the Service kube-dns.";
 const LOG: &str = "kubectl logs -n kube-system -l k8s-app=kube-dns";
 
 impl Link for Cause {
@@ -38,12 +41,23 @@ impl Link for Cause {
                 )
             }
             Self::Unresolved { name, client } => show(
-                format!("The name {name} does not resolve. Pods ask CoreDNS for it, through the Service kube-dns."),
-                match client {
-                    Some(pod) => format!("kubectl exec {}{} -- nslookup {name}", pod.name(), within(pod.namespace())),
-                    None => format!("kubectl run test --rm -it --restart=Never --image=busybox -- nslookup {name}"),
-                },
+                format!("The name {name} does not resolve in {}. {ASKS}", title(client)),
+                format!("kubectl exec {}{} -- nslookup {name}", client.name(), within(client.namespace())),
             ),
+            // A pod for the test would need a scheduler and a kubelet, which may be the fault.
+            Self::LookupsFail { name, server, extent } => match extent {
+                Extent::All | Extent::Nothing => {
+                    show(format!("The name {name} does not resolve. {ASKS}"), format!("nslookup {name} {server}"))
+                }
+                Extent::FromNode(node) => show(
+                    format!("On {node}, lookups of {name} fail. {ASKS}"),
+                    on_node(node, &format!("nslookup {name} {server}")),
+                ),
+                Extent::ToPod(pod) => show(
+                    format!("Lookups of {name} fail if they go to {}. {ASKS}", title(pod)),
+                    format!("nslookup {name} {}", pod_ip(pod)),
+                ),
+            },
             Self::NoService => show("The Service kube-dns does not exist.", "kubectl get services -n kube-system"),
             Self::NoPort { service } => show("The Service kube-dns has no UDP port 53.", describe(service)),
             Self::NoSuchName => show("CoreDNS answers that the name does not exist.", LOG),

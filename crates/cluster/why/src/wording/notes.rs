@@ -56,6 +56,7 @@ notes! {
     SETTINGS = "settings-and-secrets",
     SIMULATION = "what-is-simulated",
     STORAGE = "storage",
+    TRANSACTIONS = "transactions",
     WAYS_IN = "ways-in",
 }
 

@@ -32,9 +32,8 @@ impl fmt::Display for Component {
 /// The command that shows whether a component runs.
 pub fn status(Component { role, node, endpoint, .. }: &Component) -> String {
     match (*role, endpoint) {
-        (_, Some((etcdctl, url))) => format!("{etcdctl} --endpoints {url} endpoint status"),
+        (_, Some(etcdctl)) => format!("{etcdctl} endpoint status"),
         (KUBELET | RUNTIME, _) => on_node(node, &format!("systemctl status {}", role.name())),
-        (KUBE_PROXY, _) => "kubectl get pods -n kube-system -l k8s-app=kube-proxy -o wide".into(),
         (Role::Program(_) | Role::Etcd, _) => on_node(node, &format!("crictl ps -a --name {}", role.name())),
         (Role::Machine, _) => format!("ssh {node}"),
         (Role::Balancer, _) => format!("nc -zv {} 6443", Nodes::BALANCER),

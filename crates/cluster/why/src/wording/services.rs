@@ -4,7 +4,7 @@ use super::notes;
 use super::words::{count, describe, get, listed, plain, title, titles, within};
 use super::{say, show};
 use crate::case::{Link, Purpose};
-use crate::fields::{ports, selector_of};
+use crate::fields::{node_of, ports, selector_of};
 use crate::objects::subject;
 use crate::services::{Cause, pod_of};
 use kube_api::Object;
@@ -58,7 +58,9 @@ impl Link for (Object, Cause) {
         let slices = format!("kubectl get endpointslices{option} -l kubernetes.io/service-name={}", service.name());
         let selected = format!("kubectl get pods{option} -l {labels}");
         match cause {
-            Cause::Fine { endpoints } => show(format!("{it} leads to {}.", count(endpoints, "ready endpoint")), slices),
+            Cause::Fine { endpoints } => {
+                show(format!("{it} leads to {}.", count(endpoints, "ready endpoint")), details)
+            }
             Cause::Alias => {
                 let name = service.as_service().spec().external_name();
                 let text = format!("{it} is only an alias in DNS for {name}. Kubarium does not examine that name.");
@@ -74,8 +76,16 @@ impl Link for (Object, Cause) {
                 ),
                 get(service),
             ),
-            Cause::Endpoints(ready) => show(format!("{it} has {}.", count(ready, "ready endpoint")), slices),
-            Cause::NoEndpoints => show(format!("{it} has no ready endpoints."), slices),
+            Cause::Endpoints(ready) => show(format!("{it} has {}.", count(ready, "ready endpoint")), details),
+            Cause::NoEndpoints => show(format!("{it} has no ready endpoints."), details),
+            Cause::DeadEndpoint { pod } => show(
+                format!(
+                    "{} is on {}, so the requests that go to this endpoint get no answer.",
+                    title(pod),
+                    node_of(pod)
+                ),
+                get(pod) + " -o wide",
+            ),
             Cause::ExplainedAbove => say("The reasons are above."),
             Cause::LocalOnly { node } => show(
                 format!(
@@ -121,8 +131,10 @@ impl Link for (Object, Cause) {
                 show(format!("Its selector {labels} matches {}, which is ready.", title(pod)), selected)
             }
             Cause::ControllerWorks => say("The controller manager runs, but has not made the pod an endpoint yet."),
-            Cause::MatchesUnready { pods } => {
-                show(format!("Its selector {labels} matches {}, but none is ready.", count(pods, "pod")), selected)
+            Cause::MatchesUnready { pods, looks_ready } => {
+                let command =
+                    if *looks_ready { format!("kubectl describe pods{option} -l {labels}") } else { selected };
+                show(format!("Its selector {labels} matches {}, but none is ready.", count(pods, "pod")), command)
             }
             Cause::MatchesNone => {
                 show(format!("Its selector {labels} matches no pod in the namespace {namespace}."), selected)

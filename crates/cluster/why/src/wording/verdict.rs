@@ -2,6 +2,7 @@
 
 use super::sent::{client, destination};
 use super::words::{COMMAND_MAX, noun, short};
+use crate::extent::Extent;
 use crate::objects::Named;
 use crate::verdict::{BadQuestion, State, Verdict};
 use protocol::Subject;
@@ -51,7 +52,9 @@ pub fn question(verdict: &Verdict) -> String {
         Verdict::EtcdFine => "Is anything wrong with etcd?".into(),
         Verdict::NoApi => "Why does the API server not answer?".into(),
         Verdict::NoConnection => "Why can clients not connect to the API server?".into(),
-        Verdict::NoDns => "Why do names not resolve in the cluster?".into(),
+        Verdict::NoDns(Extent::All | Extent::Nothing) => "Why do names not resolve in the cluster?".into(),
+        Verdict::NoDns(Extent::FromNode(node)) => format!("Why do lookups of names fail on {node}?"),
+        Verdict::NoDns(Extent::ToPod(_)) => "Why do some lookups of names fail?".into(),
         Verdict::ClusterFine => "Is anything wrong in the cluster?".into(),
         Verdict::More => "Is anything else wrong?".into(),
     }
@@ -82,12 +85,15 @@ fn of_object(object: &Named, state: State) -> String {
         State::RolloutStuck => format!("Why does the rollout of {object} not finish?"),
         State::NotUpdated => format!("Why is {object} not updated?"),
         State::NoPods => format!("Why does {object} get no pods?"),
+        State::LosesPods => format!("Why does {object} keep losing its pods?"),
         State::Suspended => format!("Why does {object} not run?"),
         State::Incomplete => format!("Why does {object} not complete?"),
         State::AtLimit => format!("Why can {object} not add pods?"),
         State::BlocksEvictions => format!("Why does {object} block evictions?"),
         State::Unreachable => format!("Why do requests to {object} fail?"),
         State::UnreachableByName => format!("Why do requests to the name of {object} fail?"),
+        State::PartlyUnreachable => format!("Why do some requests to {object} fail?"),
+        State::PartlyUnreachableByName => format!("Why do some requests to the name of {object} fail?"),
         State::UnreachableFromConsole => format!("Why do requests from the console to {object} fail?"),
         State::UnreachableOnSomeNodes => format!("Why do requests to {object} fail on some nodes?"),
         State::NoExternalIp => format!("Why is the external IP of {object} pending?"),

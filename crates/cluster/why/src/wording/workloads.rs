@@ -3,7 +3,7 @@
 use super::nodes::taint;
 use super::notes;
 use super::show;
-use super::words::{count, describe, get, names, quote, title};
+use super::words::{count, describe, get, names, quote, title, within};
 use crate::case::{Link, Purpose};
 use crate::fields::template;
 use crate::objects::subject;
@@ -29,6 +29,7 @@ impl Link for (Object, Cause) {
 
     fn note(&self) -> Option<&'static str> {
         match self.1 {
+            Cause::PinnedTo { .. } => Some(notes::PLACING),
             Cause::ReplacedPod => Some(notes::REPLICA_SETS),
             Cause::Rollout { .. } | Cause::Paused | Cause::ScaledToZero => Some(notes::DEPLOYMENTS),
             Cause::Partition(_) | Cause::LeavesOut { .. } => Some(notes::SETS),
@@ -48,14 +49,35 @@ impl Link for (Object, Cause) {
         let (workload, cause) = self;
         let (it, row, details) = (title(workload), get(workload), describe(workload));
         match cause {
-            Cause::Fine { ready, wanted } => show(format!("{it} has {ready} of {} ready.", count(wanted, "pod")), row),
-            Cause::Pods { ready, wanted } => show(format!("{it} has {ready} of {} ready.", count(wanted, "pod")), row),
+            Cause::Fine { ready, wanted } | Cause::Pods { ready, wanted } => {
+                // The row of a workload only has what its controller has last counted.
+                let counted = workload.number("/status/readyReplicas").or(workload.number("/status/numberReady"));
+                let pods = || {
+                    format!(
+                        "kubectl get pods{} -l {}",
+                        within(workload.namespace()),
+                        show_labels(template(workload).metadata().labels().json())
+                    )
+                };
+                let command = if counted.unwrap_or(0) == *ready { row } else { pods() };
+                show(format!("{it} has {ready} of {} ready.", count(wanted, "pod")), command)
+            }
             Cause::Rollout { old } => {
                 show(format!("The rollout of {it} has not finished: it still has {}.", count(old, "old pod")), row)
             }
             Cause::PodsFine => {
                 show("Kubarium has examined its pods and its controller, and neither explains this.", details)
             }
+            Cause::PinnedTo { node } => show(
+                format!(
+                    "The pods of {it} have the nodeName {node}, so no scheduler keeps them from that node. They do not \
+                     tolerate its NoExecute taint, so each one is evicted and replaced."
+                ),
+                format!(
+                    "kubectl get events{} --field-selector reason=TaintManagerEviction",
+                    within(workload.namespace())
+                ),
+            ),
             Cause::ReplacedPod => show(
                 "A ReplicaSet keeps comparing its pods with spec.replicas. It was one short, so it created this pod.",
                 details,

@@ -99,9 +99,9 @@ fn park(world: &mut World, programs: &[&str]) {
         world.move_file(&format!("{MANIFESTS}/{program}.yaml"), &format!("{PARKED}/{program}.yaml"));
     }
 
-    let remaining = world.manifests(Nodes::FIRST);
-    world.note_static_pods(Nodes::FIRST, &remaining);
-    world.manifests_changed(Nodes::FIRST, remaining);
+    let remaining = world.manifests(Nodes::FIRST, MANIFESTS);
+    world.note_manifests(Some(world.now()), Nodes::FIRST, &remaining);
+    world.manifests_changed(Nodes::FIRST, MANIFESTS, remaining);
 }
 
 /// No program waits for the response.

@@ -52,7 +52,7 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
             "behaves like 3.3",
         ),
         ("du /var/lib/etcd", "two files of 64 MB"),
-        ("crictl runp pod.json", "no command runp"),
+        ("crictl runp pod.json", "not simulate crictl runp"),
         ("docker kill nothing", "starts Podman"),
         ("podman compose up", "no command compose"),
         ("sysctl vm.dirty_ratio", "no setting vm.dirty_ratio"),

@@ -135,3 +135,12 @@ fn a_session_of_release_0_8_can_still_create_its_folders_and_force_its_upgrade()
     }
     assert!(type_lines(&mut old, &["kubeadm upgrade apply v1.36.3 --force"]).contains("Are you sure"));
 }
+
+#[test]
+fn another_static_pod_path_waits_for_a_restart() {
+    let [mut old, mut new] = old_and_new();
+    let line = "sed -i 's#^staticPodPath:.*#staticPodPath: /srv#' /var/lib/kubelet/config.yaml; sleep 45; \
+                crictl ps | grep -c kube-scheduler";
+    assert_eq!(old.lines_of(0, line), ["0"]);
+    assert_eq!(new.lines_of(0, line), ["1"]);
+}

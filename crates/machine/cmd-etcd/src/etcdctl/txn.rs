@@ -1,6 +1,7 @@
 //! `etcdctl txn`: reads comparisons, success requests and failure requests from standard input.
 
-use etcd::rpc::{Compare, RequestOp, TxnRequest};
+use etcd::rpc::{RequestOp, ResponseOp, TxnRequest, TxnResponse};
+use machine_api::tips::{Comparison, Setback};
 
 use crate::client::Context;
 use crate::facts::InvalidTransaction;
@@ -26,12 +27,27 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
         return Err(Exit::bad_args("txn command does not accept argument"));
     }
     let connected = connect(&mut invocation).await?;
-    let compare = read_compares(&invocation).await?;
+    let comparisons = read_compares(&invocation).await?;
+    let compare = comparisons.iter().map(|comparison| comparison.compare.clone()).collect();
     let success = read_operations(&invocation, "success requests (get, put, del):").await?;
     let failure = read_operations(&invocation, "failure requests (get, put, del):").await?;
     let request = TxnRequest { compare, success, failure };
     let response = connected.client.txn(&Context::background(), request).await?;
+    if !response.succeeded {
+        let revision = compared_revision(&response);
+        invocation.process.record_fact(|| Setback::Comparisons { all: comparisons, revision });
+    }
     show(&invocation, connected.format, &response)
+}
+
+/// The revision before the writes of a transaction.
+fn compared_revision(response: &TxnResponse) -> i64 {
+    let has_written = response.responses.iter().any(|response| match response {
+        ResponseOp::Put(_) => true,
+        ResponseOp::DeleteRange(deletion) => deletion.deleted > 0,
+        ResponseOp::Range(_) | ResponseOp::Txn(_) => false,
+    });
+    response.header.revision - i64::from(has_written)
 }
 
 fn prompt(invocation: &Invocation, text: &str) {
@@ -52,13 +68,14 @@ async fn next_line(invocation: &Invocation) -> Result<Option<String>, Exit> {
     Ok((!line.is_empty()).then_some(line))
 }
 
-async fn read_compares(invocation: &Invocation) -> Result<Vec<Compare>, Exit> {
+async fn read_compares(invocation: &Invocation) -> Result<Vec<Comparison>, Exit> {
     prompt(invocation, "compares:");
     let mut compares = Vec::new();
     while let Some(line) = next_line(invocation).await? {
         let record =
             |_: &Exit| invocation.process.record_fact(|| InvalidTransaction::Comparison(format!("{line:.80}")));
-        compares.push(parse_compare(invocation, &line).inspect_err(record)?);
+        let compare = parse_compare(invocation, &line).inspect_err(record)?;
+        compares.push(Comparison { text: format!("{line:.80}"), compare });
     }
     Ok(compares)
 }

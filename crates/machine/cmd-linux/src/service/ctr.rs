@@ -1,11 +1,12 @@
 //! The programs of containerd (`github.com/containerd/containerd/cmd`). `ctr` has a namespace for each client of the
 //! runtime: containers and images of the kubelet are in `k8s.io`. The other namespaces only contain images.
 
-use machine_api::node::{Image, RuntimeVerb, Task};
+use machine_api::node::{Image, OTHER_IMAGES as OTHERS, RuntimeVerb, Task};
 use sha2::{Digest, Sha256};
 use shell::Process;
 
 use super::crictl::{fetch, pause_image, refused};
+use crate::lacking;
 use program::Services;
 use program::versions::CONTAINERD;
 use shell::options::{self, Options, Spec, Style};
@@ -20,8 +21,6 @@ const CTR: Spec = Spec::new("-n --namespace NAME, -q --quiet")
 
 /// The containerd namespace of the kubelet's containers and images.
 const OF_KUBELET: &str = "k8s.io";
-/// The images of the other namespaces, with a file for each namespace.
-const OTHERS: &str = "/var/lib/containerd/images";
 const KIND: &str = "application/vnd.oci.image.index.v1+json";
 /// The output of `containerd config default`, limited to commonly changed settings.
 const CONFIG: &str = "version = 3
@@ -61,6 +60,8 @@ state = '/run/containerd'
 pub async fn daemon(process: Process, environment: std::rc::Rc<program::Environment>) -> i32 {
     let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
     let text = match words[..] {
+        [word, ..] if lacking::refuse(&process, "containerd", word) => return 1,
+        ["config", word, ..] if lacking::refuse(&process, "containerd config", word) => return 1,
         ["config", "default"] => CONFIG.to_owned(),
         ["config", "dump"] => {
             let file = process.fs().read("/etc/containerd/config.toml").unwrap_or_default();
@@ -130,18 +131,30 @@ async fn carry_out(process: &Process, node: &Services, options: &Options) -> Res
     let space = options.value("-n --namespace").unwrap_or(own);
     let is_quiet = options.has("-q --quiet");
     let is_listing = matches!(word(1), "ls" | "list");
-    match word(0) {
-        "containers" | "container" | "c" if is_listing => {
+    let group = match word(0) {
+        "container" | "c" => "containers",
+        "image" | "i" => "images",
+        "namespace" | "ns" => "namespaces",
+        "task" | "t" => "tasks",
+        other => other,
+    };
+    let refusal = lacking::refusal(process, "ctr", group);
+    if let Some(message) = refusal.or_else(|| lacking::refusal(process, &format!("ctr {group}"), word(1))) {
+        return Err(message);
+    }
+
+    match group {
+        "containers" if is_listing => {
             let rows = if space == OF_KUBELET { containers(node).await.ok_or_else(refused)? } else { Vec::new() };
             Ok(table(&["CONTAINER", "IMAGE", "RUNTIME"], rows, is_quiet))
         }
-        "tasks" | "task" | "t" if is_listing => {
+        "tasks" if is_listing => {
             let found = if space == OF_KUBELET { node.tasks().await.ok_or_else(refused)? } else { Vec::new() };
             let cells = |task: &Task| vec![task.id.clone(), task.pid.to_string(), "RUNNING".to_owned()];
             Ok(table(&["TASK", "PID", "STATUS"], found.iter().map(cells).collect(), is_quiet))
         }
-        "images" | "image" | "i" => images(process, node, space, &options.operands[1..], is_quiet).await,
-        "namespaces" | "namespace" | "ns" if is_listing => {
+        "images" => images(process, node, space, &options.operands[1..], is_quiet).await,
+        "namespaces" if is_listing => {
             let mut names = vec!["default".to_owned(), OF_KUBELET.to_owned()];
             let others = process.fs().list(OTHERS).unwrap_or_default();
             names.extend(others.into_iter().map(|(name, _)| name).filter(|name| name != "default"));

@@ -75,6 +75,9 @@ pub async fn run(process: Process, node: Services) -> i32 {
     };
     let (command, names) =
         line.words.split_first().map_or(("list-units", &[][..]), |(first, rest)| (first.as_str(), rest));
+    if crate::lacking::refuse(&process, "systemctl", command) {
+        return 1;
+    }
     if !COMMANDS.split(' ').any(|name| name == command) {
         shell::options::record_unknown(&process, "command", command, &mut COMMANDS.split(' '));
     }

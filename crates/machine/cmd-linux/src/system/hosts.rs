@@ -40,6 +40,7 @@ pub fn hostnamectl(process: &Process) -> i32 {
             rows.iter().for_each(|(name, value)| process.stdout.put(format!("{name:>16}: {value}\n")));
             0
         }
+        [word, ..] if crate::lacking::refuse(process, "hostnamectl", word) => 1,
         _ => {
             process.eprint(format!("Unknown command verb '{}'.\n", words[0]));
             1

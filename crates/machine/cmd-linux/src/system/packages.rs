@@ -240,6 +240,7 @@ pub fn run(process: &Process) -> i32 {
             process.stdout.put(format!("{tool} {} (amd64)\nUsage: {tool} [options] command\n", program::versions::APT));
             0
         }
+        _ if crate::lacking::refuse(process, &tool, command) => FAILED,
         _ => {
             process.eprint(format!("E: Invalid operation {command}\n"));
             FAILED

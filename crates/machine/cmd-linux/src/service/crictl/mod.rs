@@ -139,12 +139,8 @@ async fn carry_out(process: &Process, node: &Services, line: &Options) -> Result
             "crictl: name a command: ps, pods, images, logs, stats, inspect, exec, pull, stop, rm, rmi, config, info\n"
                 .into(),
         ),
-        "runp" | "run" | "create" | "start" | "attach" | "update" | "port-forward" | "statsp" | "imagefsinfo"
-        | "events" => {
-            process.notice(format!("Kubarium's crictl has no command {command}, although the real one does; to start a pod without the API server, use a static pod."));
-            Err(format!("crictl: {command} is not simulated\n"))
-        }
-        other => Err(format!("No help topic for '{other}'\n")),
+        other => Err(crate::lacking::refusal(process, "crictl", other)
+            .unwrap_or_else(|| format!("No help topic for '{other}'\n"))),
     }
 }
 

@@ -74,6 +74,15 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let (verb, rest) = rest.split_first().map_or(("show", rest), |(verb, rest)| (*verb, rest));
     let is_listing = matches!(verb, "show" | "list" | "lst" | "ls" | "s" | "sh" | "l");
     let begins = |whole: &str| !object.is_empty() && whole.starts_with(object);
+    let group =
+        ["address", "link", "route"].into_iter().find(|whole| begins(whole)).or(is_namespace.then_some("netns"));
+    let is_lacking = match group {
+        Some(group) => crate::lacking::refuse(process, &format!("ip {group}"), verb),
+        None => crate::lacking::refuse(process, "ip", object),
+    };
+    if is_lacking {
+        return 1;
+    }
     let shown = Shown::new(&options);
     let out = match (object, verb) {
         ("", _) => {

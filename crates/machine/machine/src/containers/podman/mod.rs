@@ -111,8 +111,9 @@ impl Podman for Engine {
 }
 
 /// Commands of the real programs that are not simulated.
-const LACKING: &str = "attach buildx compose diff events generate info kube network pause play pod rename search secret \
-    stats system top unpause update";
+const LACKING: &str = "artifact attach auto-update builder buildx checkpoint cleanup clone compose config context diff \
+    events exists farm generate healthcheck import info init kube machine manifest mount network node pause play plugin \
+    pod prune rename restore search secret service stack stats swarm system top trust unmount unpause unshare untag update";
 
 const HELP: &str = "Manage pods, containers and images
 
