@@ -10,6 +10,7 @@ mod drawing;
 mod follow;
 mod insides;
 mod session;
+mod statements;
 mod stillness;
 mod stories;
 mod truth;
