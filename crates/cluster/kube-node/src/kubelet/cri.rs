@@ -2,7 +2,7 @@
 
 use super::actor::Kubelet;
 use super::runtime::{Container, Notice, Sandbox, Signal};
-use super::status::{image_id, normalized};
+use super::status::{full_name, image_id};
 use super::sync::pull_error;
 use super::worker::Lifecycle;
 use json::Value;
@@ -18,16 +18,6 @@ const KILLED: i64 = 137;
 const IMAGE_SIZE: u64 = 62_706_233;
 /// The user and the group of the image `pause`.
 const PAUSE_USER: u32 = 65_535;
-
-/// The full name of an image, with registry, folder and tag (`distribution/reference`, `ParseNormalizedNamed`).
-pub(super) fn full_name(image: &str) -> String {
-    let image = normalized(image);
-    match image.split_once('/') {
-        None => format!("docker.io/library/{image}"),
-        Some((registry, _)) if registry.contains(['.', ':']) || registry == "localhost" => image,
-        Some(_) => format!("docker.io/{image}"),
-    }
-}
 
 /// The name that pins an image: its repository and its digest.
 pub(super) fn digest_name(name: &str) -> String {
