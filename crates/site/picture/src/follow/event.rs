@@ -27,7 +27,7 @@ pub struct Label {
 }
 
 /// The wordings of an event, each as its lines, from the complete one to the shortest.
-fn wordings(event: &StepEvent) -> [Vec<String>; 6] {
+fn wordings(event: &StepEvent) -> [Vec<String>; 7] {
     let verb = match event.verb {
         WriteVerb::Create => "added",
         WriteVerb::Change => "changed",
@@ -51,6 +51,7 @@ fn wordings(event: &StepEvent) -> [Vec<String>; 6] {
         vec![source.clone(), news],
         vec![deed],
         vec![source],
+        vec!["watch:".to_owned(), cut(&event.kind, LETTERS_MAX)],
         vec!["watch".to_owned()],
     ]
 }

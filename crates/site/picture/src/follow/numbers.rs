@@ -176,6 +176,21 @@ mod tests {
     }
 
     #[test]
+    fn between_the_numbers_of_two_workers_a_label_keeps_its_kind() {
+        let (scene, _) = first_scene();
+        let (objects, spotlight) = (scene.known.objects.open().unwrap(), Spotlight::default());
+        let picture =
+            Planner::new(ground((756.0, 492.0))).plan(&Sight::new(&scene, &objects, None, &spotlight, &[])).picture;
+
+        let mut way = way_up_to(8);
+        way[7].event.as_mut().unwrap().kind = "EndpointSlice".into();
+        way.push(Stretch { from: Program::KubeProxy.on("worker2"), ..way[7].clone() });
+        let label: Node = Way::plan(&picture, &way).label.unwrap().draw();
+
+        assert!(label.kids.iter().any(|kid| kid.tag == "text" && kid.text.contains("EndpointSlice")), "{label:?}");
+    }
+
+    #[test]
     fn no_label_covers_a_part_an_arrow_or_another_label() {
         let (scene, _) = first_scene();
         let (objects, spotlight) = (scene.known.objects.open().unwrap(), Spotlight::default());
