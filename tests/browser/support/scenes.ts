@@ -10,8 +10,8 @@ export const SIZES = [
   { width: 390, height: 664 },
 ];
 
-/** The places of the pictures and of the panel. */
-const PLACES = '#pane-cluster .cluster, .panel-place:not(.below-picture)';
+/** The pictures, and what the panel has. */
+const PLACES = '#pane-cluster .cluster, .panel-place:not(.below-picture) :is(.panel, .player)';
 /** What is as long as its content: lists, tables, logs, a diagram of many machines, and a panel with trouble. */
 const SCROLLING = '.inside, .writes-table, .store-tables, .component-log, .object-pane, .object-pane *, .diagram-window, .panel-body:has(.panel-trouble)';
 /** A phone has no room for an inside or a panel at once. */
