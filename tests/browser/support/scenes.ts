@@ -14,8 +14,8 @@ export const SIZES = [
 const PLACES = '#pane-cluster .cluster, .panel-place:not(.below-picture) :is(.panel, .player)';
 /** What is as long as its content: lists, tables, logs, a diagram of many machines, and a panel with trouble. */
 const SCROLLING = '.inside, .writes-table, .store-tables, .component-log, .object-pane, .object-pane *, .diagram-window, .panel-body:has(.panel-trouble)';
-/** A phone has no room for an inside or a panel at once. */
-const SCROLLING_ON_PHONE = `${SCROLLING}, .insides, .panel-body, .player-caption`;
+/** A phone has no room for all of an inside, of a panel, or of etcd's members with their logs. */
+const SCROLLING_ON_PHONE = `${SCROLLING}, .insides, .panel-body, .player-caption, #etcd-members`;
 /** For how many milliseconds a flaw may last while the page follows a change. */
 const SETTLING = 2_000;
 
