@@ -40,12 +40,12 @@ const LACKING: &[(&str, &str)] = &[
     ("ip route", "append change flush help prepend restore save showdump"),
     (
         "systemctl",
-        "add-requires add-wants bind cancel clean condrestart default emergency exit force-reload freeze get-default \
-         help hibernate hybrid-sleep import-environment is-system-running isolate kexec link list-automounts \
-         list-dependencies list-jobs list-machines list-paths list-sockets list-timers log-level log-target mount-image \
-         preset preset-all reenable rescue revert service-log-level service-log-target service-watchdogs set-default \
-         set-environment set-property show-environment sleep soft-reboot suspend suspend-then-hibernate switch-root \
-         thaw try-reload-or-restart unset-environment whoami",
+        "add-requires add-wants bind cancel clean condrestart default edit emergency exit force-reload freeze \
+         get-default help hibernate hybrid-sleep import-environment is-system-running isolate kexec kill link \
+         list-automounts list-dependencies list-jobs list-machines list-paths list-sockets list-timers log-level \
+         log-target mask mount-image preset preset-all reenable rescue revert service-log-level service-log-target \
+         service-watchdogs set-default set-environment set-property show-environment sleep soft-reboot suspend \
+         suspend-then-hibernate switch-root thaw try-reload-or-restart unmask unset-environment whoami",
     ),
 ];
 
