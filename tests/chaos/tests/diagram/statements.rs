@@ -107,9 +107,9 @@ fn try_statement(world: &World, rules: &[Rule], Statement { text, command }: &St
         }
     }
 
-    // The command asks for the password, as it would at a terminal.
+    // The command asks for the password, and with `--cluster` twice.
     let logs_in = command.contains("--user root") || command.contains("ETCDCTL_USER=root");
-    let line = if logs_in { format!("echo {ROOT_PASSWORD} | {command}") } else { command.clone() };
+    let line = if logs_in { format!("yes {ROOT_PASSWORD} | {command}") } else { command.clone() };
     let fork = &mut world.fork();
     let mut output = output_of(fork, &line);
     let Some(expectation) = expectation else { return Err(format!("no rule for this statement\n{output}")) };
