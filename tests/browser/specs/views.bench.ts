@@ -1,9 +1,9 @@
 // `cargo xtask bench views`: the cost of each view at its usual size and at ten times that. If KUBARIUM_PROGRAM names the
 // program, it runs the same commands, and the difference is the page's share.
+import { programSeconds } from '../support/program-time';
 import { sessionFile, WORLDS } from '../support/session';
 import { choose, clock, expect, type Site, test } from '../support/site';
 import { rendererSeconds, tasksOf } from '../support/thread-times';
-import { execFileSync } from 'node:child_process';
 import type { Page } from '@playwright/test';
 
 /** The commands of a workload, and the options and commands with which the program gets the page's cluster. */
@@ -96,12 +96,8 @@ const CASES: Case[] = [
 ];
 
 /** The processor time of the program for a workload, without that of starting its cluster, in seconds. */
-function programSeconds(program: string, { script, options, setup }: Commands, count: number): number {
-  const seconds = (input: string) => {
-    const timed = ['-c', 'TIMEFORMAT="%U %S"; { time "$@" > /dev/null 2>&1; } 2>&1', 'bash', program, 'run', ...options, '-'];
-    const [user, system] = execFileSync('bash', timed, { input, encoding: 'utf8' }).split(' ').map(Number);
-    return user + system;
-  };
+function workloadSeconds(program: string, { script, options, setup }: Commands, count: number): number {
+  const seconds = (input: string) => programSeconds(program, ['run', ...options, '-'], input);
   return Math.max(0, seconds(`${setup}\n${script(count)}`) - seconds(setup));
 }
 
@@ -143,7 +139,7 @@ for (const factor of [1, 10]) {
         await act?.(site, page, count);
       });
       const program = process.env.KUBARIUM_PROGRAM;
-      const native = program && commands ? `, program ${programSeconds(program, commands, count).toFixed(2)} s` : '';
+      const native = program && commands ? `, program ${workloadSeconds(program, commands, count).toFixed(2)} s` : '';
       console.log(`${view}, ${count} ${unit}: ${figures}${native}`);
     });
   }

@@ -307,15 +307,20 @@ function escaped(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }
 
+/** Saves the open cluster as a file for `kubarium replay`, and leaves the dialog open. */
+export async function downloadSession(page: Page, file: string) {
+  await choose(page, 'Clusters', 'Share');
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download it as a file').click()]);
+  await download.saveAs(file);
+}
+
 /** Keeps the cluster of a failed test for `kubarium replay`, or the browser's storage if the page offers no file. */
 async function keepSession(page: Page, info: TestInfo) {
   page.setDefaultTimeout(5_000);
   try {
     await page.setViewportSize({ width: 1280, height: 800 });
     await page.keyboard.press('Escape');
-    await choose(page, 'Clusters', 'Share');
-    const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download it as a file').click()]);
-    await download.saveAs(info.outputPath('session.txt'));
+    await downloadSession(page, info.outputPath('session.txt'));
   } catch {
     await page.context().storageState({ indexedDB: true, path: info.outputPath('storage.json') });
   }
