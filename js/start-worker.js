@@ -271,6 +271,20 @@ const run = (cluster) => {
   let heardAt = performance.now();
   const isResting = () => performance.now() - heardAt > ATTENTION;
   let unread = 0;
+
+  // A timer would leave a busy worker idle for 4 ms after each pump, so it sends itself a message instead.
+  const { port1: waker, port2: sleeper } = new MessageChannel();
+  let isAwake = false;
+  const pumpSoon = () => {
+    clearTimeout(timer);
+    if (!isAwake) waker.postMessage(null);
+    isAwake = true;
+  };
+  sleeper.onmessage = () => {
+    isAwake = false;
+    pump();
+  };
+
   const pump = () => {
     if (hasRead !== undefined && ++unread > UNREAD) {
       if (!hasRead) return void (timer = setTimeout(pump, FRAME));
@@ -279,19 +293,17 @@ const run = (cluster) => {
     }
     const isBusy = !restoring && withinBudget(() => cluster.pump(hasRest));
     if (hasCheckpoints && !restoring) store();
-    timer = setTimeout(pump, isBusy ? 0 : isResting() ? RESTING : FRAME);
+    if (isBusy) pumpSoon();
+    else timer = setTimeout(pump, isResting() ? RESTING : FRAME);
   };
 
   onMessage = (message) => {
-    if (isResting()) {
-      clearTimeout(timer);
-      timer = setTimeout(pump);
-    }
+    pumpSoon();
     heardAt = performance.now();
     handle(message);
   };
   earlyMessages.splice(0).forEach(handle);
-  pump();
+  pumpSoon();
 };
 
 /** @param {() => boolean} pump */

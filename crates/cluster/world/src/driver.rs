@@ -163,11 +163,12 @@ impl Driver {
         Self { comparisons, ..Self::replaying(world, replay, progress, (machines.clone(), kubernetes), reporter) }
     }
 
-    /// Whether a checkpoint is due, and can be stored before the next pump.
+    /// Whether a checkpoint is due, and can be stored before the next pump. A rehearsal pauses the clock, so its first
+    /// checkpoint is at the beginning of its chapter, which is as far as you can go back.
     pub fn wants_checkpoint(&self) -> bool {
         let has_forks = self.check.is_some() || !self.queries.is_empty() || self.asked.is_some();
         let has_forks = has_forks || self.comparisons.is_running();
-        self.is_ready() && !self.behind && !has_forks && self.progress.is_due(self.world.now())
+        self.is_ready() && self.playing && !self.behind && !has_forks && self.progress.is_due(self.world.now())
     }
 
     /// Notes that a checkpoint of a ready driver is stored now.

@@ -23,6 +23,8 @@ pub enum TimelineRequest {
     LookAt(Option<u64>),
     /// Hurries to the next consequence or the end of a command, but by at most this many microseconds.
     Skip(u64),
+    /// Like [`Self::Skip`], but as fast as the processor allows, for a world that nobody sees.
+    Rush(u64),
     /// Runs in slow motion for this many microseconds of wall time.
     Linger(u64),
     /// Pauses the clock, and keeps this moment for [`Self::LookAt`]. Counts as a skip.

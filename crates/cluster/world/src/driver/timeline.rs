@@ -52,6 +52,8 @@ struct Skip {
     until: u64,
     /// What [`Driver::events`] returned when it began; `None` if it waits for no event any more.
     events: Option<u64>,
+    /// How much faster than real time it is at most.
+    factor: u64,
 }
 
 impl Timekeeping {
@@ -96,12 +98,8 @@ impl Driver {
                 self.time.end_skip(Skipped::Done);
                 self.look_at(Some(at));
             }
-            TimelineRequest::Skip(limit) => {
-                // Events are found between samples, so a shorter skip just takes its time.
-                let events = (limit >= SAMPLE).then(|| self.events());
-                let skip = Skip { until: self.world.now() + limit.min(SKIP_LIMIT), events };
-                (self.time.skip, self.time.skipped, self.time.lingering) = (Some(skip), Skipped::Running, 0);
-            }
+            TimelineRequest::Skip(limit) => self.start_skip(limit, SKIP_FACTOR),
+            TimelineRequest::Rush(limit) => self.start_skip(limit, u64::MAX),
             TimelineRequest::Linger(wall) => self.time.lingering = wall,
             TimelineRequest::Hold | TimelineRequest::HoldAtNextCopy => {
                 self.clock(ClockControl::Pause);
@@ -111,6 +109,13 @@ impl Driver {
                 }
             }
         }
+    }
+
+    fn start_skip(&mut self, limit: u64, factor: u64) {
+        // Events are found between samples, so a shorter skip just takes its time.
+        let events = (limit >= SAMPLE).then(|| self.events());
+        let skip = Skip { until: self.world.now() + limit.min(SKIP_LIMIT), events, factor };
+        (self.time.skip, self.time.skipped, self.time.lingering) = (Some(skip), Skipped::Running, 0);
     }
 
     /// Completes a hold: keeps its moment, which the regular samples would miss, and has it reported.
@@ -180,7 +185,7 @@ impl Driver {
     /// Continues a skip for some wall time; `false` if there is none.
     pub(super) fn continue_skip(&mut self, wall: u64, in_time: &mut dyn FnMut() -> bool) -> bool {
         let Some(mut skip) = self.time.skip.take() else { return false };
-        let target = self.world.now().saturating_add(wall.saturating_mul(SKIP_FACTOR));
+        let target = self.world.now().saturating_add(wall.saturating_mul(skip.factor));
         while !self.behind && self.world.now() < target.min(skip.until) {
             self.behind = !(self.world.advance(skip.until.min(self.world.now() + SAMPLE), in_time) && in_time());
             // Only the messages around the event are worth drawing.

@@ -204,7 +204,7 @@ impl Rehearsal {
         self.progress = Progress::Skipping;
 
         let mut messages: Vec<ToWorld> = inputs.into_iter().map(ToWorld::Input).collect();
-        messages.push(ToWorld::Timeline(TimelineRequest::Skip(STRIDE)));
+        messages.push(ToWorld::Timeline(TimelineRequest::Rush(STRIDE)));
         messages
     }
 
