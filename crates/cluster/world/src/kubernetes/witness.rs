@@ -153,6 +153,10 @@ fn compare<T>(
 ) {
     let mut before = std::mem::take(seen).into_iter().peekable();
     for kv in read(store, folder, 0).0 {
+        if let Some(same) = before.next_if(|(key, revision, _)| *revision == kv.mod_revision && *key == kv.key) {
+            seen.push(same);
+            continue;
+        }
         // An object that was created after the last look only has the name of the old one.
         while let Some((.., gone)) = before.next_if(|(key, at, _)| (key, *at) < (&kv.key, kv.create_revision)) {
             changed(Some(&gone), None);

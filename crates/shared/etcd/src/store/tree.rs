@@ -116,7 +116,7 @@ impl Tree {
                 let _ = f(versions);
             }
         } else if !range.is_empty() {
-            let _ = self.root.visit(log, range, f);
+            let _ = self.root.visit(log, range, false, f);
         }
     }
 
@@ -183,16 +183,18 @@ impl Node {
         }
     }
 
+    /// `ends_later` says that the range goes on after this node, which saves comparing each key with its end.
     fn visit<'a>(
         &self,
         log: &'a Log,
         range: &KeyRange,
+        ends_later: bool,
         f: &mut dyn FnMut(Versions<'a>) -> ControlFlow<()>,
     ) -> ControlFlow<()> {
         match self {
             Node::Leaf(leaf) => {
                 for versions in leaf.from(log, range.start()) {
-                    if range.ends_before_or_at(versions.key()) {
+                    if !ends_later && range.ends_before_or_at(versions.key()) {
                         return ControlFlow::Break(());
                     }
                     f(versions)?;
@@ -204,7 +206,8 @@ impl Node {
                     if at > from && branch.ends_before(range, at) {
                         return ControlFlow::Break(());
                     }
-                    branch.children[at].node.visit(log, range, f)?;
+                    let ends_later = ends_later || branch.separators.get(at).is_some_and(|next| range.contains(next));
+                    branch.children[at].node.visit(log, range, ends_later, f)?;
                 }
             }
         }
