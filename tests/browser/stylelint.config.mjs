@@ -10,7 +10,9 @@ export const OPTIONAL_FEATURES = [
   'at-rules.page',
   // An editor on a phone's front page begins below the header, and so covers a notice.
   'properties.anchor-name',
-  // What is folded on the screen is folded on paper, under its summary (style/print.css).
+  // A very long note is laid out at once.
+  'properties.contain-intrinsic-block-size',
+  // The same, and what is folded on the screen is folded on paper, under its summary (style/print.css).
   'properties.content-visibility',
   'selectors.details-content',
   // The prompts measure their text instead (src/views/console/field.rs).

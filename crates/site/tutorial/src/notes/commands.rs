@@ -284,6 +284,9 @@ fn compound(block: &str, position: usize, needed: Evidence) -> Option<Found> {
     let start = position + first.len() - typed.len();
     let mut found = Found { place: start..start + typed.trim_end().len(), text: typed.trim_end().to_owned() };
     let mut statement = Statement::of(&found.text);
+    if statement.is_complete() && !statement.is_compound() {
+        return None;
+    }
     let opening = typed.split_whitespace().next()?;
     let is_shell = opening.starts_with('(')
         || opening.ends_with("()")

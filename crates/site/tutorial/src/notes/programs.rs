@@ -1,6 +1,6 @@
 //! The words by which a command is told from a sentence.
 
-use super::words::is_among;
+use super::words::{Vocabulary, is_among};
 
 /// The programs that a subcommand identifies even in a sentence.
 const TOOLS: [(&str, &str); 12] = [
@@ -49,35 +49,44 @@ const TOOLS: [(&str, &str); 12] = [
 ];
 
 /// Programs whose names are not words.
-const PROGRAMS: &str = "apk argocd arp awk aws az base64 bash brctl brew calicoctl cd cfssl chmod choco chown cilium cp \
-    curl df dig dmesg docker-compose dpkg du eksctl firewall-cmd gcloud getent git gpg grep gunzip hostnamectl htop \
-    ifconfig iptables iptables-save ipvsadm istioctl journalctl jq k3d k9s kops kube-bench kubectx kubens ln ls lsb_release \
-    lsblk lsmod lsof microk8s mkdir modprobe multipass mv nano nc netstat npm nslookup pip pip3 printenv printf ps pwd rm \
-    rmdir scp sed setenforce sh sha256sum ss ssh ssh-copy-id ssh-keygen su swapoff sysctl tcpdump tee telnet traceroute \
-    trivy ufw umount uname unzip useradd usermod velero vi vim wc wget whoami xargs yq zsh cat echo";
+static PROGRAMS: Vocabulary = Vocabulary::new(
+    "apk argocd arp awk aws az base64 bash brctl brew calicoctl cd cfssl chmod choco chown cilium cp curl df dig \
+     dmesg docker-compose dpkg du eksctl firewall-cmd gcloud getent git gpg grep gunzip hostnamectl htop ifconfig \
+     iptables iptables-save ipvsadm istioctl journalctl jq k3d k9s kops kube-bench kubectx kubens ln ls lsb_release \
+     lsblk lsmod lsof microk8s mkdir modprobe multipass mv nano nc netstat npm nslookup pip pip3 printenv printf ps \
+     pwd rm rmdir scp sed setenforce sh sha256sum ss ssh ssh-copy-id ssh-keygen su swapoff sysctl tcpdump tee telnet \
+     traceroute trivy ufw umount uname unzip useradd usermod velero vi vim wc wget whoami xargs yq zsh cat echo",
+);
 
 /// Programs whose names also begin sentences, so that they need an argument that no sentence has.
-const AMBIGUOUS: &str = "alias bridge complete containerd date diff env etcd eval exit export find free go head history host \
-    hostname java kill kube-apiserver kube-controller-manager kube-proxy kube-scheduler kubelet less make man more mount \
-    mysql node ping python python3 reboot route service set sleep snap sort source tail tar terraform top touch tree unset \
-    vagrant watch which";
+static AMBIGUOUS: Vocabulary = Vocabulary::new(
+    "alias bridge complete containerd date diff env etcd eval exit export find free go head history host hostname \
+     java kill kube-apiserver kube-controller-manager kube-proxy kube-scheduler kubelet less make man more mount \
+     mysql node ping python python3 reboot route service set sleep snap sort source tail tar terraform top touch tree \
+     unset vagrant watch which",
+);
 
 /// The kinds that commands usually name.
-const KINDS: &str = "all clusterrole clusterrolebinding clusterrolebindings clusterroles cm configmap configmaps crd \
-    cronjob cronjobs cs csr daemonset daemonsets deploy deployment deployments ds endpoints ep events hpa ing ingress job \
-    jobs namespace namespaces netpol networkpolicy no node nodes ns po pod pods pv pvc rc replicaset replicasets \
-    replicationcontroller role rolebinding rolebindings roles rs sa sc secret secrets service serviceaccount \
-    serviceaccounts services statefulset statefulsets storageclass sts svc";
+static KINDS: Vocabulary = Vocabulary::new(
+    "all clusterrole clusterrolebinding clusterrolebindings clusterroles cm configmap configmaps crd cronjob cronjobs \
+     cs csr daemonset daemonsets deploy deployment deployments ds endpoints ep events hpa ing ingress job jobs \
+     namespace namespaces netpol networkpolicy no node nodes ns po pod pods pv pvc rc replicaset replicasets \
+     replicationcontroller role rolebinding rolebindings roles rs sa sc secret secrets service serviceaccount \
+     serviceaccounts services statefulset statefulsets storageclass sts svc",
+);
 
 /// The usual second words of subcommands.
 const SECOND_WORDS: &str = "can-i current-context get-contexts health history image kubelet list plan restore save status undo use-context view";
 
 /// Words that continue a sentence after a command.
-const PROSE: &str = "about after against allows also and applies are as at because before but by can cannot checks command \
-    commands creates deletes displays do does doesn't don't etc fails first for from gets gives has have here how if in \
-    instead into is isn't it its just lets lists makes may means must needs not now of on once only or outputs prints \
-    provides removes returns runs sends sets should shows so takes tells than that the their then these this to tool \
-    updates used uses using utility via was we what when where which while will with without won't works would you your";
+static PROSE: Vocabulary = Vocabulary::new(
+    "about after against allows also and applies are as at because before but by can cannot checks command commands \
+     creates deletes displays do does doesn't don't etc fails first for from gets gives has have here how if in \
+     instead into is isn't it its just lets lists makes may means must needs not now of on once only or outputs \
+     prints provides removes returns runs sends sets should shows so takes tells than that the their then these this \
+     to tool updates used uses using utility via was we what when where which while will with without won't works \
+     would you your",
+);
 
 /// The subcommands of a tool, with spaces between them.
 pub(super) fn subcommands(program: &str) -> Option<&'static str> {
@@ -85,15 +94,15 @@ pub(super) fn subcommands(program: &str) -> Option<&'static str> {
 }
 
 pub(super) fn is_program(word: &str) -> bool {
-    is_among(word, PROGRAMS)
+    PROGRAMS.has(word)
 }
 
 pub(super) fn is_ambiguous(word: &str) -> bool {
-    is_among(word, AMBIGUOUS)
+    AMBIGUOUS.has(word)
 }
 
 pub(super) fn is_kind(word: &str) -> bool {
-    is_among(word, KINDS)
+    KINDS.has(word)
 }
 
 /// Whether a word usually follows a subcommand.
@@ -102,7 +111,7 @@ pub(super) fn is_object(word: &str) -> bool {
 }
 
 pub(super) fn is_prose(word: &str) -> bool {
-    is_among(word, PROSE)
+    PROSE.has(word)
 }
 
 /// The name of the program that a word runs. An editor may have given it a capital.

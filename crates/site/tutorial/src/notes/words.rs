@@ -1,6 +1,7 @@
 //! The words of a command as they are written, with their places.
 
 use std::ops::Range;
+use std::sync::OnceLock;
 
 /// The most bytes of a placeholder.
 const PLACEHOLDER_MAX: usize = 60;
@@ -85,8 +86,28 @@ fn name_in_capitals(text: &str) -> Option<usize> {
     (is_whole && is_among(text[..length].rsplit(['_', '-']).next()?, NOUNS)).then_some(length)
 }
 
-/// Whether a list with spaces has a word.
+/// Whether a list with spaces has a word. A long list that many words are looked up in should be a [`Vocabulary`].
 pub(super) fn is_among(word: &str, list: &str) -> bool {
-    // Most words are in no list, which the first test finds faster.
-    list.contains(word) && list.split(' ').any(|other| other == word)
+    list.as_bytes().split(|byte| *byte == b' ').any(|other| other == word.as_bytes())
+}
+
+/// A list of words with spaces between them, which is sorted at its first use.
+pub(super) struct Vocabulary {
+    list: &'static str,
+    sorted: OnceLock<Vec<&'static str>>,
+}
+
+impl Vocabulary {
+    pub const fn new(list: &'static str) -> Self {
+        Self { list, sorted: OnceLock::new() }
+    }
+
+    pub fn has(&self, word: &str) -> bool {
+        let sorted = self.sorted.get_or_init(|| {
+            let mut words: Vec<&str> = self.list.split(' ').collect();
+            words.sort_unstable();
+            words
+        });
+        sorted.binary_search(&word).is_ok()
+    }
 }
