@@ -61,6 +61,7 @@ usage: cargo xtask COMMAND
   bench page [idle|etcd|front|pods]      the share of a core that the site in dist/ uses in Chromium
   bench tips                             the processor time of a tip there
   bench views [--grep VIEW]              the cost of each view, at its usual size and at ten times that
+  bench waits [--grep WAIT]              the time to open each chapter and some exercises, to go back, and to reload
   bench stutter | lighthouse [RUNS]      its longest tasks under load; Lighthouse's performance score
   bench kubernetes [--nodes N] [--pods N] [--only TEXT] [--profile NAME]
                                          three nodes, an hour of them, 1,000 pods on 100 nodes, and as many as asked

@@ -1,6 +1,6 @@
 //! `cargo xtask bench`: runs the native benchmarks. `bench etcd` compares the simulated cluster with a real one, and
 //! `bench kubernetes` measures clusters of nodes and pods, natively and in Chromium. `bench page`,
-//! `bench views`, `bench stutter`, `bench tips` and `bench lighthouse` measure the built site.
+//! `bench views`, `bench waits`, `bench stutter`, `bench tips` and `bench lighthouse` measure the built site.
 
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
@@ -28,7 +28,7 @@ pub fn main(words: Vec<String>) -> Result<()> {
         Some("stutter") => {
             return Ok(site_script(PLAYWRIGHT)?.args(["test", "--project=bench", "--workers=1", "smooth"]).run()?);
         }
-        Some("views") => return views(&words[1..]),
+        Some(name @ ("views" | "waits")) => return beside_program(name, &words[1..]),
         _ => {}
     }
     Ok(sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-cli", "--", "bench"]).args(words).run()?)
@@ -46,13 +46,14 @@ fn site_script(name: &str) -> Result<Cmd<'static>> {
     crate::check::test::browser_script(name)
 }
 
-/// Times each view in the page, and its commands in the program. Further words go to Playwright, such as `--grep store`.
-fn views(words: &[String]) -> Result<()> {
+/// Runs the benchmark of the page with this name, which also times the same work in the program. Further words go to
+/// Playwright, such as `--grep store`.
+fn beside_program(name: &str, words: &[String]) -> Result<()> {
     sh::cargo().args(["build", "--quiet", "--release", "-p", "kubarium-cli", "--bin", "kubarium"]).run()?;
     let program = sh::target_dir().join("release/kubarium");
 
     let playwright = site_script(PLAYWRIGHT)?.env("KUBARIUM_PROGRAM", program);
-    Ok(playwright.args(["test", "--project=bench", "--workers=1", "views"]).args(words).run()?)
+    Ok(playwright.args(["test", "--project=bench", "--workers=1", name]).args(words).run()?)
 }
 
 /// The results of an arm: for each measurement its name, the number of operations, and the elapsed and processor time
