@@ -10,6 +10,8 @@ mod views;
 
 use leptos::prelude::*;
 use std::time::Duration;
+// Linking it sets the module's allocator.
+use wasm_alloc as _;
 
 fn main() {
     base::panic::set_hook();

@@ -1,4 +1,4 @@
-//! The allocator of the cluster's wasm modules. Their memory grows in few large steps.
+//! The allocator of the wasm modules. The memory of the cluster's modules grows in few large steps.
 //!
 //! Whenever an allocator runs out of memory, it requests a page of 64 KiB from the browser. Each request takes a good
 //! part of a millisecond, because the browser then collects garbage: two fifths of the time of a cluster under a load of

@@ -7,6 +7,8 @@ mod parts;
 
 use machine_api::MachineServer;
 use std::cell::RefCell;
+// Linking it sets the module's allocator.
+use wasm_alloc as _;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 thread_local! {
