@@ -1,6 +1,9 @@
 //! The buttons in an element with `data-one-stop` are one stop for the Tab key, and the arrow keys move between them.
 //!
 //! Nothing happens before a key is pressed, so this also serves the build's markup and painted pictures.
+//!
+//! Screen readers only pass the arrow keys on in an element with `role="toolbar"`. Tables do without it, because a
+//! reader's own keys are better there.
 
 use crate::base::dom;
 use leptos::{ev, prelude::*};

@@ -32,7 +32,7 @@ pub fn Chips(
     view! {
         <div
             class="chips"
-            role="group"
+            role="toolbar"
             aria-label="Next words"
             data-one-stop=""
             translate="no"

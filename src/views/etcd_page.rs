@@ -76,10 +76,10 @@ fn Choices() -> impl IntoView {
 
     view! {
         <div class="etcd-choices">
-            <div role="group" aria-label="Release of etcd" data-one-stop="">
+            <div role="toolbar" aria-label="Release of etcd" data-one-stop="">
                 <span aria-hidden="true">"Release"</span>{releases.collect_view()}
             </div>
-            <div role="group" aria-label="Number of members" data-one-stop="">
+            <div role="toolbar" aria-label="Number of members" data-one-stop="">
                 <span aria-hidden="true">"Members"</span>{sizes.collect_view()}
             </div>
         </div>

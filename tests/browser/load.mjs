@@ -84,7 +84,7 @@ async function measure({ about, goal, path, prepare, act }, site = process.env.K
     };
     await page.goto(new URL(path, site).href);
     await prepare(page);
-    await expect(page.getByRole('group', { name: /^(Cluster diagram|Its decision)/ }).first()).toBeVisible();
+    await expect(page.getByLabel(/^(Cluster diagram|Its decision)/).filter({ visible: true }).first()).toBeVisible();
     await page.waitForTimeout(SETTLING);
     const before = await seconds();
     await act(page);

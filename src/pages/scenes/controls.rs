@@ -47,7 +47,7 @@ fn Names(control: Control, position: Memo<usize>, choose: Callback<usize>) -> im
     });
     let label = control.label.clone();
 
-    view! { <div class="scene-slider scene-names" role="group" data-one-stop="" aria-label=label><span>{control.label}</span>{buttons.collect_view()}</div> }
+    view! { <div class="scene-slider scene-names" role="toolbar" data-one-stop="" aria-label=label><span>{control.label}</span>{buttons.collect_view()}</div> }
 }
 
 /// Its value follows the thumb at once, but its commands only run when you let go.

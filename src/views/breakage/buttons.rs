@@ -47,7 +47,7 @@ fn StoryButtons() -> impl IntoView {
     });
 
     view! {
-        <div class="teach-buttons" role="group" aria-label="Stories" data-one-stop="">
+        <div class="teach-buttons" role="toolbar" aria-label="Stories" data-one-stop="">
             <For each=stories key=|(name, _)| *name children=story_button />
             <div class="teach-tools">
                 <Show when=move || has_website.get()>

@@ -156,7 +156,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 <svg
                     class="diagram scene"
                     tabindex="-1"
-                    role="group"
+                    role="toolbar"
                     aria-label="Cluster diagram"
                     aria-describedby="diagram-subject diagram-keys"
                     preserveAspectRatio="xMidYMid meet"

@@ -209,7 +209,7 @@ fn Revisions(keys: Memo<KeysView>, query: RwSignal<KeysQuery>) -> impl IntoView 
     let is_past = move || keys.read().earlier.is_some();
 
     view! {
-        <div class="store-revisions" class:is-past=is_past role="group" aria-label="Revision" data-one-stop="">
+        <div class="store-revisions" class:is-past=is_past role="toolbar" aria-label="Revision" data-one-stop="">
             <span aria-hidden="true">"revision"</span>
             {step(0, "Previous revision", "M12 5l-5 5 5 5")}
             <b>{move || keys.with(|keys| keys.earlier.unwrap_or(keys.revision))}</b>

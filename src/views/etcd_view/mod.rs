@@ -120,7 +120,7 @@ fn Sections(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
         view! { <button type="button" on:click=go>{name}</button> }
     };
     EitherOf3::C(view! {
-        <div class="etcd-sections" role="group" aria-label="Go to" data-one-stop="" hidden=move || world.members.with(Vec::is_empty)>
+        <div class="etcd-sections" role="toolbar" aria-label="Go to" data-one-stop="" hidden=move || world.members.with(Vec::is_empty)>
             <button type="button" class="etcd-back" on:click=leave>"← Diagram"</button>
             <button type="button" on:click=move |_| layout.shown.open(Closeup::Inside(Target::new(Component::Etcd)))>
                 "Writes"

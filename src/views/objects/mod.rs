@@ -109,7 +109,7 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
             <div
                 class="object-sheet"
                 tabindex="-1"
-                role="group"
+                role="toolbar"
                 aria-label="Objects. The arrow keys move between them."
                 node_ref=host
                 on:focusin=move |_| host.get_untracked().iter().for_each(|host| focus::keep_stop(host))

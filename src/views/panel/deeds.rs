@@ -77,7 +77,7 @@ pub fn Deeds(
 
     view! {
         <Show when=is_offered>
-            <div class="panel-deeds" role="group" aria-label="What you can do" data-one-stop="">
+            <div class="panel-deeds" role="toolbar" aria-label="What you can do" data-one-stop="">
                 <Show when=move || scaling.replicas.read().is_some()>{step(1, "Scale up")}{step(-1, "Scale down")}</Show>
                 <For each=move || offered.get() key=|action| action.command.clone() children=button />
             </div>

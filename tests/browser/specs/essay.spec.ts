@@ -47,7 +47,7 @@ test.describe('on a phone', () => {
 
     // A completion is a word to tap, and so is the command that the step shows.
     await site.input.pressSequentially('docke');
-    await page.getByRole('group', { name: 'Next words' }).getByRole('button', { name: 'docker', exact: true }).tap();
+    await page.getByRole('toolbar', { name: 'Next words' }).getByRole('button', { name: 'docker', exact: true }).tap();
     await expect(site.input).toHaveValue('docker ');
     await taskBar(page).getByText('docker start hello').tap();
     await expect(site.input).toHaveValue(/^docker start hello/);

@@ -15,7 +15,7 @@ test('the etcd playground tells a story without loading Kubernetes', async ({ si
   await expect(page.locator('#etcd-keys')).toContainText('shape');
   expect(await violations(page)).toEqual([]);
 
-  await page.getByRole('group', { name: 'Number of members' }).getByRole('button', { name: '5' }).click();
+  await page.getByRole('toolbar', { name: 'Number of members' }).getByRole('button', { name: '5' }).click();
   await expect(page.getByRole('group', { name: 'Members on a ring' }).getByRole('button')).toHaveCount(5);
   expect(requested.join()).toContain('cluster-etcd');
   expect(requested.join()).not.toContain('cluster-kubernetes');
@@ -134,12 +134,12 @@ test('a click cuts a link, and another one repairs it', { tag: '@gate' }, async 
 });
 
 test('the etcd playground starts the release that you choose, and keeps it', async ({ site, page }) => {
-  const release = (name: string) => page.getByRole('group', { name: 'Release of etcd' }).getByRole('button', { name });
+  const release = (name: string) => page.getByRole('toolbar', { name: 'Release of etcd' }).getByRole('button', { name });
   await site.ready('etcd');
   await expect(release('3.6')).toHaveAttribute('aria-pressed', 'true');
 
   await release('3.3').click();
-  await page.getByRole('group', { name: 'Number of members' }).getByRole('button', { name: '1' }).click();
+  await page.getByRole('toolbar', { name: 'Number of members' }).getByRole('button', { name: '1' }).click();
   await expect(page.getByRole('group', { name: 'Members on a ring' }).getByRole('button')).toHaveCount(1);
   const suggestion = page.locator('.front-starters code').first();
   await expect(suggestion).toBeVisible();

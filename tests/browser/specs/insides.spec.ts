@@ -175,7 +175,7 @@ test('"acted next" leads with one pod from the Deployment controller to kube-pro
   await expect(site.log).toContainText('scaled');
   await site.outputOf('kubectl rollout status deployment web');
   await site.lookInside('kube-controller-manager');
-  const deployment = page.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: 'Deployment' });
+  const deployment = page.getByRole('toolbar', { name: 'Controllers' }).getByRole('button', { name: 'Deployment' });
   await deployment.click();
 
   const [sees, writes] = ['Sees', 'Writes'].map((name) => site.inside.getByRole('group', { name, exact: true }));

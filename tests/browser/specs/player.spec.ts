@@ -92,7 +92,7 @@ test('a link presents a step of a story in large text, and a remote goes on from
 test('a link restores the layout, the inside, its step and the pause', async ({ site, page, browser }) => {
   await site.ready('./');
   await page.getByRole('link', { name: /^Teach/ }).click();
-  await expect(page.getByRole('group', { name: 'Stories' }).getByRole('button', { name: 'Kill a pod' })).toBeVisible();
+  await expect(page.getByRole('toolbar', { name: 'Stories' }).getByRole('button', { name: 'Kill a pod' })).toBeVisible();
   await site.lookInside('kube-scheduler');
   const stages = site.inside.locator('.player');
   await next(stages);
@@ -106,7 +106,7 @@ test('a link restores the layout, the inside, its step and the pause', async ({ 
   await expect(new Site(room).input).toBeEditable({ timeout: 120_000 });
   await expect(inside.locator('.player-caption')).toHaveText(caption);
   await expect(button(room, 'Play')).toBeVisible();
-  await expect(room.getByRole('group', { name: 'Stories' })).toBeVisible();
+  await expect(room.getByRole('toolbar', { name: 'Stories' })).toBeVisible();
   await expect(room.getByText('You have opened your own copy')).toBeHidden();
 
   await inside.getByRole('button', { name: 'Present' }).click();

@@ -8,7 +8,7 @@ const WITH_KEYBOARD = { width: 390, height: 360 };
 
 const scale = (replicas: number) => `kubectl scale deployment web --replicas=${replicas} -n default`;
 const runningPods = (page: Page) => page.getByRole('button', { name: /^pod default\/web-[\w-]+, Running$/ });
-const chips = (page: Page) => page.getByRole('group', { name: 'Next words' });
+const chips = (page: Page) => page.getByRole('toolbar', { name: 'Next words' });
 const chip = (page: Page, word: string) => chips(page).getByRole('button', { name: word, exact: true });
 
 /** Returns a function that lists the components that have lit up from now on, each at its first time. */
@@ -103,7 +103,7 @@ test('presses before the cluster has loaded are not lost', async ({ site, page }
 
 test('a panel begins with its trouble, and ends with commands', async ({ site, page }) => {
   await site.ready('');
-  const deed = (name: string) => site.panel.getByRole('group', { name: 'What you can do' }).getByRole('button', { name });
+  const deed = (name: string) => site.panel.getByRole('toolbar', { name: 'What you can do' }).getByRole('button', { name });
 
   await site.component('deployment default/web').click();
   await deed('Scale down').click();
@@ -134,7 +134,7 @@ test('in an exercise, a panel runs no command for you', async ({ site, page }) =
   const details = await site.details();
   await expect(details.getByRole('button', { name: /^kubectl describe/ })).toBeAttached();
   await expect(details.locator('.facts')).toBeAttached();
-  await expect(site.panel.getByRole('group', { name: 'What you can do' })).toHaveCount(0);
+  await expect(site.panel.getByRole('toolbar', { name: 'What you can do' })).toHaveCount(0);
 });
 
 test('a line of a cheat sheet goes to the prompt of a cluster that can run it', async ({ site, page }) => {

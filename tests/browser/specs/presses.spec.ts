@@ -90,7 +90,7 @@ test.describe("from the top of the front page, each of the README's three things
     await typist.reach(follow, 'ArrowUp');
     await typist.press('Enter');
     const bar = player(page, /^Follow kubectl scale/);
-    await expect(button(page, 'Next')).toHaveAccessibleDescription(/kubectl asks the API server/);
+    await expect(bar.locator('.player-caption')).toContainText('kubectl asks the API server');
     await ended(bar);
     expect(await typist.play(bar)).toMatch(/etcd.*scheduler.*kubelet/s);
 
@@ -173,7 +173,7 @@ test('typing brings the console of a narrow window, and goes to the prompt of a 
 
 test('a group of choices is one tab stop, at what is chosen', async ({ site, page }) => {
   await site.ready('etcd');
-  const sizes = page.getByRole('group', { name: 'Number of members' });
+  const sizes = page.getByRole('toolbar', { name: 'Number of members' });
   await story(page, 'write').focus();
 
   for (const [key, name] of [['Tab', '3.6'], ['ArrowLeft', '3.5'], ['Tab', '3'], ['ArrowRight', '5']]) {

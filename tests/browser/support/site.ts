@@ -136,7 +136,7 @@ export class Site {
 
   /** Turns the inside of the controller manager to one controller, with its button or from the menu. */
   async chooseController(title: string) {
-    const own = this.inside.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: new RegExp(`^${title}\\b`) });
+    const own = this.inside.getByRole('toolbar', { name: 'Controllers' }).getByRole('button', { name: new RegExp(`^${title}\\b`) });
     const menu = this.inside.getByRole('combobox', { name: 'Other controllers' });
     await expect(own.or(menu).first()).toBeVisible();
     await ((await own.isVisible()) ? own.click() : menu.selectOption({ label: title }));

@@ -145,7 +145,7 @@ pub fn StepBar(step: StepHandle, reading: FlowHandle<Steps>) -> impl IntoView {
             >
                 <Show when=move || !is_done.get()><Moved part=parts.text /></Show>
                 {move || file_remark.get().map(|text| view! { <p class="step-aside"><Prose text /></p> })}
-                <div aria-live=move || if is_done.get() { "off" } else { "polite" }>
+                <div>
                     <Show when=shows_commands><Moved part=parts.commands /></Show>
                 </div>
                 <Guess step is_done />
@@ -175,7 +175,7 @@ fn Guess(step: StepHandle, is_done: Memo<bool>) -> impl IntoView {
                 <strong hidden=is_done>"Predict: "</strong>
                 <span inner_html=question.text use:decorate></span>
             </p>
-            <div class="step-choices" role="group" data-one-stop="" aria-labelledby="step-guess" hidden=is_done>{choices}</div>
+            <div class="step-choices" role="toolbar" data-one-stop="" aria-labelledby="step-guess" hidden=is_done>{choices}</div>
             <p class="step-aside">"Choose one, or type its letter and press Enter."</p>
         </div>
     })

@@ -123,7 +123,7 @@ pub(super) fn Members(
         }
     };
 
-    view! { <div id=id tabindex="-1" data-one-stop="" node_ref=host on:click=click on:keydown=key></div> }
+    view! { <div id=id tabindex="-1" role="toolbar" aria-label="etcd" data-one-stop="" node_ref=host on:click=click on:keydown=key></div> }
 }
 
 /// A report only has the latest entries, so the first one with the entries of a followed command stays until that ends.

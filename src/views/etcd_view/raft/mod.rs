@@ -131,7 +131,7 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
             class:prefers-members=move || prefers_members.get()
             node_ref=pictures
         >
-            <div class="etcd-switch" role="group" aria-label="Picture" data-one-stop="">
+            <div class="etcd-switch" role="toolbar" aria-label="Picture" data-one-stop="">
                 {choice("The store", false)}
                 {choice("The members", true)}
             </div>

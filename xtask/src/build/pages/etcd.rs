@@ -70,7 +70,7 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
     ]);
 
     format!(
-        "<div class=\"front-head\"><h1>{title}</h1>{pages}</div>{hint}<div class=\"front-buttons\" data-one-stop role=\"group\" \
+        "<div class=\"front-head\"><h1>{title}</h1>{pages}</div>{hint}<div class=\"front-buttons\" data-one-stop role=\"toolbar\" \
          aria-label=\"Stories\">{buttons}</div>{starters}{CONTROLS}<div class=\"front-more\"{island}><h2>Go on with \
          etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
         island = context.island(Island::EtcdWay),

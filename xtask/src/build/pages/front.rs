@@ -90,7 +90,7 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
     );
 
     format!(
-        "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div>{hint}<div class=\"front-buttons\" data-one-stop role=\"group\" \
+        "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div>{hint}<div class=\"front-buttons\" data-one-stop role=\"toolbar\" \
          aria-label=\"Break the cluster\">{}</div>{suggestion}{starters}{CONTROLS}<div class=\"front-more\"><h2>Learn it, then \
          practice</h2><div class=\"resume-place\"{}></div><ul class=\"tiles pictured\">{}</ul>{}</div>",
         FRONT.title,

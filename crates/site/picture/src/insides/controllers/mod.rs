@@ -80,7 +80,7 @@ pub fn draw(manager: &ControlLoops, report: &Report, selection: Option<&str>, st
     let has_acted = |it: &ControlLoop| is_recent(it) || acted_at(it).is_some_and(|at| at >= report.prepared_at);
     let (listed, others): (Vec<_>, Vec<_>) = loops.into_iter().partition(|it| it.name == shown.name || has_acted(it));
     let buttons = div("in-choices", listed.iter().map(|it| choice(it, it.name == shown.name)).collect())
-        .with("role", "group")
+        .with("role", "toolbar")
         .with("data-one-stop", "")
         .with("aria-label", "Controllers");
     let choices = div("in-controllers", vec![buttons]).kids_after(menu(&others));
