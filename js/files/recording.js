@@ -58,7 +58,9 @@ class Player {
   label = element('p', {}, element('strong', {}, 'Recording.'), ' Your live cluster is loading.');
   banner = element('div', { class: 'recorded-bar' }, element('span', { class: 'spinner' }), this.label);
 
-  caption = element('div', { class: 'player-caption', id: 'recorded-caption', 'aria-live': 'polite', 'aria-atomic': 'true' });
+  caption = element('div', { class: 'player-caption' });
+  /** The caption for screen readers, which would speak each of its elements separately. */
+  spoken = element('p', { class: 'visually-hidden', 'aria-live': 'polite' });
   back = button('Back', 'button', () => this.go(this.at - 1, false));
   next = button('', 'button primary player-main', () => this.go(this.isAtEnd() ? 0 : this.at + 1, this.playsByItself));
   play = button('', 'button plain player-play', () => this.go(this.isAtEnd() ? 0 : this.at, !this.playsByItself));
@@ -69,7 +71,6 @@ class Player {
     this.name = name;
     this.recording = recording;
     this.timer = setInterval(() => this.tick(), TICK);
-    this.next.setAttribute('aria-describedby', this.caption.id);
     if (document.activeElement?.matches('button[data-break]')) this.focused = this.next;
 
     this.segments = recording.steps.map(({ title }, index) => {
@@ -81,6 +82,7 @@ class Player {
       element('p', { class: 'player-title eyebrow' }, recording.title),
       element('ol', { class: 'player-progress' }, ...this.segments.map((segment) => element('li', {}, segment))),
       this.caption,
+      this.spoken,
       element('div', { class: 'player-buttons' }, this.back, this.next, this.play),
     ];
     this.card.append(element('section', { class: 'player', 'aria-label': 'A recording of the story' }, element('div', { class: 'player-grid' }, ...parts)));
@@ -108,6 +110,8 @@ class Player {
 
     const heading = element('p', { class: 'player-heading' }, element('strong', {}, step.title), ' ', element('span', { class: 'player-remark' }, step.remark));
     this.caption.replaceChildren(heading, element('p', { class: 'player-text' }, step.text));
+    // A live region has to be in the page before its first text is.
+    setTimeout(() => (this.spoken.textContent = `${step.title}. ${step.text}`), TICK);
     this.stills.innerHTML = this.recording.pictures.map((pictures) => pictures[index]).join('');
 
     for (const [number, segment] of this.segments.entries()) {

@@ -20,6 +20,7 @@ pub mod screen_output;
 pub mod script;
 pub mod shown;
 pub mod verbatim;
+pub mod voice;
 
 pub use page::route;
 pub use picture::component;

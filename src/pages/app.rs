@@ -10,6 +10,7 @@ use crate::base::{
     one_stop::OneStop,
     route::Route,
     router::Router,
+    voice::{Voice, VoiceRegion},
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
@@ -56,6 +57,7 @@ pub fn App() -> impl IntoView {
     provide_context(Downloads::default());
     provide_context(Dialogs::default());
     provide_context(LatestRefusal::default());
+    provide_context(Voice::default());
 
     // The editor for labs has no world. The router loads a new page on the way there and back.
     let has_world = router.route.get_untracked() != Route::Write;
@@ -68,6 +70,7 @@ pub fn App() -> impl IntoView {
                 </Show>
             </Piece>
             <RefusalNote />
+            <VoiceRegion />
         </MarkedBody>
     }
 }

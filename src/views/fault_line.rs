@@ -3,6 +3,7 @@
 use crate::base::button::Button;
 use crate::base::layout::Layout;
 use crate::base::lazy::{LazyView, wasm_split};
+use crate::base::voice::say_changes;
 use crate::link::reading::OpenSteps;
 use crate::link::world_link::{DiagramFacet, Phase, ReadingFacet};
 use leptos::prelude::*;
@@ -44,7 +45,7 @@ fn StandingFault() -> impl IntoView {
     };
 
     view! {
-        <div class="fault-place" aria-live="polite" tabindex="-1" data-keeps-focus="">
+        <div class="fault-place" tabindex="-1" data-keeps-focus="" use:say_changes>
             <Show when=move || line.read().is_some()>
                 <div
                     class="fault-line"

@@ -219,7 +219,7 @@ where
                 id=(!field.is_shell).then_some("drill-input")
                 node_ref=field.area
                 aria-label=label
-                aria-describedby=(!field.is_shell).then_some("drill-task drill-example drill-hint")
+                aria-describedby=(!field.is_shell).then_some("drill-hint")
                 placeholder=placeholder
                 rows="1"
                 maxlength="2000"

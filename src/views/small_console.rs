@@ -2,6 +2,7 @@
 
 use super::console::selection;
 use super::prompt::{Field, Keys, Prompt, Request};
+use crate::base::voice::say_changes;
 use leptos::prelude::*;
 use page::console::{chips::Chip, line::Line};
 use web_sys::MouseEvent;
@@ -25,7 +26,11 @@ pub fn Log(label: &'static str, field: Field, children: Children) -> impl IntoVi
             field.focus();
         }
     };
-    view! { <div class="small-log" role="log" aria-label=label tabindex="0" on:click=type_on><div>{children()}</div></div> }
+    view! {
+        <div class="small-log" role="log" aria-live="off" aria-label=label tabindex="0" on:click=type_on use:say_changes>
+            <div>{children()}</div>
+        </div>
+    }
 }
 
 #[component]
@@ -62,7 +67,7 @@ pub fn ShellPrompt(
 
     view! {
         <div class="small-prompt">
-            <span aria-hidden="true">{sign}</span>
+            <span use:say_changes>{sign}</span>
             <Prompt field label placeholder on_event on_interrupt />
         </div>
         <p class="small-choices" role="status">{choices}</p>

@@ -60,6 +60,7 @@ impl WorldLink {
         show(self.is_elsewhere, &state.is_elsewhere);
         show(self.restored, &state.restored);
         show(self.clears, &state.clears);
+        show(self.awaited_input, &state.awaited_input);
         show(self.history.looked_at, &state.looked_at);
         show(self.fetching, &state.is_fetching);
         show(self.can_answer, &state.can_answer);

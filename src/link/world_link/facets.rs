@@ -147,6 +147,7 @@ facets! {
         queued: Signal<usize>,
         typed_ahead: Signal<Vec<String>>,
         clears: Signal<u32>,
+        awaited_input: Signal<Option<u32>>,
         waits: Signal<String>,
         name: Signal<String>,
         fetching: Signal<bool>,

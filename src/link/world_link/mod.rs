@@ -126,6 +126,8 @@ pub struct Shared {
     /// The number of scripts and lines that wait for the prompt, and those that you have typed.
     queued: RwSignal<usize>,
     typed_ahead: RwSignal<Vec<String>>,
+    /// Changes with each input whose answer you wait for; `None` while the page enters commands by itself.
+    awaited_input: RwSignal<Option<u32>>,
     /// Grows whenever the console has to hide its output so far.
     clears: RwSignal<u32>,
     /// Describes what else they wait for; empty if there is nothing.
@@ -193,6 +195,7 @@ impl WorldLink {
             queued: RwSignal::new(0),
             typed_ahead: RwSignal::default(),
             clears: RwSignal::default(),
+            awaited_input: RwSignal::default(),
             waits: RwSignal::default(),
             inside: InsideSignals::new(),
             playback: Playback::new(),

@@ -1,9 +1,9 @@
 //! The lines that the learner has tried in this turn, with their output.
 
 use super::{link::RoundLink, text::CommandLine};
-use crate::base::flow::FlowLink;
+use crate::base::{flow::FlowLink, voice::Voice};
 use leptos::prelude::*;
-use page::drills::Answer;
+use page::{drills::Answer, speech::describe_output};
 use protocol::{ConsoleChunk, Stream, trial::End};
 
 /// The most characters of an answer's output that are shown.
@@ -14,6 +14,13 @@ pub fn Log(link: RoundLink) -> impl IntoView {
     let answer_count = link.select_turn(|turn| turn.answers.len());
     let pending = link.select_turn(|turn| turn.pending.clone());
     let is_empty = move || answer_count.get() == 0 && pending.read().is_none();
+
+    let voice = Voice::from_context();
+    let say_output = move |_: &usize, _: Option<&usize>, _| {
+        let words = link.peek(|round| Some(describe_output(&round.current()?.answers.last()?.outcome.console)));
+        voice.say(words.unwrap_or_default());
+    };
+    Effect::watch(move || answer_count.get(), say_output, false);
 
     // A turn only adds answers, and the next turn begins without any.
     let answer = move |position: usize| link.peek(|round| round.current()?.answers.get(position).map(tried));

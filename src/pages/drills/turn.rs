@@ -3,6 +3,7 @@
 use super::verdict::{Explanations, ModelLine};
 use super::{Setting, changes::Changes, link::RoundLink, log::Log, progress::Dots};
 use crate::base::button::Button;
+use crate::base::voice::say_changes;
 use crate::base::{dom, flow::FlowLink, layout::Layout, route::Route};
 use crate::link::store;
 use crate::pages::learning::NextUp;
@@ -87,7 +88,6 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
             <div class="drill-main">
                 <Top link />
                 <TaskBar bar on_press placement=Placement::Alone on_pick><ModelLine link /></TaskBar>
-                <p id="drill-task" hidden>{move || bar.read().task.replace('`', "")}</p>
                 <div class="drill-console" on:click=focus_below_prompt>
                     <Log link />
                     <Prompt field placeholder=link.select_turn(placeholder) on_event>
@@ -98,7 +98,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
                             <Button classes="" on_press=move |_| on_event.run(field.submit())>"Run"</Button>
                         </div>
                     </Prompt>
-                    <p class="drill-candidates" translate="no">{choices}</p>
+                    <p class="drill-candidates" translate="no" use:say_changes>{choices}</p>
                     <Keys field chips has_shell on_insert on_event />
                 </div>
                 <Explanations link />

@@ -3,6 +3,7 @@
 use super::link::RoundLink;
 use super::text::CommandLine;
 use crate::base::dom;
+use crate::base::voice::say_changes;
 use crate::views::help::{TipCard, WordByWord};
 use crate::views::hooks::in_next_frame;
 use leptos::{html::Div, prelude::*};
@@ -24,7 +25,7 @@ pub fn ModelLine(link: RoundLink) -> impl IntoView {
             </p>
         }
     };
-    view! { <div id="drill-example" aria-live="polite">{move || model.get().map(draw)}</div> }
+    view! { <div id="drill-example">{move || model.get().map(draw)}</div> }
 }
 
 /// The tips on the latest answer, and the model answer or your own line word by word.
@@ -53,7 +54,7 @@ pub fn Explanations(link: RoundLink) -> impl IntoView {
     };
 
     view! {
-        <div role="status" aria-atomic="false" node_ref=status>
+        <div role="status" aria-live="off" node_ref=status use:say_changes>
             {move || tips.get().into_iter().map(|tip| view! { <TipCard tip on_fill /> }).collect_view()}
             {move || gloss("Your line", line_words.get())}
         </div>

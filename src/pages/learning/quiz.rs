@@ -2,6 +2,7 @@
 
 use super::choices::{Choices, Reasons};
 use crate::base::button::{Button, refused_if};
+use crate::base::voice::say_changes;
 use crate::base::{
     dom,
     flow::FlowLink,
@@ -99,7 +100,7 @@ pub fn Quiz(
     view! {
         <Choices question chosen />
         <Button refused on_press=check>"Check the answer"</Button>
-        <p class="verdict" class:right=is_right class:wrong=is_wrong role="status" node_ref=answer>{judgment}</p>
+        <p class="verdict" class:right=is_right class:wrong=is_wrong role="status" aria-live="off" node_ref=answer use:say_changes>{judgment}</p>
         {move || repetition.get().map(|when| view! { <p class="quiz-hint comes-back">{describe(when)}</p> })}
     }
 }

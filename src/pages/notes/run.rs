@@ -2,6 +2,7 @@
 
 use super::buttons::{CopyButton, ExplainButton, commands};
 use crate::base::button::Button;
+use crate::base::voice::say_changes;
 use crate::base::{
     dom,
     island::{Mount, Place},
@@ -148,7 +149,7 @@ fn Hint(
     let asks = move || refusals.get() > 0 && advice.read().lack.is_some();
     let refusal = move || asks().then_some("Nothing has run. ");
 
-    view! { <p class="run-hint" class:asks=asks role="status" node_ref=hint>{refusal}{text}{offer}</p> }
+    view! { <p class="run-hint" class:asks=asks role="status" aria-live="off" node_ref=hint use:say_changes>{refusal}{text}{offer}</p> }
 }
 
 /// Nothing if the block has no clean-up.

@@ -27,7 +27,7 @@ pub fn copy_name(event: &MouseEvent, status: RwSignal<String>) {
     type_on_after_click();
 }
 
-/// Turns the names in some parts of the page into buttons, and says what you have copied.
+/// Turns the names in some parts of the page into buttons, and says what you have copied. Its card announces that.
 #[component]
 pub fn CopyableNames(
     /// A selector for those parts.
@@ -45,7 +45,7 @@ pub fn CopyableNames(
             status.set(INVITATION.to_owned());
         }
     });
-    view! { <p class="quiet exam-said" role="status">{status}</p> }
+    view! { <p class="quiet exam-said" role="status" aria-live="off">{status}</p> }
 }
 
 fn put_into_button(code: &Element) {

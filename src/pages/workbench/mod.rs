@@ -35,7 +35,7 @@ use crate::views::{
     lending::{LentPanes, LentSlot},
     panel_frame::PanelSlot,
     scaling::UnansweredPress,
-    task_bar::{TaskPlace, TaskSlot},
+    task_bar::{TaskSlot, announce_tasks},
     timeline::Timeline,
 };
 use arranged::Arranged;
@@ -66,8 +66,7 @@ pub fn Workbench() -> impl IntoView {
     follow_address();
     room::follow(layout);
 
-    let task: TaskPlace = expect_context();
-    let task_title = Memo::new(move |_| task.title().replace('`', ""));
+    announce_tasks();
 
     let Arranged(arranged) = Arranged::provide(layout);
     let is_split = Memo::new(move |_| layout.arrangement.get().is_split());
@@ -105,8 +104,6 @@ pub fn Workbench() -> impl IntoView {
             </div>
             <Piece><Column /></Piece>
             <FrontTail text=front_text />
-            // A new card comes with its title, which a screen reader would not announce there.
-            <p class="visually-hidden" aria-live="polite">{task_title}</p>
         </main>
     }
 }

@@ -1,5 +1,6 @@
 //! What the cluster's pane says in words: that the cluster is starting, and what screen readers have to know.
 
+use crate::base::voice::say_changes;
 use crate::link::world_link::{Known, Phase, WorkbenchFacet};
 use leptos::prelude::*;
 use protocol::{MemberView, Power, Role};
@@ -22,7 +23,7 @@ pub fn Announcer() -> impl IntoView {
         None if world.members.with_untracked(Vec::is_empty) => String::new(),
         None => "No member leads".to_owned(),
     };
-    view! { <p class="visually-hidden" role="status">{words}</p> }
+    view! { <p class="visually-hidden" use:say_changes>{words}</p> }
 }
 
 /// The nodes that are not ready, as the end of a sentence.

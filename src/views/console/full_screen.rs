@@ -6,12 +6,14 @@ use crate::base::{
     lazy::{LazyView, wasm_split},
     paint::{Create, el},
     screen_output::ScreenOutput,
+    voice::Voice,
 };
 use crate::link::world_link::ConsoleFacet;
+use crate::views::hooks::after;
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
-use leptos_use_timeout_fn::{UseTimeoutFnReturn, use_timeout_fn};
-use page::console::wheel::Wheel;
+use page::console::{screen::Program, wheel::Wheel};
+use page::speech::editor::{Cursor, Display};
 use std::num::NonZeroU16;
 use vt100::{Color, Parser, Screen};
 use wasm_bindgen::JsCast;
@@ -23,14 +25,16 @@ const COLUMNS: NonZeroU16 = NonZeroU16::new(80).unwrap();
 /// The number of characters measured at once, because the width of a single one is less precise than a pixel.
 const MEASURED: usize = 100;
 /// How long the cursor must be still before a screen reader is informed, in milliseconds.
-const PAUSE: f64 = 400.0;
+const PAUSE: u64 = 250;
+/// The color of line numbers in vi (`Look::Quiet` in `lib/editor`).
+const LINE_NUMBER: Color = Color::Idx(3);
 
 struct Sheet {
     parser: Parser,
     /// The displayed content of each row, with styles.
     shown: Vec<Vec<Span>>,
-    /// The row that was announced last, and the bottom row.
-    told: (String, String),
+    /// The screen that was announced last.
+    told: Display,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,9 +60,13 @@ fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
     let page = Page::new();
     let sheet = StoredValue::new_local(Sheet::new());
 
-    let told = RwSignal::new(String::new());
-    let tell = move |()| sheet.write_value().news().into_iter().for_each(|words| told.set(words));
-    let UseTimeoutFnReturn { start: tell_soon, is_pending, .. } = use_timeout_fn(tell, PAUSE);
+    let voice = Voice::from_context();
+    let tell = move || {
+        let news = sheet.write_value().news(drawn.program.get_untracked());
+        if world.terminals.active.get_untracked() == drawn.terminal {
+            voice.say(news);
+        }
+    };
 
     Effect::new(move || {
         drawn.turn.track();
@@ -70,9 +78,7 @@ fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
             sheet.parser.process(codes.as_bytes());
             sheet.paint(&rows, &caret);
         });
-        if !is_pending.get_untracked() {
-            tell_soon(());
-        }
+        after(PAUSE, tell);
     });
 
     // After a reload, the program is back without a key or a click that would have given it the focus.
@@ -118,7 +124,6 @@ fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
             <span class="caret" node_ref=caret></span>
             <span class="measure" aria-hidden="true" node_ref=measure>{"0".repeat(MEASURED)}</span>
         </div>
-        <p class="visually-hidden" role="status">{told}</p>
     }
 }
 
@@ -169,23 +174,22 @@ impl Sheet {
         caret.set_hidden(screen.hide_cursor());
     }
 
-    /// The text for screen readers: the cursor's line, if it has changed, and new text in the bottom row.
-    fn news(&mut self) -> Option<String> {
-        let line = |at: usize| {
-            let spans = self.shown.get(at).into_iter().flatten();
-            spans.map(|span| span.text.as_str()).collect::<String>().trim().to_owned()
+    /// The words for screen readers about what has changed since the last call.
+    fn news(&mut self, program: Option<Program>) -> String {
+        let screen = self.parser.screen();
+        let (row, column) = screen.cursor_position();
+        // A wide character has two cells.
+        let cells = || (0..column).filter_map(|at| screen.cell(row, at)).filter(|cell| !cell.is_wide_continuation());
+        let margin = cells().take_while(|cell| cell.fgcolor() == LINE_NUMBER).count();
+
+        let display = Display {
+            program,
+            rows: self.shown.iter().map(|spans| spans.iter().map(|span| span.text.as_str()).collect()).collect(),
+            columns: screen.size().1.get().into(),
+            cursor: Cursor { row: row.into(), offset: cells().count(), margin },
         };
-        let (row, _) = self.parser.screen().cursor_position();
-        let now = (format!("Row {}: {}", row + 1, line(row.into())), line(self.shown.len().checked_sub(1)?));
-        let before = std::mem::replace(&mut self.told, now);
-        let mut words = Vec::new();
-        if self.told.0 != before.0 {
-            words.push(self.told.0.clone());
-        }
-        if self.told.1 != before.1 && usize::from(row) + 1 != self.shown.len() {
-            words.push(self.told.1.clone());
-        }
-        (!words.is_empty()).then(|| words.join(". "))
+        let before = std::mem::replace(&mut self.told, display);
+        self.told.news(&before)
     }
 }
 

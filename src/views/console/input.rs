@@ -2,6 +2,7 @@
 
 use super::{field, keys::Keys};
 use crate::base::verbatim::verbatim;
+use crate::base::voice::say_changes;
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use protocol::{Candidate, PromptState};
@@ -72,12 +73,12 @@ pub fn InputLine() -> impl IntoView {
     let waiting_line = |line: String| view! { <p><span>"Waiting: "</span><code translate="no">{line}</code></p> };
 
     view! {
-        <div class="typed-ahead" aria-live="polite">
+        <div class="typed-ahead" use:say_changes>
             {move || waiting.get().into_iter().map(waiting_line).collect_view()}
             <p hidden=move || !has_early_input()>{world.waits}</p>
         </div>
         <div class="console-line" translate="no">
-            <span class="prompt" aria-hidden="true">{move || prompt.get()}</span>
+            <span class="prompt">{move || prompt.get()}</span>
             <textarea
                 {..verbatim()}
                 id=ID

@@ -104,7 +104,7 @@ impl Log {
                 continue;
             }
             for op in ops(&chunk.text) {
-                // Otherwise, a replay would show and announce what it is about to clear.
+                // Otherwise, a replay would show what it is about to clear.
                 if op == Op::Clear {
                     sheet.waiting.clear();
                 }
@@ -482,6 +482,9 @@ impl Sheet {
             {
                 let _ = self.root.insert_before(&remark, Some(&line));
             }
+            // Screen readers move from command to command with their key for headings.
+            dom::set(&line, "role", "heading");
+            dom::set(&line, "aria-level", "3");
             self.places.insert(id, line);
         }
     }

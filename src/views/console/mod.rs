@@ -13,6 +13,7 @@ mod next_words;
 mod pins;
 mod preview;
 pub mod selection;
+mod speech;
 mod split;
 mod status;
 mod tabs;
@@ -42,6 +43,7 @@ use log::Log;
 use page::console::alias;
 use page::room;
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
+use speech::Speech;
 use status::Status;
 use tabs::{TerminalTabs, log_id};
 use web_sys::{Element, KeyboardEvent, MouseEvent};
@@ -59,6 +61,7 @@ pub struct Output {
     /// Frames that arrived before the log of their terminal existed.
     early: StoredValue<Vec<(TerminalId, Frame)>, LocalStorage>,
     is_covered: RwSignal<bool>,
+    speech: Speech,
     world: ConsoleFacet,
 }
 
@@ -69,6 +72,7 @@ impl Output {
             drawn: StoredValue::new(Vec::new()),
             early: StoredValue::new_local(Vec::new()),
             is_covered: RwSignal::new(false),
+            speech: Speech::new(world),
             world,
         }
     }
@@ -141,6 +145,7 @@ impl Output {
             if console.is_empty() && commands.is_empty() {
                 continue;
             }
+            self.speech.hear(terminal, &console, &commands);
             match self.of(terminal) {
                 Some(log) => log.take(&console, &commands),
                 None => {
@@ -165,6 +170,7 @@ impl Output {
     /// Adds a message of the page itself.
     pub fn say(self, words: &str) {
         self.with(|log| log.say(words));
+        self.speech.say(words);
     }
 
     /// Says that something is not simulated.
@@ -172,6 +178,7 @@ impl Output {
         let terminal = self.world.terminals.active.get_untracked();
         let chunk = ConsoleChunk { terminal, stream: protocol::Stream::Notice, text: text.to_owned(), command: 0 };
         self.with(|log| log.take(&[chunk], &[]));
+        self.speech.say(text);
     }
 
     /// Whether an editor in a terminal has unsaved text.
@@ -311,6 +318,7 @@ fn mention_alias(world: ConsoleFacet, output: Output) {
         {
             is_said.set_value(true);
             log.remark_on(command.id, alias::REMARK);
+            output.speech.remark(alias::REMARK);
         }
     });
 }
@@ -349,7 +357,7 @@ pub fn type_on_after_click() {
     });
 }
 
-/// The log of a terminal. Only the visible terminal's log is available to screen readers.
+/// The log of a terminal. Only the visible terminal's log is available to screen readers, and [`Speech`] announces it.
 #[component]
 fn TerminalLog(terminal: TerminalId) -> impl IntoView {
     let output: Output = expect_context();
@@ -365,6 +373,7 @@ fn TerminalLog(terminal: TerminalId) -> impl IntoView {
             class="console-log"
             id=log_id(terminal)
             role="log"
+            aria-live="off"
             aria-label=OUTPUT_NAME
             aria-description="Up and Down reach its buttons and tables."
             tabindex="0"

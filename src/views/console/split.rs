@@ -5,6 +5,7 @@ use crate::base::{
     dom,
     island::relocate,
     lazy::{LazyView, wasm_split},
+    voice::say_text_and_changes,
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::{html, prelude::*};
@@ -53,7 +54,7 @@ fn SplitView() -> impl IntoView {
         {move || beside.get().map(|terminal| view! { <Beside terminal /> })}
         {move || offer.get().map(|reason| view! {
             <p class="split-offer">
-                <span>{reason}</span>
+                <span use:say_text_and_changes>{reason}</span>
                 <button type="button" class="button small" on:click=accept>"Open a second terminal"</button>
             </p>
         })}
@@ -114,6 +115,7 @@ fn Beside(terminal: TerminalId) -> impl IntoView {
                     <div
                         class="console-log"
                         role="log"
+                        aria-live="off"
                         aria-label=format!("Output of terminal {number}")
                         tabindex="0"
                         node_ref=host

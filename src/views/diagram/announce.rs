@@ -1,6 +1,7 @@
 //! Tells screen readers when all pods of a workload have become ready.
 
 use super::pods::is_own;
+use crate::base::voice::say_changes;
 use crate::link::world_link::{DiagramFacet, Known};
 use leptos::prelude::*;
 use protocol::PodState;
@@ -16,12 +17,15 @@ fn settled(known: &Known) -> Vec<String> {
 pub fn Workloads() -> impl IntoView {
     let world = DiagramFacet::from_context();
     // With omitted pods, the numbers would be wrong.
-    let now =
-        Memo::new(move |_| world.kubernetes.with(|known| if known.more == 0 { settled(known) } else { Vec::new() }));
-    let news = Memo::new(move |last: Option<&(Vec<String>, Option<String>)>| {
+    let now = Memo::new(move |_| {
+        world.kubernetes.with(|known| (known.more == 0 && !known.pods.is_empty()).then(|| settled(known)))
+    });
+    // What is ready when a cluster opens is no news.
+    let news = Memo::new(move |last: Option<&(Option<Vec<String>>, Option<String>)>| {
         let now = now.get();
-        let words = last.and_then(|(before, _)| now.iter().find(|words| !before.contains(words)).cloned());
+        let before = last.and_then(|(before, _)| before.as_ref());
+        let words = before.and_then(|before| now.iter().flatten().find(|words| !before.contains(words)).cloned());
         (now, words)
     });
-    view! { <p class="visually-hidden" aria-live="polite">{move || news.get().1}</p> }
+    view! { <p class="visually-hidden" use:say_changes>{move || news.get().1}</p> }
 }

@@ -3,11 +3,13 @@
 use super::{PlayerLink, Players, buttons::Buttons, set_presented};
 use crate::base::button::{Button, refused_if};
 use crate::base::escape::close_on_escape_unless;
+use crate::base::voice::{Voice, say_changes};
 use crate::base::{component::Family, flow::FlowLink, shown::Panel};
 use crate::link::world_link::PlayerFacet;
 use crate::views::hooks::after;
 use leptos::{html, prelude::*};
 use page::player::{Event, Player, Step};
+use page::speech;
 use picture::insides::split_at_names;
 
 /// In milliseconds. Most steps come sooner, and would make the words about their wait flash.
@@ -63,13 +65,13 @@ pub fn PlayerBar(
     view! {
         <section class="player" id=player.id("bar") aria-label=title tabindex="-1" data-keeps-focus=".player-main">
             <div class="player-grid">
-                <p class="player-title eyebrow" class:is-kept=is_kept aria-live="polite">
+                <p class="player-title eyebrow" class:is-kept=is_kept use:say_changes>
                     {move || if is_kept.get() { "This is now your cluster.".to_owned() } else { title.get() }}
                 </p>
                 <Show when=move || has_steps.get()>
                     <Progress player />
                 </Show>
-                <Caption id=player.id("caption") step evidence />
+                <Caption step evidence is_figure />
                 <div class="player-actions"><Wait player />{children.map(|children| children())}</div>
                 <Buttons player has_steps exits on_exit />
                 <div class="player-tools">
@@ -146,7 +148,7 @@ fn Progress(player: PlayerLink) -> impl IntoView {
 }
 
 #[component]
-fn Caption(id: String, step: Memo<Step>, evidence: Option<ViewFn>) -> impl IntoView {
+fn Caption(step: Memo<Step>, evidence: Option<ViewFn>, is_figure: bool) -> impl IntoView {
     let piece = |(text, is_name): (String, bool)| view! { <span class:player-name=is_name>{text}</span> };
 
     // With evidence, a low panel scrolls, which a keyboard has to be able to do.
@@ -157,8 +159,13 @@ fn Caption(id: String, step: Memo<Step>, evidence: Option<ViewFn>) -> impl IntoV
         host.get().inspect(|host| host.set_scroll_top(0));
     });
 
+    // A figure's first step is part of the text around it. The evidence is there to be read at leisure.
+    let voice = Voice::from_context();
+    let words = Memo::new(move |_| speech::text::step(&step.read()));
+    Effect::watch(move || words.get(), move |words, _, _| voice.say(words.as_str()), !is_figure);
+
     view! {
-        <div class="player-caption" id=id aria-live="polite" aria-atomic="true" tabindex=tab_index node_ref=host>
+        <div class="player-caption" tabindex=tab_index node_ref=host>
             <Show when=move || !step.read().title.is_empty()>
                 <p class="player-heading">
                     <strong>{move || step.get().title}</strong>

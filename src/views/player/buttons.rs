@@ -3,6 +3,7 @@
 use super::PlayerLink;
 use crate::base::button::{Button, refused_if};
 use crate::base::flow::FlowLink;
+use crate::base::voice::say_changes;
 use leptos::prelude::*;
 use page::player::{Direction, Event, Player};
 use web_sys::KeyboardEvent;
@@ -36,7 +37,7 @@ pub fn Buttons(
                 <PlayByItself player />
             </Show>
             // Not every screen reader notices that a button has another label.
-            <span class="visually-hidden" aria-live="polite">
+            <span class="visually-hidden" use:say_changes>
                 {move || main_exit.get().map(|_| "This is the last step.")}
             </span>
         </div>
@@ -75,8 +76,6 @@ fn Main(player: PlayerLink, exit: Memo<Option<&'static str>>, on_exit: Callback<
             on_press=press
             class:primary=move || has_next.get() || exit.get().is_some()
             attr:id=player.id("main")
-            // The first caption is there before its live region is, so only this gets it announced.
-            attr:aria-describedby=player.id("caption")
             attr:data-exit=move || exit.get().is_some()
             on:keydown=stop_repeating
         >

@@ -1,7 +1,7 @@
 //! Keeps a task's card in view. `page::task_bar::sight` has the distances.
 
 use super::TaskPlace;
-use crate::base::{dom, island::relocate};
+use crate::base::{dom, island::relocate, voice::Voice};
 use crate::views::hooks::{closest, in_next_frame};
 use leptos::{ev, html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
@@ -40,6 +40,7 @@ pub(super) struct Card {
     finished: StoredValue<Option<Element>, LocalStorage>,
     /// Asks to show the reply, once it is drawn.
     wanted: Trigger,
+    voice: Voice,
 }
 
 impl Card {
@@ -53,6 +54,7 @@ impl Card {
             is_used: StoredValue::new(false),
             finished: StoredValue::new_local(None),
             wanted: Trigger::new(),
+            voice: Voice::from_context(),
         }
     }
 
@@ -92,6 +94,7 @@ impl Card {
                 let stops: Vec<f64> = dom::all(text, BORROWERS).iter().map(|stop| edges(stop, text).0).collect();
                 bounds.way_on(&stops)
             });
+            self.voice.say("Scrolled toward the task.");
             return true;
         }
 

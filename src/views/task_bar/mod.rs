@@ -5,15 +5,18 @@
 mod card;
 mod lead;
 mod place;
+mod read_aloud;
 
 pub use card::{BORROWERS, show_hint};
 pub use lead::TaskLead;
 pub use place::{Evidence, Rank, TaskPlace, TaskSlot};
+pub use read_aloud::announce_tasks;
 
 use crate::base::button::Button;
 use crate::base::{
     dom,
     layout::{Layout, Pane},
+    voice::say_text_and_changes,
 };
 use crate::views::hooks::{after, closest};
 use crate::views::prose::Prose;
@@ -148,6 +151,8 @@ fn draw(
     let other_name = rank.is_none().then_some("Task in the text");
     // A scene or a question has its own prompt.
     let answer = matches!(placement, Placement::Text).then(|| view! { <AnswerButton bar /> });
+    // You come to its controls as you read the text, so they are not announced.
+    let is_figure = matches!(placement, Placement::Figure(_));
     // Like any press in a card, this one makes it your task.
     let way_back = move || {
         (!is_current.get()).then(|| view! { <button type="button" class="button task-return">"Do this step"</button> })
@@ -173,21 +178,32 @@ fn draw(
                 on:click:capture=move |_| card.note_use()
                 on:input=move |_| card.note_use()
             >
-                <p class="task-title" aria-live=rank.is_none().then_some("polite") aria-atomic="true">
+                // `announce_tasks` says the title of a card in the text.
+                <p class="task-title" data-muted=rank.is_some() use:say_text_and_changes>
                     <strong>{task_text}</strong>
                     " "
                     <span class="task-position">{move || bar.read().position.clone()}</span>
                 </p>
-                <div class="task-more" tabindex=move || is_docked.get().then_some(0)>
+                <div
+                    class="task-more"
+                    tabindex=move || is_docked.get().then_some(0)
+                    data-muted=move || is_figure || state.get() == TaskState::Done
+                    use:say_text_and_changes
+                >
                     {children.map(|children| children())}
                 </div>
                 <div class="task-answer">
-                    <div class="task-said" tabindex=move || is_docked.get().then_some(0)>
-                        <p class="task-reply" class:is-empty=move || reply.read().is_empty() role="status">
+                    <div
+                        class="task-said"
+                        tabindex=move || is_docked.get().then_some(0)
+                        data-muted=move || is_figure && !is_current.get()
+                        use:say_text_and_changes
+                    >
+                        <p class="task-reply" class:is-empty=move || reply.read().is_empty() role="status" aria-live="off">
                             {move || view! { <Prose text=reply.get() /> }}
                         </p>
-                        <div class="task-remarks" aria-live="polite">{remarks.run()}</div>
-                        <p class="visually-hidden" aria-live="polite">{move || way_on.get()}</p>
+                        <div class="task-remarks">{remarks.run()}</div>
+                        <p class="visually-hidden">{move || way_on.get()}</p>
                     </div>
                     <div class="task-buttons">
                         <For each=move || help.get() key=|button| button.label.clone() children=help_button />

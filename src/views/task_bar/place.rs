@@ -1,11 +1,12 @@
 //! Which of a page's tasks you are at. That one gets the prompt's lines, and the place above the console.
 
-use super::card::Card;
+use super::{card::Card, read_aloud::text_between};
 use crate::base::paint::{Create, el};
 use crate::base::{
     dom,
     island::Place,
     layout::{Layout, Pane},
+    voice::Voice,
 };
 use crate::link::world_link::PanelFacet;
 use leptos::{html, prelude::*};
@@ -49,6 +50,7 @@ pub struct TaskPlace {
     element: Place,
     claims: RwSignal<Vec<Claim>>,
     last_id: StoredValue<u32>,
+    voice: Voice,
     /// Whether the task has accepted your latest command.
     pub has_accepted: RwSignal<bool>,
     /// Set while you are at a finished step that has asked for output.
@@ -64,6 +66,7 @@ impl TaskPlace {
             element: Place::new(el("div", "task-place prose").build().expect("a page can create a <div>")),
             claims: RwSignal::default(),
             last_id: StoredValue::new(0),
+            voice: Voice::from_context(),
             has_accepted: RwSignal::new(false),
             evidence: RwSignal::default(),
             picked: RwSignal::default(),
@@ -120,6 +123,8 @@ impl TaskPlace {
 
             if untrack(|| !layout.narrow.get() && layout.shows(Pane::Console)) {
                 dom::focus_first(".pane-console textarea");
+                // With the focus in the console, a screen reader would skip that text.
+                self.voice.say(text_between(&finished, self.card_element().as_ref()));
             } else {
                 let start = finished.next_element_sibling().unwrap_or(finished);
                 dom::set(&start, "tabindex", "-1");
@@ -164,6 +169,11 @@ impl TaskPlace {
         Effect::watch(move || is_accepted.get(), report, false);
 
         Memo::new(move |_| self.highest().is_some_and(|claim| claim.id == id))
+    }
+
+    /// The card of the task that you are at. Not reactive.
+    pub(super) fn card_element(self) -> Option<Element> {
+        untrack(|| self.current()?.root.get()).map(Element::from)
     }
 
     pub(super) fn current(self) -> Option<Card> {

@@ -91,7 +91,7 @@ test('a mistake gets a reply and an Undo, and Enter goes on', { tag: '@gate' }, 
 
   await site.run('etcdctl put fruit/banana yellow');
   await expectTask(page, 'done');
-  await expect(taskBar(page).locator('[aria-live] .step-result')).toBeInViewport({ ratio: 1 });
+  await expect(taskBar(page).locator('.task-said .step-result')).toBeInViewport({ ratio: 1 });
   expect(await violations(page, '.task-bar')).toEqual([]);
   await page.keyboard.press('Enter');
   await expect(taskBar(page)).toContainText('Step 2 of');

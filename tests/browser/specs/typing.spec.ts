@@ -28,11 +28,11 @@ test('a dead key takes the focus to the prompt', async ({ site, page }) => {
 test('a line during a watch is echoed, and the console offers a second terminal', async ({ site, page }) => {
   await site.ready();
   await site.run('etcdctl watch color');
-  await expect(page.getByText('To see an event, change a key')).toBeVisible();
+  await expect(page.getByRole('main').getByText('To see an event, change a key')).toBeVisible();
   await site.run('etcdctl put color red');
 
   await expect(site.log).toContainText('etcdctl put color red');
-  await expect(page.getByText('Your line waits until this command ends.')).toBeVisible();
+  await expect(page.getByRole('main').getByText('Your line waits until this command ends.')).toBeVisible();
   await button(page, 'Open a second terminal').click();
-  await expect(page.getByText('Your line waits until this command ends.')).toBeHidden();
+  await expect(page.getByRole('main').getByText('Your line waits until this command ends.')).toBeHidden();
 });

@@ -57,7 +57,7 @@ test('on a bare machine a downloaded etcd brings the first member', { tag: '@gat
 
   await button(page, 'Run in console').first().click();
   await expect(site.log).toContainText('etcd-v3.6.11-linux-amd64/etcdutl');
-  await expect(page.getByText('These commands expect three etcd members')).toBeVisible();
+  await expect(page.getByRole('main').getByText('These commands expect three etcd members')).toBeVisible();
   await site.answers();
   await site.run('cd etcd-v3.6.11-linux-amd64');
   await site.run('./etcd');

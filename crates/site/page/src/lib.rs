@@ -43,6 +43,7 @@ pub mod session;
 pub mod sharing;
 pub mod shelf;
 pub mod shown;
+pub mod speech;
 pub mod store;
 pub mod task_bar;
 pub mod theme;

@@ -1,6 +1,7 @@
 //! The question of a step or a run block about what will happen.
 
 use crate::base::island::{Mount, Place, decorate};
+use crate::base::voice::say_changes;
 use crate::pages::learning::choices::{Choices, Reasons};
 use leptos::{either::EitherOf5, prelude::*};
 use lesson::data::{Html, Question};
@@ -44,7 +45,7 @@ pub fn Predict(
         view! {
             <Mount at replace=true>
                 <Choices question chosen disabled=has_happened eyebrow="Predict" />
-                <Verdict judgment />
+                <Verdict judgment use:say_changes />
             </Mount>
         }
     })
@@ -85,6 +86,7 @@ pub fn Verdict(judgment: Memo<Judgment>) -> impl IntoView {
             class:right=move || judgment.get() == Judgment::Right
             class:wrong=move || matches!(judgment.get(), Judgment::Wrong { .. })
             role="status"
+            aria-live="off"
         >
             {content}
         </p>

@@ -1,5 +1,6 @@
 //! What a run block shows of its state.
 
+use crate::base::voice::say_changes;
 use crate::base::{dom, island::Place};
 use leptos::prelude::*;
 use page::reading::{Repair, Trouble};
@@ -34,7 +35,7 @@ impl Sentence {
 #[component]
 pub fn StatusLine(sentence: Memo<Sentence>) -> impl IntoView {
     view! {
-        <p class="step-status" aria-live="polite">
+        <p class="step-status" use:say_changes>
             {move || sentence.get().lead.map(|lead| view! { <strong>{lead}</strong> })}
             {move || sentence.get().text.map(|text| view! { <span>{text}</span> })}
         </p>

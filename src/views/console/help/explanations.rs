@@ -1,6 +1,7 @@
 //! Shows a line word by word: beside the prompt, or in a block of a page.
 
 use super::ask;
+use crate::base::voice::say_text_and_changes;
 use crate::base::{
     dom,
     lazy::{LazyView, wasm_split},
@@ -41,7 +42,7 @@ impl Explanations {
 pub(crate) fn lazy_explanation(script: String) -> LazyView {
     Ok(ViewFn::from(move || {
         view! {
-            <div class="gloss-card" role="group" aria-label="Word by word" aria-live="polite">
+            <div class="gloss-card" role="group" aria-label="Word by word" use:say_text_and_changes>
                 <Explanation line=script.clone() />
             </div>
         }

@@ -10,6 +10,7 @@ mod tips;
 pub(crate) use explanations::{Explanations, lazy_explanation};
 
 use super::{Output, keys::Keys, type_on};
+use crate::base::voice::say_changes;
 use crate::base::{
     dom,
     lazy::{LazyView, wasm_split},
@@ -104,7 +105,7 @@ fn Help() -> impl IntoView {
 
     view! {
         <div class="console-popover line-gloss" role="group" aria-label="Word by word" popover="auto" node_ref=card>
-            <div aria-live="polite">{content}</div>
+            <div use:say_changes>{content}</div>
             <button type="button" class="icon-button" aria-label="Close the explanation" on:click=close>"✕"</button>
         </div>
         <ToolMenu tips on_explain=explain />

@@ -21,6 +21,7 @@ use leptos::{either::Either, prelude::*};
 use lesson::spotlight::Spotlight;
 use page::help::{ShownTips, WantsTips, place, subject_of, subscription};
 use page::reading::{Discretion, Fold};
+use page::speech::text;
 use protocol::Part;
 use protocol::help::{LineTips, Tip};
 use protocol::writes::KeyVersion;
@@ -170,12 +171,11 @@ impl Tips {
         self.placed.write_value().retain(|(card, _)| card.is_connected());
         for tip in &found.tips {
             if let Some(hint) = &screen_hint {
-                dom::set(hint, "aria-live", "polite");
                 let tip = Tip { command: None, explanation: None, note: None, ..tip.clone() };
+                self.output.speech.remark(text::tip(&tip));
                 self.cards.insert(hint, None, || view! { <TipCard tip on_fill=|_| () /> });
             } else if let Some(card) = self.earlier_card(root, next_row, tip) {
                 // The line has hung and then failed, and its error has pushed the tip out of sight.
-                dom::set(&card, "aria-live", "off");
                 let _ = root.insert_before(&card, next_row.map(|row| &**row));
             } else {
                 let summary = match self.discretion.read_value().fold(&found.line, tip) {
@@ -185,6 +185,7 @@ impl Tips {
                     // Only a tip that you have seen unfolded can be repeated.
                     None => self.shown.write_value().repeats(tip).then_some("The same tip again"),
                 };
+                self.output.speech.remark(summary.map_or_else(|| text::tip(tip), str::to_owned));
                 let card =
                     self.cards.insert(root, next_row, || view! { <LoggedTip tips=self tip=tip.clone() summary /> });
                 self.placed.write_value().extend(card.map(|card| (card, tip.clone())));
@@ -283,8 +284,6 @@ fn label_earlier_causes(placed: &[(Element, Tip)]) {
 
         let mut below = std::iter::successors(card.next_element_sibling(), Element::next_element_sibling);
         if below.any(|row| row.has_attribute("data-typed")) {
-            // Screen readers have read this card already.
-            dom::set(card, "aria-live", "off");
             dom::set(&label, "data-earlier", "");
             label.set_text_content(Some("Earlier tip "));
         }
@@ -293,8 +292,6 @@ fn label_earlier_causes(placed: &[(Element, Tip)]) {
 
 fn underline(row: &Element, text: &str, bytes: Range<usize>) {
     let controls = dom::query(row, ".ended");
-    // Screen readers have read this row already.
-    dom::set(row, "aria-live", "off");
     row.set_text_content(None);
 
     add_words(row, &text[..bytes.start]);

@@ -40,6 +40,11 @@ impl<B: Browser> Cluster<'_, B> {
     pub(super) fn give(&mut self, input: Input) {
         self.make_room_for(&input);
         self.join_story(&input);
+        if matches!(input, Input::Submit { .. } | Input::Interrupt { .. } | Input::EndOfInput { .. })
+            && !self.holds_lines
+        {
+            self.state.awaited_input = Some(self.state.awaited_input.map_or(0, |count| count + 1));
+        }
         self.pass_on(input);
     }
 

@@ -93,6 +93,9 @@ impl<B: Browser> Cluster<'_, B> {
     /// Sets whether typed lines wait. A line between two steps that the page replays could keep them from ending.
     pub(crate) fn hold_lines(&mut self, holds_lines: bool) {
         self.holds_lines = holds_lines;
+        if holds_lines {
+            self.state.awaited_input = None;
+        }
     }
 
     pub(super) fn add_to_queue(&mut self, text: String, source: Source) {

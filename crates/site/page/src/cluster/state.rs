@@ -18,6 +18,8 @@ pub struct State {
     pub restored: u32,
     /// Grows whenever the console has to hide its output so far.
     pub clears: u32,
+    /// Changes with each line or Ctrl-C whose answer you wait for; `None` once a story or a replay of steps takes over.
+    pub awaited_input: Option<u32>,
     pub terminals: Terminals,
     /// The world time that the views show instead of the present.
     pub looked_at: Option<u64>,

@@ -114,6 +114,7 @@ impl<B: Browser> Cluster<'_, B> {
     pub fn submit_for_story(&mut self, text: String) {
         let terminal = self.state.terminals.active;
         self.run.story.terminal = Some(terminal);
+        self.state.awaited_input = None;
         self.give_for_story(Input::Submit { terminal, text });
     }
 
