@@ -25,7 +25,7 @@ jobs:
         include:
           - name: everything
             command: test --all --strict --seed "$SEED"
-            packages: etcd-server etcd-client webkit2gtk-driver xvfb
+            packages: etcd-server etcd-client webkit2gtk-driver xvfb orca xdotool dbus
           - name: install
             command: test cargo-install
           - name: advisories

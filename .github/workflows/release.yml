@@ -22,7 +22,7 @@ jobs:
       - uses: ./.github/actions/prepare
         with:
           micromamba: true
-          packages: etcd-server etcd-client webkit2gtk-driver xvfb
+          packages: etcd-server etcd-client webkit2gtk-driver xvfb orca xdotool dbus
       - run: cargo xtask test --strict
 
   program:

@@ -25,6 +25,8 @@ export default defineConfig({
     { name: 'site', testIgnore: UNDER_LOAD },
     { name: 'gate', testMatch: /\.(spec|local)\.ts$/, grep: /@gate/, use: ON_LOCAL_SITE },
     { name: 'load', testMatch: UNDER_LOAD },
+    // Orca refuses to run twice.
+    { name: 'screen-reader', testMatch: /\.orca\.ts$/, workers: 1 },
     { name: 'bench', testMatch: /\.bench\.ts$/ },
     { name: 'explore', testMatch: /\.explore\.ts$/ },
     { name: 'local', testMatch: /\.local\.ts$/ },

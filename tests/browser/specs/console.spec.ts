@@ -82,3 +82,17 @@ test('a command after output without a line break has its exit code and Follow',
   await expect(line).toContainText('exit 1');
   await expect(line.getByRole('button', { name: /^Follow/ })).toBeVisible();
 });
+
+test('a screen reader is told the answer to a command, and not its replay', { tag: '@gate' }, async ({ site, page }) => {
+  const voice = page.locator('.voice');
+  await site.ready();
+  await site.run('cd /tmp; echo sp""oken; false');
+  await expect(voice).toContainText(/spoken\s+Exit code 1\.\s+Prompt: \S+:\/tmp#/);
+  await expect(site.log).toHaveAttribute('aria-live', 'off');
+
+  await page.reload();
+  await expect(site.log).toContainText('spoken');
+  await site.answers('after-the-replay');
+  await expect(voice).toContainText('after-the-replay');
+  expect(await voice.textContent()).not.toContain('spoken');
+});

@@ -23,7 +23,7 @@ use crate::{setup, sh};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 31] = [
+static STEPS: [Step; 32] = [
     step("format", &[], format, "rustfmt"),
     step("tidy", &[], project_rules, "the rules of this repository"),
     step("scripts", &[], scripts::step, "types and lints of scripts, and what browsers support"),
@@ -53,6 +53,7 @@ static STEPS: [Step; 31] = [
     step("install", &["build"], installs, "the program from an archive"),
     step("browser", IN_CHROMIUM, browser, "all browser tests, in Chromium"),
     step("browsers", IN_CHROMIUM, other_browsers, "the tour and a phone's visits in Firefox and WebKit, if installed"),
+    step("screen-reader", IN_CHROMIUM, screen_reader, "what Orca says in a lesson, the console and the pictures"),
     step("package", IN_CHROMIUM, npm_package, "the npm package in a project of its own"),
     step("first-answer", IN_CHROMIUM, first_answer, "the downloads of each first visit behind a slow line"),
     step("stutter", IN_CHROMIUM, stutter, "the page does bounded work under load"),
@@ -316,6 +317,15 @@ fn browser() -> Result<Outcome> {
 /// The browser tests that count the work of the page.
 fn stutter() -> Result<Outcome> {
     playwright(&site::dist_dir(), "load", |command| command)
+}
+
+/// Uses the site by ear.
+fn screen_reader() -> Result<Outcome> {
+    if !cfg!(target_os = "linux") {
+        return Ok(Outcome::Skipped("Orca only runs on Linux".to_string()));
+    }
+    let browser = setup::for_screen_reader()?;
+    playwright(&site::dist_dir(), "screen-reader", |command| command.env("CHROMIUM_WITH_WINDOWS", browser))
 }
 
 /// Runs the tour in Firefox and WebKit, if they are installed: half a gigabyte is too much to install for a single

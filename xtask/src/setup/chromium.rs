@@ -29,8 +29,13 @@ pub fn path() -> Option<String> {
     NAMES.into_iter().find_map(which)
 }
 
+/// The first Chromium on PATH that can open a window.
+pub fn with_windows() -> Option<String> {
+    NAMES.into_iter().skip(1).find_map(which)
+}
+
 /// The full path of a program on PATH.
-fn which(name: &str) -> Option<String> {
+pub fn which(name: &str) -> Option<String> {
     let path = std::env::var_os("PATH")?;
     let found = std::env::split_paths(&path).map(|folder| folder.join(name)).find(|file| file.is_file())?;
     found.to_str().map(str::to_string)

@@ -15,10 +15,12 @@ mod chromium;
 mod components;
 pub mod installer;
 mod node;
+mod orca;
 pub mod system;
 mod wasm_target;
 
 pub use chromium::path as chromium;
+pub use orca::ensure as for_screen_reader;
 
 /// The result of one part of the setup, as shown in the progress line.
 pub enum Outcome {
