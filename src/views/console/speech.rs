@@ -31,10 +31,8 @@ impl Speech {
         Effect::watch(move || world.awaited_input.get(), await_answer, false);
 
         let turn = move |terminal: &TerminalId, _: Option<&TerminalId>, _| {
-            if world.awaited_input.get_untracked().is_some() {
-                speaker.write_value().turn_to(*terminal);
-                speech.speak_when_due();
-            }
+            speaker.write_value().turn_to(*terminal);
+            speech.speak_when_due();
         };
         Effect::watch(move || world.terminals.active.get(), turn, false);
 

@@ -1,6 +1,6 @@
-//! What the console says: the answer to your input, and nothing that is printed while you wait for none.
+//! What the console says: the answer to your input, and of all other output only the notices.
 
-use super::output::Output;
+use super::{output::Output, text::plain};
 use protocol::{CommandState, CommandView, ConsoleChunk, PromptState, PromptView, Stream, TerminalId};
 
 /// For how many milliseconds after a command's end output still counts as its effect, such as the event of a watch.
@@ -14,6 +14,10 @@ pub struct Speaker {
     restless: Vec<TerminalId>,
     spoken_prompt: String,
     has_had_input: bool,
+    /// The notices that have come outside of an answer, and wait to be spoken.
+    late_notices: Vec<String>,
+    /// The latest of them, which a loop may repeat.
+    latest_notice: String,
 }
 
 /// What follows an input.
@@ -49,7 +53,7 @@ impl Speaker {
 
     /// Another terminal has become the visible one. Its prompt, or its running program, is the answer.
     pub fn turn_to(&mut self, terminal: TerminalId) {
-        if self.answer.as_ref().is_some_and(|answer| answer.terminal == terminal) {
+        if !self.has_had_input || self.answer.as_ref().is_some_and(|answer| answer.terminal == terminal) {
             return;
         }
         let output = Output::default();
@@ -75,7 +79,7 @@ impl Speaker {
             if !is_restless && !chunks.is_empty() {
                 self.restless.push(terminal);
             }
-            return;
+            return self.keep_notices(chunks);
         };
 
         let is_asked = answer.terminal == terminal;
@@ -84,13 +88,32 @@ impl Speaker {
         }
         if !is_restless || is_asked && answer.progress == Progress::Running {
             chunks.iter().for_each(|chunk| answer.output.add(chunk));
+        } else {
+            self.keep_notices(chunks);
         }
     }
 
-    /// Takes the words that are due: the output, an exit code, and the prompt of the visible terminal.
+    /// Takes the words that are due. `prompt` is that of the visible terminal.
     pub fn take_words(&mut self, prompt: &PromptView, now: f64) -> String {
+        let mut words = std::mem::take(&mut self.late_notices);
+        words.extend(self.take_answer(prompt, now));
+        words.join("\n")
+    }
+
+    /// A component can come upon a gap in the simulation long after your command, and you have to know about it.
+    fn keep_notices(&mut self, chunks: &[ConsoleChunk]) {
+        for chunk in chunks {
+            if self.has_had_input && chunk.stream == Stream::Notice && chunk.text != self.latest_notice {
+                self.latest_notice.clone_from(&chunk.text);
+                self.late_notices.push(plain(&chunk.text));
+            }
+        }
+    }
+
+    /// Takes the output, an exit code, and the prompt, as far as they are due.
+    fn take_answer(&mut self, prompt: &PromptView, now: f64) -> Vec<String> {
         let Some(answer) = self.answer.as_mut().filter(|answer| answer.terminal == prompt.terminal) else {
-            return String::new();
+            return Vec::new();
         };
         let is_back = prompt.state != PromptState::Running && answer.progress != Progress::Sent;
         let mut words = answer.output.take_words(is_back);
@@ -107,7 +130,7 @@ impl Speaker {
             }
             self.spoken_prompt = described;
         }
-        words.join("\n")
+        words
     }
 
     fn end_aftermath(&mut self, now: f64) {

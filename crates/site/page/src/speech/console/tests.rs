@@ -156,6 +156,8 @@ fn a_replay_is_silent() {
     let mut console = Console::new();
     console.enter();
     console.speaker.fall_silent();
+    console.speaker.turn_to(VISIBLE);
+    console.print(VISIBLE, Stream::Notice, "An old notice.");
     console.print(VISIBLE, Stream::Echo, "home$ an old command\n");
     console.print(VISIBLE, Stream::Out, "old output\n");
     assert_eq!(console.end(1), "");
@@ -182,6 +184,15 @@ fn a_loop_in_the_background_is_silent() {
         assert_eq!(console.run("OK\n", 0), "OK");
         console.print(terminal, Stream::Out, "tick\n");
         assert_eq!(console.words(), "");
+    }
+}
+
+#[test]
+fn a_late_notice_is_spoken_once() {
+    let mut console = Console::new();
+    for expected in ["hostUsers is not simulated.", ""] {
+        console.print(VISIBLE, Stream::Notice, "`hostUsers` is not simulated.");
+        assert_eq!(console.words(), expected);
     }
 }
 
