@@ -24,7 +24,7 @@ test('a trial survives a reload on a phone, and its result leads to the first no
   await expect(task).toContainText(key);
   await expect(page.getByRole('link', { name: 'worked on' })).toHaveText(['1']);
   await tapSingly(button(page, 'Finish'));
-  await expect(page.getByText('You have left out tasks 2, 3, 4, 5 and 6.')).toBeVisible();
+  await expect(page.getByRole('main').getByText('You have left out tasks 2, 3, 4, 5 and 6.')).toBeVisible();
   await tapSingly(button(page, 'Yes, finish the trial'));
 
   await expect(page.getByText('You passed 1 of 6 tasks without help.')).toBeVisible({ timeout: 90_000 });
