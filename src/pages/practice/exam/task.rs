@@ -115,7 +115,7 @@ pub fn Wording(task: Task, seed: u64) -> impl IntoView {
 
     view! {
         <div class="prose exam-task" inner_html=task.wording_with_buttons(seed) on:click=copy></div>
-        <p class="quiet exam-said" role="status">{status}</p>
+        <p class="quiet exam-said" role="status" aria-live="off">{status}</p>
     }
 }
 
