@@ -119,13 +119,13 @@ for (const { note, harm } of LAST_STEPS) {
     // You read the task first.
     await page.waitForTimeout(10_000);
 
-    await report(`${note}, reload`, site, info, () => page.reload());
     for (const way of WAYS_BACK) {
       await learner.arriveAt(step.id);
       await site.run(harm);
       await expectTask(page, 'wrong');
       await report(`${note}, ${way}`, site, info, () => taskButton(page, way).click());
     }
+    await report(`${note}, reload`, site, info, () => page.reload());
   });
 }
 
