@@ -1,5 +1,5 @@
 // Stores copies of the worker's memories in IndexedDB, so that a long session opens without its whole replay
-// (crates/cluster/world/src/checkpoint.rs). They are a cache: each belongs to one build, and any failure only costs time.
+// (crates/cluster/driver/src/replay/checkpoint.rs). They are a cache: each belongs to one build, and any failure only costs time.
 
 /**
  * A memory without its empty pages.

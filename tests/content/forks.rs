@@ -2,13 +2,14 @@
 //! there, the judge accepts any harm, so `blind.txt` has to name that step or lab.
 
 use border::Module;
+use driver::Bench;
 use lesson::judge::Model;
 use lesson::proof::{Action, Prover, Report, SEEDS};
 use lesson::{Lab, Note};
 use protocol::comparison::Failure;
 use provers::labs::bench::finish;
 use std::rc::Rc;
-use world::{Bench, Kubernetes};
+use world::Kubernetes;
 
 const BLIND: &str = include_str!("blind.txt");
 

@@ -12,6 +12,7 @@ mod forks;
 use std::cell::RefCell;
 use std::sync::LazyLock;
 
+use driver::Bench;
 use lesson::drill::{Deck, Drill};
 use lesson::exam::mix;
 use lesson::folder::Content;
@@ -21,7 +22,6 @@ use lesson::track::{ESSENTIALS, Page};
 use libtest_mimic::{Arguments, Trial};
 use provers::labs::bench::{self, act, finish};
 use provers::labs::incidents;
-use world::Bench;
 
 use changes::Changes;
 

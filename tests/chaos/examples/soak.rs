@@ -7,8 +7,8 @@
 
 use calendar::micros::HOUR;
 use chaos::plan::{Act, Plan};
+use driver::{Driver, KubernetesSupport};
 use protocol::{ClockControl, FromWorld, Input, Nodes, Session, Setup, TerminalId, ToWorld};
-use world::{Driver, Kubernetes};
 
 /// The time between two frames of the page, in microseconds.
 const FRAME: u64 = 20_000;
@@ -21,7 +21,7 @@ fn main() {
     let hours = std::env::args().nth(1).and_then(|word| word.parse().ok()).unwrap_or(168);
     let mut out = Vec::new();
     let session = Session::fresh(1, Setup::Kubernetes(Nodes::FEW));
-    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    let mut driver = Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut out);
     while !out.contains(&FromWorld::Ready) {
         out.clear();
         driver.pump(FRAME, &mut || true, &mut out);

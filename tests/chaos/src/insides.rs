@@ -14,7 +14,7 @@ type Lines = BTreeSet<String>;
 /// Checks what holds at any time: a write that an inside shows is not newer than the stored object.
 pub fn agree_with_store(world: &World) -> Result<(), String> {
     let mut writes = Vec::new();
-    if let Some(Decisions::Etcd(store)) = world.inside(&Target::new(Component::Etcd)).decisions {
+    if let Some(Decisions::Etcd(store)) = reports::inside(world, &Target::new(Component::Etcd)).decisions {
         for write in store.table.chain.into_iter().chain(store.table.others) {
             let key = &write.difference.key;
             let stored = world.stored(key).into_iter().find(|stored| *stored.key == *key.as_bytes());
@@ -94,7 +94,7 @@ fn compare_controllers(world: &World) -> Result<(), String> {
 }
 
 fn compare_names(world: &World) -> Result<(), String> {
-    let Some(Decisions::Dns(names)) = world.inside(&Target::new(Component::Dns)).decisions else {
+    let Some(Decisions::Dns(names)) = reports::inside(world, &Target::new(Component::Dns)).decisions else {
         return Err(wrong_kind());
     };
     let shown = names.records.iter().map(|(service, address)| format!("{} {address}", place(service)));
@@ -149,7 +149,7 @@ fn node_lines(world: &World, program: Program, node: &str) -> Result<Lines, Stri
 
 fn inside(world: &World, program: Program, node: Option<&str>) -> Result<Decisions, String> {
     let target = Target { instance: node.map(str::to_owned), ..Target::new(Component::Program(program)) };
-    world.inside(&target).decisions.ok_or_else(|| format!("the inside {} is empty", target.address()))
+    reports::inside(world, &target).decisions.ok_or_else(|| format!("the inside {} is empty", target.address()))
 }
 
 fn compare(subject: &str, shown: &Lines, actual: &Lines) -> Result<(), String> {

@@ -1,5 +1,6 @@
 //! The picture of etcd's members, compared with what the servers tell `etcdctl`.
 
+use driver::Driver;
 use page::breakage::headless::{Connection, Headless};
 use page::breakage::{Breakage, Director, EtcdStory, Theater};
 use picture::raft::logs;
@@ -10,7 +11,6 @@ use protocol::{
     Subscription, TerminalId, ToWorld,
 };
 use sim::Random;
-use world::Driver;
 
 /// The wall time of one pump, in microseconds.
 const TICK: u64 = 50_000;

@@ -1,5 +1,6 @@
 //! The picture of etcd's store against the servers, after random commands and in storms of faults.
 
+use driver::Driver;
 use picture::store::{Line, LineKind, Scene};
 use protocol::objects::Packed;
 use protocol::timeline::TimelineRequest;
@@ -8,7 +9,6 @@ use protocol::{
     Fault, FromWorld, Input, Inside, KeysQuery, KeysView, PromptState, Session, Setup, Subscription, TerminalId,
     ToWorld, WatchView,
 };
-use world::Driver;
 
 /// The wall time of one pump, in microseconds.
 const TICK: u64 = 50_000;

@@ -2,8 +2,10 @@
 
 use calendar::micros::SECOND;
 
-use crate::{World, inside, wire};
 use protocol::raft::Spread;
+use reports::members::raft;
+use reports::messages::wire;
+use world::World;
 
 /// The longest step, in microseconds.
 const STEP_LIMIT: u64 = 10_000_000;
@@ -46,11 +48,11 @@ impl ClockStep {
 
     /// Runs until an entry is appended to a log, or the newest one reaches another disk or is committed.
     pub fn to_copy(world: &World) -> Self {
-        Self::to(world, Aim::Copy(inside::spread(&world.cluster)), CATCH_LIMIT)
+        Self::to(world, Aim::Copy(raft::spread(world.cluster())), CATCH_LIMIT)
     }
 
     fn to(world: &World, aim: Aim, limit: u64) -> Self {
-        Self { before: wire::last(&world.cluster), aim, limit: world.now() + limit, next: None }
+        Self { before: wire::last(world.cluster()), aim, limit: world.now() + limit, next: None }
     }
 
     /// Continues as long as `in_time` returns true. Returns whether the step is finished.
@@ -71,10 +73,10 @@ impl ClockStep {
             self.next = None;
             let reached = match &self.aim {
                 Aim::Arrival => {
-                    wire::arrived_since(&world.cluster, self.before) && wire::sent_since(&world.cluster, self.before)
+                    wire::arrived_since(world.cluster(), self.before) && wire::sent_since(world.cluster(), self.before)
                 }
-                Aim::Caught { heartbeats } => inside::is_caught(&world.cluster, self.before, *heartbeats),
-                Aim::Copy(before) => inside::spread(&world.cluster) != *before,
+                Aim::Caught { heartbeats } => raft::is_caught(world.cluster(), self.before, *heartbeats),
+                Aim::Copy(before) => raft::spread(world.cluster()) != *before,
             };
             if reached {
                 return true;

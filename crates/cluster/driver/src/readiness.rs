@@ -48,7 +48,7 @@ impl Readiness {
     }
 
     /// Whether the namespace `default` still lacks its ServiceAccount, without which no pod is admitted.
-    pub fn waits_for_account(&self, world: &crate::World) -> bool {
+    pub fn waits_for_account(&self, world: &world::World) -> bool {
         matches!(self.setup, Setup::Kubernetes(_))
             && self.now <= PATIENCE
             && world.stored("/registry/serviceaccounts/default/").is_empty()

@@ -6,12 +6,12 @@
 
 #![forbid(unsafe_code)]
 
+use driver::{Checkpoint, Driver, KubernetesSupport};
 use machine_api::{Channel, MachineClient, Maker};
 use protocol::{FromWorld, Session, ToWorld};
 use std::cell::RefCell;
 use wasm_alloc::Headroom;
 use wasm_bindgen::prelude::wasm_bindgen;
-use world::{Checkpoint, Driver, Kubernetes};
 
 /// How long one pump may block the worker, in milliseconds. Messages from the page are handled between pumps.
 const PUMP_MILLIS: f64 = 10.0;
@@ -46,7 +46,7 @@ impl Channel for OtherModule {
 struct Worker {
     driver: Option<Driver>,
     machines: Maker,
-    kubernetes: Option<Kubernetes>,
+    kubernetes: Option<KubernetesSupport>,
     /// The wall time of the last pump.
     pumped_at: f64,
     headroom: Headroom,
@@ -149,7 +149,7 @@ pub fn resume(message: &[u8]) {
 }
 
 /// Tells the page that the module is loaded. `kubernetes` adds support for worlds with Kubernetes.
-pub fn start(kubernetes: Option<Kubernetes>) {
+pub fn start(kubernetes: Option<KubernetesSupport>) {
     // The page gets the message of an error that the worker throws. A trap would have none.
     std::panic::set_hook(Box::new(|panic| wasm_bindgen::throw_str(&panic.to_string())));
 

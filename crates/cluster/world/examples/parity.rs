@@ -5,10 +5,10 @@
 
 #![forbid(unsafe_code)]
 
+use driver::{Driver, KubernetesSupport};
 use protocol::{
     ClockControl, Fault, FromWorld, Input, Logged, Nodes, Session, Setup, Subscription, TerminalId, ToWorld,
 };
-use world::{Driver, Kubernetes};
 
 /// The number of steps of the clock after a session. Each shows the messages on the wire, with their times.
 const STEPS: usize = 50;
@@ -62,7 +62,7 @@ pub fn kubernetes(seed: u64) -> Session {
 /// Replays a session with the clock paused, and returns the driver and what it has sent.
 pub fn replayed(session: Session) -> (Driver, Vec<FromWorld>) {
     let mut out = Vec::new();
-    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    let mut driver = Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut out);
     driver.handle(ToWorld::Clock(ClockControl::Pause), &mut out);
     while !driver.is_ready() {
         driver.pump(0, &mut || true, &mut out);

@@ -1,6 +1,7 @@
 //! A load of puts that goes directly to the members, without shell and programs, to measure the cluster itself.
 
-use crate::{WorldSetup, cluster::Cluster};
+use crate::WorldSetup;
+use crate::cluster::Cluster;
 use etcd::{
     Bytes,
     rpc::{PutRequest, Request},

@@ -13,6 +13,15 @@ const WRITES_MAX: usize = 64;
 /// About how long the real `kubectl` takes to start, in microseconds.
 const KUBECTL_START: u64 = 50_000;
 
+/// The calls whose responses are still to be checked.
+#[derive(Default)]
+pub(crate) struct AwaitedWrites {
+    /// The calls of programs that store an object and wait for the response.
+    calls: Vec<u64>,
+    /// When a program has last created an object whose controller creates pods.
+    workload_created: Option<u64>,
+}
+
 /// The id of a call that stores an object.
 fn write_of(message: &Message) -> Option<u64> {
     let Message::Call { id, request: Request::Http(request), .. } = message else { return None };
@@ -90,7 +99,7 @@ impl World {
     /// Gives the notices about ports. A pod or a member can change without any word to the machine, so call this once a
     /// second.
     pub(crate) fn review_ports(&mut self) {
-        if self.podman_containers.iter().any(|it| it.is_running) {
+        if self.podman_containers().iter().any(|it| it.is_running) {
             self.review_host_ports();
         }
         if self.cluster.all_members().any(|member| self.cluster.unused_peer_url(member).is_some()) {
@@ -123,7 +132,8 @@ impl World {
         let (nodes, program) = (self.cluster.setup().nodes, protocol::Program::ControllerManager);
         let names = (0..nodes.count()).map(|index| nodes.process("kube-controller-manager", &nodes.name(index)));
         names.filter_map(|name| self.running(&name)).any(|process| {
-            let decisions = crate::decisions::ask(&self.cluster, process, Component::Program(program), self.now());
+            let decisions =
+                crate::cluster::decisions::ask(&self.cluster, process, Component::Program(program), self.now());
             matches!(decisions, Some(Decisions::Controllers(loops)) if loops.is_leader)
         })
     }
@@ -140,16 +150,16 @@ impl World {
 
     /// Remembers a call if it stores an object, or lists pods sooner after that than a real program could.
     pub(crate) fn note_write(&mut self, message: &Message) {
-        self.writes.extend(write_of(message));
+        self.awaited.calls.extend(write_of(message));
         if let Message::Call { id, request: Request::Http(request), .. } = message
             && request.target.contains("/pods?")
-            && self.workload_created.is_some_and(|at| self.now() < at + KUBECTL_START)
+            && self.awaited.workload_created.is_some_and(|at| self.now() < at + KUBECTL_START)
             && self.has_controllers()
         {
-            self.writes.push(*id);
+            self.awaited.calls.push(*id);
         }
-        if self.writes.len() > WRITES_MAX {
-            self.writes.remove(0);
+        if self.awaited.calls.len() > WRITES_MAX {
+            self.awaited.calls.remove(0);
         }
     }
 
@@ -161,13 +171,13 @@ impl World {
         else {
             return;
         };
-        let Some(at) = self.writes.iter().position(|write| write == id) else { return };
-        self.writes.remove(at);
+        let Some(at) = self.awaited.calls.iter().position(|write| write == id) else { return };
+        self.awaited.calls.remove(at);
         let Ok(object) = json::from_slice(&response.body) else { return };
         let spec = &object["spec"];
         let is_idle = spec["replicas"].as_i64() == Some(0) || spec["paused"] == true || spec["suspend"] == true;
         if response.status == 201 && spec["template"].is_object() && !is_idle {
-            self.workload_created = Some(self.now());
+            self.awaited.workload_created = Some(self.now());
         }
         if response.status == 201 {
             self.review_needs(&object);

@@ -1,11 +1,11 @@
 //! Measures the worker's share of a page: a rollout in a driver that reports to one view, as it does in the site.
 
+use driver::{Driver, KubernetesSupport};
 use protocol::decisions::{Component, Target};
 use protocol::objects::{ObjectsQuery, Packed};
 use protocol::timeline::TimelineRequest;
 use protocol::{FromWorld, Input, Nodes, Session, Setup, Subscription, TerminalId, ToWorld};
 use std::time::Instant;
-use world::{Driver, Kubernetes};
 
 /// The wall time between two pumps of the worker, in microseconds.
 const PUMP: u64 = 16_000;
@@ -31,7 +31,7 @@ pub fn writes() -> Result<(), String> {
 fn roll_out(workers: u16, pods: u32, view: ToWorld) -> Result<f64, String> {
     let session = Session::fresh(1, Setup::AtWork(Nodes { workers, ..Nodes::FEW }));
     let mut reports = Vec::new();
-    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut reports);
+    let mut driver = Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut reports);
     pump_until(&mut driver, |report| matches!(report, FromWorld::Ready))?;
 
     let text =

@@ -166,7 +166,8 @@ impl<'a> Play<'a> {
     fn step(&mut self, step: &Step) {
         step.setup.iter().for_each(|script| self.prepare(script));
         step.foreground.iter().for_each(|script| self.block(&script.file, &script.block(), false));
-        if let Some(check) = step.check.as_ref().filter(|check| self.reader.world.check(&check.text).reached) {
+        if let Some(check) = step.check.as_ref().filter(|check| driver::check(&self.reader.world, &check.text).reached)
+        {
             self.object((&check.file, check.line), "the check passes before the reader has done anything", "");
         }
         let blocks: Vec<&Block> = step.solution().map(|(_, block)| block).collect();
@@ -179,11 +180,11 @@ impl<'a> Play<'a> {
     }
 
     fn verify(&mut self, check: &Script, has_blocks: bool) {
-        let mut verdict = self.reader.world.check(&check.text);
+        let mut verdict = driver::check(&self.reader.world, &check.text);
         for _ in 1..TRIES {
             if !verdict.reached && has_blocks {
                 self.reader.pass(LOOK);
-                verdict = self.reader.world.check(&check.text);
+                verdict = driver::check(&self.reader.world, &check.text);
             }
         }
         self.checks = (self.checks.0 + usize::from(verdict.reached), self.checks.1 + 1);
@@ -191,7 +192,8 @@ impl<'a> Play<'a> {
             return;
         }
         // The author also needs the errors, which a learner does not see.
-        let said = self.reader.world.check(&format!("{{\n{}\n}} 2>&1 | tail -n {LINES_MAX}", check.text)).says;
+        let said =
+            driver::check(&self.reader.world, &format!("{{\n{}\n}} 2>&1 | tail -n {LINES_MAX}", check.text)).says;
         if said.contains(": command not found") {
             self.fail((&check.file, check.line), "the check needs a program that is missing", &said);
         } else if has_blocks {

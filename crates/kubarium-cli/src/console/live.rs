@@ -6,6 +6,7 @@ use super::screen::Screen;
 use super::{Origin, TERMINAL, tips};
 use crate::exchange::Exchange;
 use crate::replay::{self, Failure};
+use driver::{Driver, KubernetesSupport, Readiness};
 use page::help::ShownTips;
 use protocol::files::FileNews;
 use protocol::help::{Answer, Request};
@@ -16,7 +17,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use world::{Driver, Kubernetes, Readiness};
 
 /// The pause between two pumps while a program runs and the world keeps up.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -248,7 +248,7 @@ impl Drop for Gone<'_> {
 fn start(session: Session, exchange: &Exchange, shared: &Shared, screen: &Screen) -> Driver {
     let mut readiness = Readiness::of(session.setup);
     let mut out = Vec::new();
-    let mut driver = Driver::open(session, &exchange.machines(), Some(Kubernetes::kubeadm()), &mut out);
+    let mut driver = Driver::open(session, &exchange.machines(), Some(KubernetesSupport::kubeadm()), &mut out);
 
     let mut is_there = false;
     while !is_there || readiness.lacks().is_some() || readiness.waits_for_account(driver.world()) {
@@ -335,7 +335,7 @@ fn live(
         let mut is_printed = !driver.is_behind();
         for message in &out {
             if let FromWorld::Frame(frame) = message {
-                is_printed = show(frame, screen) < world::CONSOLE_MAX;
+                is_printed = show(frame, screen) < driver::CONSOLE_MAX;
             }
         }
         // Not every terminal can print above a prompt, so the tip comes before it.

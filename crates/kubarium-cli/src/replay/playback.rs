@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use driver::{Driver, KubernetesSupport};
 use machine_api::Maker;
 use protocol::{CommandView, ConsoleChunk, FromWorld, Input, Logged, Session, Stream, TerminalId};
-use world::{Driver, Kubernetes};
 
 use super::crash;
 use crate::console::without_escapes;
@@ -29,7 +29,7 @@ pub fn play(session: Session, machines: &Maker, show: &mut dyn FnMut(Stream, &st
     let mut playback = Playback { log: session.log.clone(), applied: 0, terminal: TerminalId(0), show };
 
     let mut messages = Vec::new();
-    let opened = crash::catch(|| Driver::open(session, machines, Some(Kubernetes::kubeadm()), &mut messages));
+    let opened = crash::catch(|| Driver::open(session, machines, Some(KubernetesSupport::kubeadm()), &mut messages));
     let mut driver = opened.map_err(|panic| playback.failure(&panic))?;
     if let Some(FromWorld::SessionRefused { reason }) = messages.first() {
         return Err(Failure::Refused(format!("replay: the session cannot be opened: {reason}")));

@@ -2,9 +2,10 @@
 
 use crate::{enter, kubernetes, prepare, tip};
 use calendar::micros::SECOND;
+use driver::{Driver, KubernetesSupport};
 use protocol::help::Tip;
 use protocol::{Input, LabSetup, Nodes, Preparation, Session, TerminalId};
-use world::{Driver, Kubernetes, Tact, Told, World};
+use world::{Tact, Told, World};
 
 fn wait(world: &mut World, seconds: u64) {
     world.run_until(world.now() + seconds * SECOND);
@@ -98,7 +99,8 @@ fn an_exercise_only_hides_what_its_setup_has_broken() {
     let steps = vec![Preparation::Script(script.into())];
     let lab = LabSetup { name: "lab".into(), members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() };
     let messages = &mut Vec::new();
-    let mut driver = Driver::open(Session::of_lab(7, lab), &machine::maker(), Some(Kubernetes::kubeadm()), messages);
+    let mut driver =
+        Driver::open(Session::of_lab(7, lab), &machine::maker(), Some(KubernetesSupport::kubeadm()), messages);
     while !messages.contains(&protocol::FromWorld::Ready) {
         driver.pump(SECOND, &mut || true, messages);
     }

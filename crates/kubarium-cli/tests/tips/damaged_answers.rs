@@ -3,6 +3,7 @@
 //! `KUBARIUM_ALL=1` tries every drill, in place of a sample. `--nocapture` shows the figures.
 
 use crate::{enter, tip};
+use driver::Bench;
 use lesson::drill::{Drill, Drills, Question};
 use lesson::exam::mix;
 use lesson::proof::Action;
@@ -10,7 +11,7 @@ use machine_api::tips::LineState;
 use provers::labs::bench::{act, bench, finish};
 use shell::TokenKind;
 use std::collections::BTreeMap;
-use world::{Bench, Tact};
+use world::Tact;
 
 /// The sample has one of this many drills.
 const SAMPLE_RATE: usize = 10;

@@ -41,7 +41,8 @@ fn is_connected(world: &World, program: Program, node: &str) -> bool {
 }
 
 fn inside(world: &World, program: Program, node: &str) -> Option<Decisions> {
-    world.inside(&Target { instance: Some(node.to_owned()), ..Target::new(Component::Program(program)) }).decisions
+    reports::inside(world, &Target { instance: Some(node.to_owned()), ..Target::new(Component::Program(program)) })
+        .decisions
 }
 
 /// Each running container belongs to a pod of its node, and each ready pod has one.

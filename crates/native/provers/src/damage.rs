@@ -6,11 +6,12 @@ use crate::labs::source::Source;
 use crate::steps::{act_on_targets, open};
 use crate::{content, parallel, runs};
 use calendar::micros::SECOND;
+use driver::Bench;
 use lesson::proof::{Action, Prover, SEEDS};
 use lesson::{Lab, Note};
 use protocol::comparison::{Difference, Fate, Request, Response, Sort, Thing};
 use protocol::record::Effect;
-use world::{Bench, World};
+use world::World;
 
 /// The most things of one solution that are damaged, each in a fork of its own.
 const THINGS_MAX: usize = 12;
@@ -133,7 +134,7 @@ fn missed(bench: &mut Bench, check: &str) -> Result<Vec<String>, String> {
             fork.run_until(fork.now() + REACTION);
 
             // The command fails if there is no mirror, or if etcd wants a password.
-            if job.code() == Some(0) && fork.check(check).reached {
+            if job.code() == Some(0) && driver::check(&fork, check).reached {
                 missed.push(words);
             }
         }

@@ -1,11 +1,11 @@
 //! Proves the scenes of notes, with the flow that the site uses.
 
 use crate::parallel;
+use driver::{Driver, KubernetesSupport};
 use lesson::Note;
 use lesson::scene::{Scene, SceneBlock};
 use page::breakage::headless::{Connection, TICK};
 use protocol::{FromWorld, ToWorld};
-use world::{Driver, Kubernetes};
 
 /// A worker in this process.
 #[derive(Default)]
@@ -19,7 +19,7 @@ impl Connection for Worker {
         match (message, &mut self.driver) {
             (ToWorld::Start(session), _) => {
                 self.reports.clear();
-                let kubernetes = session.has_kubernetes().then(Kubernetes::kubeadm);
+                let kubernetes = session.has_kubernetes().then(KubernetesSupport::kubeadm);
                 self.driver = Some(Driver::open(session, &machine::maker(), kubernetes, &mut self.reports));
             }
             (message, Some(driver)) => driver.handle(message, &mut self.reports),

@@ -9,10 +9,10 @@ pub use attacks::{attack_all, withstand};
 use crate::labs::bench::{act, bench, finish};
 use crate::parallel;
 use calendar::micros::SECOND;
+use driver::Bench;
 use lesson::Note;
 use lesson::proof::{Action, Answered, Prover, Report, SEEDS};
 use lesson::step::{Step, Task, press_targets};
-use world::Bench;
 
 /// The seed of each reader's cluster, and how long they read before each step.
 const READERS: [(u64, u64); 2] = [(SEEDS[0], 0), (SEEDS[1], 30 * SECOND)];

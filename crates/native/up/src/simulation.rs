@@ -6,6 +6,7 @@ use crate::cluster::Cluster;
 use crate::recording::Recording;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use driver::{Driver, KubernetesSupport, Readiness};
 use machine_api::{Arrival, Message, Outside};
 use net::HttpRequest;
 use protocol::{ClockControl, FromWorld, Input, Session, Stream, ToWorld};
@@ -14,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::{Duration, Instant, SystemTime};
 use tokio::sync::{broadcast, mpsc};
-use world::{Driver, Kubernetes, Outbound, Readiness};
+use world::Outbound;
 
 /// How long before now the world begins, in seconds. It starts faster than real time, and must not get ahead of it.
 const HEAD_START: u64 = 60;
@@ -66,7 +67,7 @@ pub fn start(
     let run = move || {
         let session = session.serving_from(epoch);
         let (mut out, recording) = (Vec::new(), Recording::of(session.clone(), records_all));
-        let driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+        let driver = Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut out);
         let (calls, notices, offset, traced) = Default::default();
         let mut simulation =
             Simulation { driver, calls, recording, epoch, offset, traced, window: None, webhooks, lost, notices, out };

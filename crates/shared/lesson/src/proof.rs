@@ -1,6 +1,6 @@
 //! The prover of labs, steps, exam tasks, incidents and drills, for the program and for `/write`.
 //!
-//! An exercise states its [`Claim`]s as data. A [`Prover`] tests them by sending actions to a bench (`world::Bench`),
+//! An exercise states its [`Claim`]s as data. A [`Prover`] tests them by sending actions to a bench (`driver::Bench`),
 //! which is in the same process or in a worker.
 
 mod drill;

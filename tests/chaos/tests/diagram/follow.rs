@@ -13,7 +13,7 @@ use protocol::{KeysQuery, Nodes, Setup, StepChange, Story, Subscription};
 /// The value of a key at a revision.
 fn stored(page: &Page, key: &[u8], revision: i64) -> Option<String> {
     let query = KeysQuery { key: Some(key.to_vec()), more_versions: 9, ..KeysQuery::default() };
-    let history = page.world.borrow().driver.world().still_store(&query).view.history?;
+    let history = reports::still_store(page.world.borrow().driver.world(), &query).view.history?;
     history.versions.into_iter().find(|version| version.revision <= revision)?.value
 }
 
@@ -74,7 +74,7 @@ fn check_numbers(page: &Page, story: &Story) {
 
 /// Everything that the player says about a story, which it finds out as the page does.
 fn tell(page: &Page, story: &Story) -> String {
-    let report = drawn::gatekeeper(story).map(|target| page.world.borrow().driver.world().inside(&target));
+    let report = drawn::gatekeeper(story).map(|target| reports::inside(page.world.borrow().driver.world(), &target));
     let request = report.and_then(|report| drawn::request_in(report, story));
 
     let mut told = String::new();
@@ -155,7 +155,7 @@ fn a_deletion_of_nothing_writes_nothing_after_the_trace_has_lost_the_write_befor
     pass_seconds(page);
     follow(page, 1, "etcdctl put color blue");
 
-    while page.world.borrow().driver.world().waterfall(1).is_some() {
+    while reports::waterfall(page.world.borrow().driver.world(), 1).is_some() {
         assert!(page.world.borrow().driver.world().now() < 7_200_000_000, "the trace is never trimmed");
         pass_seconds(page);
     }

@@ -15,7 +15,7 @@ struct Seen {
 
 impl Seen {
     fn of(session: &Session, target: &Target) -> Self {
-        let slide = Slide::new(Some(&session.world().inside(target)), Choice::default());
+        let slide = Slide::new(Some(&reports::inside(session.world(), target)), Choice::default());
         let Body::Drawn { picture, .. } = slide.body else { panic!("{target:?} has no picture") };
         Self { picture, sentence: slide.sentence.expect("a picture has a sentence").text }
     }

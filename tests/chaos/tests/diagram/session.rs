@@ -5,6 +5,7 @@ use crate::drawing::Drawing;
 use crate::stillness::Panes;
 use crate::truth::{Rules, Truth};
 use calendar::micros::SECOND;
+use driver::{Driver, KubernetesSupport};
 use lesson::spotlight::Spotlight;
 use page::cluster::{Scene, diagram_query};
 use picture::diagram::Sight;
@@ -13,7 +14,6 @@ use protocol::objects::ObjectsView;
 use protocol::{
     ClockControl, Fault, Flow, FromWorld, Input, Inside, Nodes, PromptState, Setup, Subscription, TerminalId, ToWorld,
 };
-use world::{Driver, Kubernetes};
 
 /// The time between two frames, in microseconds.
 const FRAME: u64 = 100_000;
@@ -46,7 +46,7 @@ impl Session {
 
     pub fn of(stored: protocol::Session) -> Self {
         let seed = stored.seed;
-        let driver = Driver::open(stored, &machine::maker(), Some(Kubernetes::kubeadm()), &mut Vec::new());
+        let driver = Driver::open(stored, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut Vec::new());
         let mut session = Self {
             driver,
             scene: Scene::default(),

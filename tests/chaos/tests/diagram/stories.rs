@@ -2,6 +2,7 @@
 
 use crate::drawing::Drawing;
 use crate::stillness::Panes;
+use driver::{Driver, KubernetesSupport};
 use lesson::spotlight::Spotlight;
 use page::breakage::headless::{Connection, Headless, TICK};
 use page::breakage::{Breakage, Caption, Director, Effect, Ending, FIRST_SEED, Theater};
@@ -18,7 +19,6 @@ use protocol::{
     Subscription, ToWorld,
 };
 use std::sync::LazyLock;
-use world::{Driver, Kubernetes};
 
 /// The pane of the Architecture page during a story, on a phone of 390×664.
 const LOW_PHONE: (f32, f32) = (380.0, 340.0);
@@ -62,7 +62,7 @@ pub type Page = Headless<Worker>;
 pub fn open(setup: Setup, view: Subscription) -> Page {
     let mut unread = Vec::new();
     let session = Session::fresh(FIRST_SEED, setup).with_etcd(Some(EtcdRelease::CURRENT));
-    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut unread);
+    let mut driver = Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut unread);
     driver.stop_hashing();
     while !driver.is_ready() {
         driver.pump(0, &mut || true, &mut unread);

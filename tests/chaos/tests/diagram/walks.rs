@@ -1,6 +1,7 @@
 //! Applies random applications, and compares Follow, the table of writes and its links with the settled cluster.
 
 use calendar::micros::SECOND;
+use driver::{Driver, KubernetesSupport};
 use json::{Value, json};
 use page::cluster::Known;
 use picture::insides::slide::{Body, Choice, Slide};
@@ -12,7 +13,6 @@ use protocol::{
     ToWorld,
 };
 use sim::Random;
-use world::{Driver, Kubernetes};
 
 const FRAME: u64 = SECOND / 4;
 /// The time in which any of the commands has done its work, and in which the pods of a lost node are replaced.
@@ -130,7 +130,7 @@ struct Walk {
 impl Walk {
     fn open(seed: u64) -> Self {
         let session = Session::fresh(seed, Setup::AtWork(Nodes::FEW));
-        let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut Vec::new());
+        let mut driver = Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut Vec::new());
         driver.stop_hashing();
         let mut walk = Self { driver, known: Known::default(), deed: String::new(), faults: Vec::new() };
         while !walk.driver.is_ready() {
@@ -220,7 +220,7 @@ impl Walk {
     }
 
     fn table(&self) -> WriteTable {
-        match self.driver.world().inside(&Target::new(Component::Etcd)).decisions {
+        match reports::inside(self.driver.world(), &Target::new(Component::Etcd)).decisions {
             Some(Decisions::Etcd(store)) => store.table,
             _ => panic!("etcd has an inside"),
         }
@@ -228,7 +228,7 @@ impl Walk {
 
     /// The id of the decision that an inside shows, and its picture.
     fn open_inside(&self, target: &Target) -> (String, Node) {
-        let slide = Slide::new(Some(&self.driver.world().inside(target)), Choice::default());
+        let slide = Slide::new(Some(&reports::inside(self.driver.world(), target)), Choice::default());
         let picture = if let Body::Drawn { picture, .. } = slide.body { picture } else { Node::default() };
         (slide.shown.unwrap_or_default(), picture)
     }
@@ -282,7 +282,8 @@ impl Walk {
             return self.require(false, "causes", || format!("{} has the cause {:?}", row.difference.key, row.cause));
         };
         let focus = protocol::decisions::Focus { at: row.at, object: None, revision: Some(revision) };
-        let report = self.driver.world().inside(&Target { focus: Some(focus), ..Target::new(Component::Etcd) });
+        let report =
+            reports::inside(self.driver.world(), &Target { focus: Some(focus), ..Target::new(Component::Etcd) });
         let Some(Decisions::Etcd(store)) = report.decisions else { panic!("etcd has an inside") };
         let cause = store.table.chain.iter().chain(&store.table.others).find(|it| it.revision == revision);
         self.require(cause.is_some_and(is_right), "causes", || {
@@ -304,7 +305,7 @@ impl Walk {
             let (shown, picture) = self.open_inside(target);
             let cards = with_class(&picture, if is_of_proxy { "in-sees" } else { "in-writes" });
             let has_write = cards.iter().any(|card| card.words().contains(&format!("rev. {revision}")));
-            let report = self.driver.world().inside(target);
+            let report = reports::inside(self.driver.world(), target);
             let written =
                 report.exchanges.iter().filter_map(|it| it.written.as_ref()).find(|it| it.revision == revision);
             let object = written.and_then(|it| it.difference.object.as_ref());

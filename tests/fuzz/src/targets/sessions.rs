@@ -1,8 +1,8 @@
 //! The data that page and worker receive from outside: stored and shared sessions, and messages.
 
 use calendar::micros::SECOND;
+use driver::Driver;
 use protocol::{Ended, Fault, FromWorld, Input, Logged, MadeUp, SESSION_VERSION, Session, Setup, TerminalId, ToWorld};
-use world::Driver;
 
 use super::Target;
 use crate::samples;

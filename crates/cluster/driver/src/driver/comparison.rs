@@ -1,11 +1,11 @@
 //! What a driver does for the judge: it keeps the world from before the first input of a step or a lab, also in a replay.
 
 use super::Driver;
-use crate::World;
-use crate::comparison::{Beginning, Comparison};
+use crate::forks::comparison::{Beginning, Comparison};
 use protocol::comparison::Request;
 use protocol::objects::Packed;
 use protocol::{FromWorld, Session};
+use world::World;
 
 /// The beginning of the current step or lab, and the request that is being answered.
 #[derive(Default)]

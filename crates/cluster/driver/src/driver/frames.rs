@@ -36,7 +36,8 @@ impl Driver {
         let changes =
             self.reporter.as_mut().and_then(|reporter| reporter.changes(&self.world)).map(FromWorld::Kubernetes);
         let details = self.inspected.as_ref().and_then(|component| self.details(component));
-        let (wire, wire_skipped) = self.world.wire_since(&mut self.last_sent.wire, WIRE_MAX);
+        let (wire, wire_skipped) =
+            reports::messages::wire::since(self.world.cluster(), &mut self.last_sent.wire, WIRE_MAX);
         let console = self.console();
         let prompts = self.world.prompts();
         let commands = self.world.commands();
@@ -64,7 +65,7 @@ impl Driver {
             prompts: prompts.iter().filter(|p| !self.last_sent.prompts.contains(p)).cloned().collect(),
             commands: news_of(&commands),
             lines: self.sent_records.news(&self.world),
-            sales: self.world.cluster.sales(),
+            sales: self.world.cluster().sales(),
             details: details.clone(),
         };
         self.time.reported.take_if(|_| !frame.commands.is_empty());

@@ -1,13 +1,15 @@
 //! What a driver does for tips and word-by-word explanations. It works between two frames, so a prompt comes first.
 
 use super::Driver;
-use crate::{Told, World, scrollback::Scrollback, writes::binary_tip};
+use crate::replay::scrollback::Scrollback;
 use calendar::micros::SECOND;
 use machine_api::tips::{LineState, Tact, TypedLine};
 use protocol::help::{Answer, LineTips, Request, Tip};
 use protocol::objects::Packed;
 use protocol::{FromWorld, Session, TerminalId};
+use reports::writes::decode::binary_tip;
 use sorted::SortedMap;
+use world::{Told, World};
 
 /// When a line that still runs without a tip is examined, in microseconds of world time after its start. The fault that
 /// it waits for can take a while to show.
@@ -71,7 +73,7 @@ impl Help {
 
     /// Whether a line has printed binary values that it has to offer as YAML, which it also does while tips are off.
     pub fn has_binaries(&self, world: &World) -> bool {
-        let is_new = world.etcd_calls.binaries().next_back().is_some_and(|read| read.number > self.last_read);
+        let is_new = world.etcd_calls().binaries().next_back().is_some_and(|read| read.number > self.last_read);
         !self.is_deferred && self.wants_tips.is_some() && (is_new || !self.unexplained.is_empty())
     }
 
@@ -82,7 +84,7 @@ impl Help {
 
     /// Whether a replay may apply its next input. That of an exam first finds the tips so far, for the review.
     pub fn lets_replay_continue(&mut self, world: &World) -> bool {
-        if self.is_active() && world.cluster.setup().has_base && !self.has_timed_out() {
+        if self.is_active() && world.cluster().setup().has_base && !self.has_timed_out() {
             while self.examine_next(world) {}
             return self.loading_time.is_none();
         }
@@ -132,16 +134,16 @@ impl Help {
 
     /// Explains the bytes of Kubernetes' objects that a line has printed, once it has ended.
     fn offer_yaml(&mut self, world: &World, output: &Scrollback) {
-        for read in world.etcd_calls.binaries().filter(|read| read.number > self.last_read) {
+        for read in world.etcd_calls().binaries().filter(|read| read.number > self.last_read) {
             if !self.unexplained.contains(&read.command) {
                 self.unexplained.push(read.command);
             }
         }
-        self.last_read = world.etcd_calls.binaries().next_back().map_or(0, |read| read.number);
+        self.last_read = world.etcd_calls().binaries().next_back().map_or(0, |read| read.number);
 
         for command in std::mem::take(&mut self.unexplained) {
             let lines = world.typed_lines(0);
-            let reads = || world.etcd_calls.binaries().filter(|read| read.command == command);
+            let reads = || world.etcd_calls().binaries().filter(|read| read.command == command);
             let Some(last) = reads().next_back() else { continue };
             let Some(line) = lines.iter().rfind(|line| line.command == command && line.started_at <= last.at) else {
                 continue;
@@ -208,7 +210,7 @@ impl Driver {
         self.help.requests = requests;
 
         if self.is_ready() && self.waiting.is_empty() && !self.help.is_output_pending {
-            if let Some((line, note)) = self.world.note_of_answer.take() {
+            if let Some((line, note)) = self.world.take_note_of_answer() {
                 self.help.offer_note(line, note);
             }
             self.help.offer_yaml(&self.world, &self.shown);

@@ -14,20 +14,14 @@ mod story;
 mod timeline;
 mod why;
 
-use crate::{
-    Bench, Trials, World, WorldSetup,
-    check::Check,
-    checkpoint::{Checkpoint, Progress},
-    clock_step::ClockStep,
-    files::{self, Queries},
-    inside::{self, Observer},
-    kubernetes::{Kubernetes, Reporter},
-    preparation::Preparation,
-    records::SentRecords,
-    replay::Replay,
-    scrollback::Scrollback,
-    wire,
-};
+use crate::clock_step::ClockStep;
+use crate::forks::check::Check;
+use crate::forks::files::{self, Queries};
+use crate::replay::Replay;
+use crate::replay::checkpoint::{Checkpoint, Progress};
+use crate::replay::scrollback::Scrollback;
+use crate::sent_lines::SentRecords;
+use crate::{Bench, KubernetesSupport, Trials};
 use completion::PendingCompletion;
 use machine_api::Maker;
 use protocol::objects::Packed;
@@ -36,8 +30,14 @@ use protocol::{
     ClockControl, CommandView, Details, FromWorld, Input, Inside, Logged, MemberView, PromptState, PromptView,
     REPLAY_REPORT_INTERVAL, Session, Setup, ToWorld, Verdict,
 };
+use reports::diagram::Reporter;
+use reports::etcd_view::Observer;
+use reports::messages::wire;
 use sim::Drift;
 use std::collections::VecDeque;
+use world::network::message_faults;
+use world::preparation::Preparation;
+use world::{Kubernetes, World, WorldSetup};
 
 /// The speed of real time, in thousandths as in [`ClockControl::Speed`].
 const SPEED_ONE: u32 = 1000;
@@ -60,7 +60,7 @@ pub struct Driver {
     world: World,
     machines: Maker,
     /// Support for worlds with Kubernetes, if this driver has it.
-    kubernetes: Option<Kubernetes>,
+    kubernetes: Option<KubernetesSupport>,
     playing: bool,
     speed: u32,
     /// World time still to be simulated, in thousandths of a microsecond.
@@ -105,7 +105,7 @@ pub struct Driver {
     last_sent: SentState,
     sent_records: SentRecords,
     observer: Observer,
-    inspector: crate::decisions::Inspector,
+    inspector: reports::insides::Inspector,
     time: timeline::Timekeeping,
     /// Reports on Kubernetes, in worlds that have it.
     reporter: Option<Box<dyn Reporter>>,
@@ -125,7 +125,12 @@ struct SentState {
 impl Driver {
     /// Creates the world of a session. The following pumps replay its log. If the session is invalid, or needs
     /// Kubernetes and this driver has no support for it, the page gets a reason and a fresh world from the same seed.
-    pub fn open(session: Session, machines: &Maker, kubernetes: Option<Kubernetes>, out: &mut Vec<FromWorld>) -> Self {
+    pub fn open(
+        session: Session,
+        machines: &Maker,
+        kubernetes: Option<KubernetesSupport>,
+        out: &mut Vec<FromWorld>,
+    ) -> Self {
         Self::open_drifting(session, machines, kubernetes, Drift::default(), out)
     }
 
@@ -139,11 +144,11 @@ impl Driver {
     pub fn open_drifting(
         session: Session,
         machines: &Maker,
-        kubernetes: Option<Kubernetes>,
+        kubernetes: Option<KubernetesSupport>,
         drift: Drift,
         out: &mut Vec<FromWorld>,
     ) -> Self {
-        let prepared = session.check().and_then(|()| prepare(&session, kubernetes));
+        let prepared = session.check().and_then(|()| prepare(&session, kubernetes.map(|support| support.simulation)));
         let (mut session, preparation) = match prepared {
             Ok(preparation) => (session, preparation),
             Err(reason) => {
@@ -159,7 +164,7 @@ impl Driver {
         let (progress, of) = (Progress::of(&session), kubernetes.filter(|_| setup.kubernetes));
         let comparisons = comparison::Comparisons::of(&session);
         let replay = Replay::new(session, preparation, setup.kubelet, of);
-        let reporter = of.map(Kubernetes::observer);
+        let reporter = of.map(|support| (support.observer)());
         Self { comparisons, ..Self::replaying(world, replay, progress, (machines.clone(), kubernetes), reporter) }
     }
 
@@ -183,7 +188,7 @@ impl Driver {
         self.shown.extend(std::iter::from_fn(|| self.printed.pop()));
         let comparisons = self.comparisons.resumed(&session);
         let replay = Replay::resumed(session, self.progress.inputs(), self.shown);
-        let reporter = self.reporter.and(self.kubernetes).map(Kubernetes::observer);
+        let reporter = self.reporter.and(self.kubernetes).map(|support| (support.observer)());
         let driver = Self::replaying(self.world, replay, self.progress, (self.machines, self.kubernetes), reporter);
         Self { comparisons, ..driver }
     }
@@ -192,7 +197,7 @@ impl Driver {
         world: World,
         replay: Replay,
         progress: Progress,
-        (machines, kubernetes): (Maker, Option<Kubernetes>),
+        (machines, kubernetes): (Maker, Option<KubernetesSupport>),
         reporter: Option<Box<dyn Reporter>>,
     ) -> Self {
         Self {
@@ -277,7 +282,7 @@ impl Driver {
                 out.extend(self.observer.restore_changes(&self.world, self.time.past));
                 out.push(FromWorld::Debrief(self.world.debrief(&lab)));
             }
-            ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
+            ToWorld::Follow(command) => out.push(FromWorld::Waterfall(reports::waterfall(&self.world, command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(&|it| it.id == command))),
             ToWorld::ReplayNumbered(number) => out.push(FromWorld::Story(self.story(&|it| it.number == Some(number)))),
             ToWorld::Continue(command) => out.push(self.continued_story(command)),
@@ -402,12 +407,12 @@ impl Driver {
 
     /// Reports what the views show, of the present or of the moment that the page looks at.
     fn report(&mut self, with_frame: bool, wall: u64, out: &mut Vec<FromWorld>) {
-        let present = self.moment().map(|moment| self.world.cluster.show_past(moment));
+        let present = self.moment().map(|moment| self.world.cluster_mut().show_past(moment));
         self.help.is_output_pending = !with_frame;
         if with_frame {
             self.since_frame = 0;
             self.frame(out);
-            out.extend(self.world.machine.take_file_news().iter().map(files::message));
+            out.extend(self.world.machine_mut().take_file_news().iter().map(files::message));
         }
         if let Some(reporter) = self.reporter.as_mut().filter(|_| self.hidden.is_none()) {
             // The rules of "Why?" only read the present.
@@ -420,7 +425,7 @@ impl Driver {
             let objects = self.reporter.as_ref().map(|reporter| reporter.stored_objects());
             out.extend(self.inspector.report(&self.world, objects, self.time.past, wall));
         }
-        present.into_iter().for_each(|present| self.world.cluster.show_present(present));
+        present.into_iter().for_each(|present| self.world.cluster_mut().show_present(present));
         out.extend(self.report_mechanism(wall));
         if with_frame {
             self.report_timeline(out);
@@ -455,9 +460,9 @@ impl Driver {
                 return true;
             }
             let Some(input) = self.waiting.pop_front() else { return true };
-            if let Some(words) = inside::outcome(&self.world.cluster, &input) {
+            if let Some(words) = message_faults::outcome(self.world.cluster(), &input) {
                 out.push(FromWorld::Inside(Inside::Outcome(words)));
-                out.extend(inside::message(&self.world.cluster, &input).map(FromWorld::MadeUp));
+                out.extend(message_faults::message(self.world.cluster(), &input).map(FromWorld::MadeUp));
             }
             if let (Input::Submit { text, .. }, Some(kubernetes)) = (&input, self.kubernetes) {
                 out.extend((kubernetes.generated_names)(&self.world, text).into_iter().map(FromWorld::MadeUp));
@@ -498,9 +503,9 @@ impl Driver {
             out.push(FromWorld::Ready);
             self.behind = false;
             // A replay asks for no downloads.
-            self.world.machine.take_file_news();
+            self.world.machine_mut().take_file_news();
             // Messages from before the learner's arrival are not reported.
-            self.last_sent.wire = wire::last(&self.world.cluster);
+            self.last_sent.wire = wire::last(self.world.cluster());
             return self.frame(out);
         }
         if self.world.now() >= self.replayed + REPLAY_REPORT_INTERVAL {
@@ -511,9 +516,9 @@ impl Driver {
     }
 
     fn details(&self, component: &protocol::Part) -> Option<Details> {
-        let of_kubernetes = || self.reporter.as_ref()?.details(&self.world.cluster, component);
-        let past = crate::view::past_details(&self.world.cluster, component);
-        past.or_else(|| self.world.details(component.member()?)).or_else(of_kubernetes)
+        let of_kubernetes = || self.reporter.as_ref()?.details(self.world.cluster(), component);
+        let past = reports::members::panel::past_details(self.world.cluster(), component);
+        past.or_else(|| reports::members::panel::details(&self.world, component.member()?)).or_else(of_kubernetes)
     }
 }
 

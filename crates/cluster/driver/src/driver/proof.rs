@@ -7,7 +7,9 @@ use protocol::{FromWorld, objects::Packed, proof::Action};
 impl Driver {
     #[inline(never)] // It stays out of the first download.
     pub(super) fn start_action(&mut self, action: &Packed<Action>) {
-        let bench = self.bench.get_or_insert_with(|| Box::new(Bench::new(self.machines.clone(), self.kubernetes)));
+        let bench = self.bench.get_or_insert_with(|| {
+            Box::new(Bench::new(self.machines.clone(), self.kubernetes.map(|support| support.simulation)))
+        });
         action.open().into_iter().for_each(|action| bench.start(action));
     }
 

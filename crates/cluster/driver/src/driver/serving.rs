@@ -1,8 +1,11 @@
 //! What a driver does for `kubarium up`, where clients come and go, and so does the page.
 
-use super::{Driver, SPEED_ONE, SentState, timeline::Timekeeping};
-use crate::{Kubernetes, Outbound, inside::Observer, wire};
+use super::timeline::Timekeeping;
+use super::{Driver, SPEED_ONE, SentState};
 use protocol::FromWorld;
+use reports::etcd_view::Observer;
+use reports::messages::wire;
+use world::Outbound;
 
 /// The records that the trace keeps after [`Driver::forget_trace`].
 const RECORDS_MAX: usize = 100_000;
@@ -10,7 +13,7 @@ const RECORDS_MAX: usize = 100_000;
 impl Driver {
     /// Takes the messages for real clients. They are kept from the first call on.
     pub fn take_outbound(&mut self) -> Vec<Outbound> {
-        self.world.outbound.replace(Vec::new()).unwrap_or_default()
+        self.world.take_outbound()
     }
 
     /// Sends at most one frame in this many microseconds of wall time, however often it is pumped.
@@ -36,17 +39,17 @@ impl Driver {
 
     /// Drops the records of the trace, which keep the content of their messages in memory. Only views read them.
     pub fn forget_trace(&mut self) {
-        self.world.cluster.sim.set_trace_capacity(0);
-        self.world.cluster.sim.set_trace_capacity(RECORDS_MAX);
+        self.world.cluster_mut().sim.set_trace_capacity(0);
+        self.world.cluster_mut().sim.set_trace_capacity(RECORDS_MAX);
     }
 
     /// Reports everything again, for a page that has just opened.
     pub fn report_again(&mut self, out: &mut Vec<FromWorld>) {
         self.shown.extend(std::iter::from_fn(|| self.printed.pop()));
         self.printed = std::mem::take(&mut self.shown);
-        self.last_sent = SentState { wire: wire::last(&self.world.cluster), ..SentState::default() };
+        self.last_sent = SentState { wire: wire::last(self.world.cluster()), ..SentState::default() };
         (self.observer, self.time) = (Observer::default(), Timekeeping::default());
-        self.reporter = self.reporter.take().and(self.kubernetes).map(Kubernetes::observer);
+        self.reporter = self.reporter.take().and(self.kubernetes).map(|support| (support.observer)());
         out.push(FromWorld::Ready);
         self.frame(out);
     }

@@ -1,8 +1,8 @@
 //! A replay in small steps, for a program that shows each input with its output, and names the one before a panic.
 
 use super::Driver;
-use crate::World;
 use protocol::ConsoleChunk;
+use world::World;
 
 /// How often a step lets the world continue, so that output appears while a long command runs.
 const TURNS: u32 = 1_000;

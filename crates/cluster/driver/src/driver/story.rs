@@ -11,7 +11,7 @@ impl Driver {
         let view = self.world.commands().into_iter().find(is_wanted)?;
         match self.kubernetes.filter(|_| self.reporter.is_some()) {
             Some(kubernetes) => (kubernetes.story)(&self.world, &view),
-            None => crate::story::of(&self.world, &view),
+            None => reports::stories::of(&self.world, &view),
         }
     }
 
@@ -22,6 +22,6 @@ impl Driver {
 
     #[inline(never)]
     pub(super) fn decoded(&self, version: &Packed<KeyVersion>) -> Option<FromWorld> {
-        Some(FromWorld::Inside(Inside::Decoded(Packed::of(&self.world.decode(version.open()?)))))
+        Some(FromWorld::Inside(Inside::Decoded(Packed::of(&reports::decode(&self.world, version.open()?)))))
     }
 }

@@ -1,15 +1,16 @@
 //! What a driver does for the timeline: it reports the history, shows earlier moments, and skips ahead.
 
 use super::{Driver, SPEED_ONE};
-use crate::cash_register::CashRegister;
 use crate::clock_step::ClockStep;
-use crate::history::{Moment, SAMPLE};
 use calendar::micros::SECOND;
 use protocol::objects::Packed;
 use protocol::raft::Spread;
 use protocol::timeline::{Event, Mark, SKIP_LIMIT, Skipped, Timeline, TimelineRequest};
 use protocol::{ClockControl, FLOW_SECONDS, Flow, FromWorld, PromptState, Subscription};
 use std::sync::Arc;
+use world::cluster::cash_register::CashRegister;
+use world::cluster::moment::Moment;
+use world::records::history::SAMPLE;
 
 /// How much faster than real time a skip is at most. Five minutes then take a second, so you see them pass.
 const SKIP_FACTOR: u64 = 300;
@@ -124,12 +125,9 @@ impl Driver {
             return;
         }
 
-        let now = self.world.now();
-        if let Some(history) = &mut self.world.history {
-            history.keep_exactly(&self.world.cluster, now);
-        }
+        self.world.keep_moment(reports::members::raft::held_raft(self.world.cluster()));
         self.hasten_objects();
-        self.time.spread = crate::inside::spread(&self.world.cluster);
+        self.time.spread = reports::members::raft::spread(self.world.cluster());
         self.time.skips += 1;
         self.time.skipped = Skipped::Done;
         self.time.reported = None;
@@ -144,12 +142,12 @@ impl Driver {
 
     /// The moment that the views show instead of the present.
     pub(super) fn moment(&self) -> Option<Arc<Moment>> {
-        Some(self.world.history.as_ref()?.moment(self.time.past?))
+        Some(self.world.history()?.moment(self.time.past?))
     }
 
     /// Gives flows the counts of the time that the views show. The history does not tell Services apart.
     pub(super) fn flows_as_shown(&self, mut flows: Vec<Flow>) -> Vec<Flow> {
-        let Some((at, history)) = self.time.past.zip(self.world.history.as_ref()) else { return flows };
+        let Some((at, history)) = self.time.past.zip(self.world.history()) else { return flows };
         let [flow] = &mut flows[..] else { return Vec::new() };
         let seconds = (at / SECOND).saturating_sub(FLOW_SECONDS)..at / SECOND;
         for of in history.requests.iter().filter(|of| seconds.contains(&of.second)) {
@@ -179,7 +177,7 @@ impl Driver {
     /// A number that changes with each consequence and each end of a command.
     fn events(&self) -> u64 {
         let ended: u64 = self.world.prompts().iter().map(|prompt| u64::from(prompt.ended)).sum();
-        ended + self.world.history.as_ref().map_or(0, |history| history.consequences)
+        ended + self.world.history().map_or(0, |history| history.consequences)
     }
 
     /// Continues a skip for some wall time; `false` if there is none.
@@ -190,7 +188,7 @@ impl Driver {
             self.behind = !(self.world.advance(skip.until.min(self.world.now() + SAMPLE), in_time) && in_time());
             // Only the messages around the event are worth drawing.
             if skip.events == Some(self.events()) && skip.until > self.world.now() + AFTERMATH {
-                self.last_sent.wire = crate::wire::last(&self.world.cluster);
+                self.last_sent.wire = reports::messages::wire::last(self.world.cluster());
             } else if skip.events.take_if(|before| *before != self.events()).is_some() {
                 skip.until = self.world.now() + AFTERMATH;
             }
@@ -208,7 +206,7 @@ impl Driver {
 
     /// Reports the timeline if the page shows it: after each event, and once in a second of the world.
     pub(super) fn report_timeline(&mut self, out: &mut Vec<FromWorld>) {
-        let Some(history) = self.world.history.as_ref().filter(|_| self.time.is_watched) else { return };
+        let Some(history) = self.world.history().filter(|_| self.time.is_watched) else { return };
         let (since, now) = (history.since(), self.world.now());
         let state = (now / SECOND, history.consequences);
         if self.time.reported.replace(state) == Some(state) {
@@ -224,7 +222,7 @@ impl Driver {
         }
         let surveyor = self.kubernetes.filter(|_| self.time.with_survey && self.reporter.is_some());
         let survey = surveyor.map(|kubernetes| (kubernetes.survey)(&self.world));
-        let seconds = self.world.cluster.cash_register().map_or(&history.requests, CashRegister::seconds);
+        let seconds = self.world.cluster().cash_register().map_or(&history.requests, CashRegister::seconds);
         let (requests, skips, skip) = (seconds.iter().copied().collect(), self.time.skips, self.time.skipped);
         let (visits, spread) = (history.visits.iter().copied().collect(), self.time.spread.clone());
         let timeline = Timeline { since, now, marks, requests, visits, skips, skip, survey, spread };

@@ -2,11 +2,10 @@
 //! progress of the program `why`.
 
 use super::Driver;
-use crate::World;
-use crate::inquest::Investigation;
 use machine_api::why::Question;
 use protocol::{ConsoleChunk, FromWorld, Progress, Step, Stream, Subject, TerminalId, Why};
-use why::Asker;
+use world::World;
+use world::explanations::inquest::Investigation;
 
 /// The latest question of the page, while its experiments run.
 pub(super) struct Asked {
@@ -63,9 +62,9 @@ impl Driver {
         let can_fork = self.is_ready() && self.world.machine().is_here();
         self.asked = None;
 
-        let answers = match self.world.supervision {
+        let answers = match self.world.open_investigation(&question, can_fork) {
             None => why::of_etcd(&self.world, &question),
-            Some(supervision) => (supervision.investigate)(&self.world, &question, Asker::Page, can_fork).map(|it| {
+            Some(opened) => opened.map(|it| {
                 let answers = it.answers();
                 let reported = answers.first().and_then(|why| why.progress);
                 self.asked = reported.is_some().then_some(Asked { investigation: it, reported });

@@ -1,8 +1,9 @@
 //! Carries out the actions of a proof. The program and the site's worker both use it, so they get the same verdicts.
 
-use crate::comparison::{Beginning, Comparison};
-use crate::records::SentRecords;
-use crate::{Kubernetes, Trials, World, WorldSetup, check::Check, preparation::Preparation};
+use super::check::Check;
+use super::comparison::{Beginning, Comparison};
+use crate::Trials;
+use crate::sent_lines::SentRecords;
 use calendar::micros::SECOND;
 use machine_api::Maker;
 use protocol::comparison::Request;
@@ -10,6 +11,8 @@ use protocol::objects::Packed;
 use protocol::proof::{Action, Failure, Report};
 use protocol::trial::Outcome;
 use protocol::{Input, LabSetup, PromptState, TerminalId};
+use world::preparation::Preparation;
+use world::{Kubernetes, World, WorldSetup};
 
 /// The time limit for a block of commands.
 pub(crate) const TYPE_LIMIT: u64 = 300 * SECOND;
@@ -138,7 +141,7 @@ impl Bench {
                 let report = until_prompt(world, next, *limit, in_time)?;
                 report.map(|outcome| Outcome {
                     lines: self.sent_records.news(world),
-                    sales: world.cluster.sales(),
+                    sales: world.cluster().sales(),
                     ..outcome
                 })
             }

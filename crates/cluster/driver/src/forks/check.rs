@@ -1,9 +1,9 @@
 //! Checks whether a lab's goal is reached. A check runs in a fork of the world, so it changes nothing.
 
-use crate::World;
 use calendar::micros::SECOND;
 use machine_api::Job;
-use protocol::{Debrief, Postmortem, Verdict, objects::Packed};
+use protocol::Verdict;
+use world::World;
 
 /// The world time a check may take, in microseconds. A client that reaches no server gives up after five seconds, and a
 /// check makes several requests.
@@ -24,37 +24,19 @@ pub(crate) struct Check {
     pub says_max: usize,
 }
 
-impl World {
-    /// Runs a check in a fork of this world. Exit code 0 means that the goal is reached; standard output tells the
-    /// learner what is missing.
-    pub fn check(&self, script: &str) -> Verdict {
-        let mut check = Check::start(self, script);
-        check.advance().unwrap_or_else(|| check.verdict())
-    }
-
-    /// What the learner's commands have done in a lab with this task and solution. Without Kubernetes, only an
-    /// incident has an account.
-    pub fn debrief(&self, lab: &str) -> Debrief {
-        if let Some(postmortem) = self.postmortem() {
-            return Debrief { incident: Packed::of(&postmortem), ..Debrief::default() };
-        }
-        self.supervision.map(|supervision| (supervision.visiting.debrief)(self, lab)).unwrap_or_default()
-    }
-
-    /// The causes of an incident and the side effects of its repair; `None` in any other world.
-    pub fn postmortem(&self) -> Option<Postmortem> {
-        let mut postmortem = why::postmortem(self)?;
-        postmortem.side_effects.extend(self.supervision.iter().flat_map(|it| (it.side_effects)(self)));
-        Some(postmortem)
-    }
+/// Runs a check in a fork of this world. Exit code 0 means that the goal is reached; standard output tells the
+/// learner what is missing.
+pub fn check(world: &World, script: &str) -> Verdict {
+    let mut check = Check::start(world, script);
+    check.advance().unwrap_or_else(|| check.verdict())
 }
 
 impl Check {
     /// Starts a check of the current world.
     pub fn start(world: &World, script: &str) -> Self {
         // A script cannot find out what has happened before it began.
-        let failed = world.supervision.and_then(|supervision| (supervision.visiting.failed)(world));
-        let failed = failed.or_else(|| Some(world.cluster.cash_register()?.sales().lost));
+        let failed = world.failed_visits();
+        let failed = failed.or_else(|| Some(world.cluster().cash_register()?.sales().lost));
         let mut lines: String = failed.map(|failed| format!("FAILED_REQUESTS={failed}\n")).unwrap_or_default();
         let reckless = world.postmortem().and_then(|it| it.side_effects.into_iter().find(|effect| effect.is_reckless));
         lines.extend(reckless.map(|effect| format!("RECKLESS='{}'\n", effect.finding.text.replace('\'', "’"))));

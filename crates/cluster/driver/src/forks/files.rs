@@ -1,8 +1,10 @@
 //! Answers the page's questions about files. Those that need a program run it in a fork, so none changes the world.
 
-use crate::{World, check::Check, own_files};
+use super::check::Check;
+use super::own_files;
 use protocol::files::{Bytes, DOCUMENTS_MAX, FileAnswer, FileNews, FileQuery};
-use protocol::{FromWorld, Input, objects::Packed};
+use protocol::{FromWorld, objects::Packed};
+use world::World;
 
 /// The folder in a fork for the input and output of its script.
 const WORK: &str = "/tmp/kubarium";
@@ -60,7 +62,7 @@ impl Trial {
     fn start(world: &World, query: &FileQuery) -> Self {
         let mut fork = world.fork();
         // The text is in a file, so that the shell never reads it as a command.
-        let mut write = |name: &str, text: &str| fork.machine.write(&format!("{WORK}/{name}"), text.as_bytes());
+        let mut write = |name: &str, text: &str| fork.machine_mut().write(&format!("{WORK}/{name}"), text.as_bytes());
         let (script, documents) = match query {
             FileQuery::Archive(path) => {
                 write("path", path);
@@ -110,19 +112,6 @@ impl Trial {
 
 fn content(world: &World, path: &str) -> FileAnswer {
     world.machine().read(path).map_or(FileAnswer::Nothing, |content| FileAnswer::Content(Bytes(content.into())))
-}
-
-impl World {
-    /// Applies an input with files, in a program that has all of its code.
-    ///
-    /// # Errors
-    /// Why the machine has refused it.
-    pub fn receive(&mut self, input: &Input) -> Result<(), String> {
-        self.apply(input);
-        self.run_until(self.now());
-        let refusal = |news| if let FileNews::Stored { refusal } = news { refusal } else { None };
-        self.machine.take_file_news().into_iter().find_map(refusal).map_or(Ok(()), Err)
-    }
 }
 
 /// Answers [`FileQuery::Namespace`].

@@ -1,9 +1,9 @@
 //! Finds your files in the home directory of one world, and packs them for `~/earlier` in another.
 
-use crate::World;
 use machine_api::HOME;
 use protocol::files::{Bytes, EARLIER, FileAnswer, FileEntry, OwnFile, OwnFiles, Parcel, ParcelFile, is_executable};
 use std::collections::{BTreeMap, BTreeSet};
+use world::World;
 
 /// The most files that come along, and their most bytes together. They become an input, which every copy stores.
 const FILES_MAX: usize = 1_000;

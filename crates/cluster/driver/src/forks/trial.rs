@@ -1,12 +1,12 @@
 //! Tries command lines in forks. Each line begins on the same stage, so a wrong answer to a drill leaves nothing behind.
 
-use crate::World;
-use crate::check::{Check, TURNS};
-use crate::records::SentRecords;
+use super::check::{Check, TURNS};
+use crate::sent_lines::SentRecords;
 use machine_api::Job;
 use protocol::objects::Packed;
 use protocol::trial::{ERRORS, End, Line, OUTPUT, Outcome, Trial};
 use protocol::{CommandState, ConsoleChunk, Input, KeysQuery, PromptState, Stream, TerminalId};
+use world::World;
 
 const TERMINAL: TerminalId = TerminalId(0);
 /// How often to look whether a line has ended, in microseconds.
@@ -90,7 +90,7 @@ impl Trials {
                 Step::Line(typed) => {
                     outcome.end = Some(typed.advance(&mut outcome.console)?);
                     outcome.lines = SentRecords::default().news(&typed.fork);
-                    outcome.store = Packed::of(&typed.fork.still_store(&KeysQuery::default()));
+                    outcome.store = Packed::of(&reports::still_store(&typed.fork, &KeysQuery::default()));
                 }
                 Step::Script(check) => outcome.verdicts.push(check.advance()?),
                 Step::Idle(_) => {}
@@ -107,7 +107,7 @@ impl Trials {
                     fork.open_terminal(TERMINAL);
                     fork.run_until(fork.now());
                     fork.take_console(OUTPUT_MAX);
-                    outcome.store = Packed::of(&fork.still_store(&KeysQuery::default()));
+                    outcome.store = Packed::of(&reports::still_store(&fork, &KeysQuery::default()));
                     self.stage = Some(Box::new(fork));
                 }
                 return Some(outcome);
@@ -173,7 +173,7 @@ impl Typed {
         for (path, stream) in [(OUTPUT, Stream::Out), (ERRORS, Stream::Err)] {
             let text: String =
                 console.iter().filter(|chunk| chunk.stream == stream).map(|chunk| &*chunk.text).collect();
-            self.fork.machine.write(path, text.as_bytes());
+            self.fork.machine_mut().write(path, text.as_bytes());
         }
         self.fork
     }

@@ -2,19 +2,22 @@
 //! release, commands may take a different time, and the world may generate different names. Inputs then wait for the
 //! events that preceded them, and typed names are replaced with those of this world.
 
-use crate::{
-    World,
-    generated_words::Translator,
-    history::{History, Witness},
-    inside::{message, redirect},
-    kubernetes::Kubernetes,
-    preparation::Preparation,
-    scrollback::Scrollback,
-};
+pub(crate) mod checkpoint;
+mod generated_words;
+pub(crate) mod names;
+pub(crate) mod scrollback;
+
+use crate::KubernetesSupport;
 use calendar::micros::SECOND;
+use generated_words::Translator;
 use protocol::{
     CommandView, Ended, Input, Logged, PromptState, PromptView, SESSION_VERSION, Session, TERMINALS_MAX, TerminalId,
 };
+use scrollback::Scrollback;
+use world::World;
+use world::network::message_faults::{message, redirect};
+use world::preparation::Preparation;
+use world::records::history::Witness;
 
 /// How often to check whether an input has waited long enough.
 const STRIDE: u64 = SECOND / 100;
@@ -88,7 +91,12 @@ struct TerminalState {
 }
 
 impl Replay {
-    pub fn new(stored: Session, preparation: Option<Preparation>, has_kubelet: bool, of: Option<Kubernetes>) -> Self {
+    pub fn new(
+        stored: Session,
+        preparation: Option<Preparation>,
+        has_kubelet: bool,
+        of: Option<KubernetesSupport>,
+    ) -> Self {
         let mut recorded = Session { version: SESSION_VERSION, log: Vec::new(), ended: Vec::new(), ..stored.clone() };
         recorded.log.reserve(stored.log.len());
         let mut stored = stored;
@@ -118,7 +126,7 @@ impl Replay {
             last: (0, 0),
             is_pressed: false,
             translator: None,
-            last_write: of.map(|of| of.last_write),
+            last_write: of.map(|of| of.simulation.last_write),
             witness: of.map(|of| of.witness),
             record: 0,
             last_write_at: 0,
@@ -174,10 +182,7 @@ impl Replay {
             }
             self.preparation = None;
         }
-        if world.history.is_none() {
-            let witness = self.witness.map(|witness| witness());
-            world.history = Some(History::begin(world, witness, self.stored.exercise().is_some()));
-        }
+        world.begin_history(self.witness, reports::members::raft::still_raft, self.stored.exercise().is_some());
         loop {
             let Some(next) = self.stored.log.last() else {
                 if !world.advance(self.check_at.max(self.until()), in_time) || !may_continue(world, None) {
@@ -304,7 +309,7 @@ impl Replay {
         let Some(next) = self.stored.log.last() else { return false };
         matches!(next.input, Input::Drop { .. } | Input::Delay { .. })
             && world.now() < next.at + self.delay + CATCH
-            && redirect(&world.cluster, &next.input, &self.stored.names).is_none()
+            && redirect(world.cluster(), &next.input, &self.stored.names).is_none()
     }
 
     fn apply_input(&mut self, world: &mut World, Logged { at, mut input }: Logged) {
@@ -330,10 +335,10 @@ impl Replay {
                 }
             }
             Input::Drop { .. } | Input::Delay { .. } if self.has_diverged => {
-                if let Some(aimed) = redirect(&world.cluster, &input, &self.stored.names) {
+                if let Some(aimed) = redirect(world.cluster(), &input, &self.stored.names) {
                     input = aimed;
                 }
-                self.recorded.names.extend(message(&world.cluster, &input));
+                self.recorded.names.extend(message(world.cluster(), &input));
             }
             _ => {}
         }
@@ -346,7 +351,7 @@ impl Replay {
     /// Collects output for the page to show later.
     fn collect_output(&mut self, world: &mut World) {
         let members =
-            || world.cluster.members().iter().filter_map(|member| world.cluster.server(member.node)?.member_id());
+            || world.cluster().members().iter().filter_map(|member| world.cluster().server(member.node)?.member_id());
         let translator = self.translator.get_or_insert_with(|| Translator::of(members().map(|id| format!("{id:x}"))));
         let chunks = world.take_console(usize::MAX);
         translator.read(&chunks);

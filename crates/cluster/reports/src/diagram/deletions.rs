@@ -1,15 +1,15 @@
 //! The pods that your commands have deleted. The diagram keeps a trace of them, because their replacements look the same.
 
-use super::decisions::your_requests;
-use crate::cluster::Cluster;
+use crate::insides::decisions::your_requests;
 use calendar::micros::SECOND;
 use protocol::decisions::{ApiOutcome, ApiRequest};
 use protocol::{DELETED_SECONDS, PodView};
 use std::ops::RangeInclusive;
+use world::cluster::Cluster;
 
 /// The most pods that are remembered, for a look at the past, and the most at one time.
 const KEPT_MAX: usize = 32;
-pub(super) const SHOWN_MAX: usize = 4;
+pub(crate) const SHOWN_MAX: usize = 4;
 
 /// How long after etcd has stored a deletion the API server may still be working on its request.
 const ANSWERING: u64 = SECOND / 10;

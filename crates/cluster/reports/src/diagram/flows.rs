@@ -1,12 +1,12 @@
 //! The steady traffic to Services, as the diagram draws it.
 
-use super::registry::Registry;
-use super::traffic::{self, Request};
-use crate::World;
+use crate::stored::registry::Registry;
 use kube_runtime::journal::Sender;
 use protocol::{FLOW_SECONDS, Flow, Visit};
 use std::collections::BTreeMap;
 use std::net::SocketAddrV4;
+use world::World;
+use world::traffic::{self, Request};
 
 /// The wall time between two reports, in microseconds.
 const INTERVAL: u64 = 250_000;
@@ -37,7 +37,7 @@ impl Flows {
             return None;
         }
         let now = world.now();
-        let mut requests = traffic::requests(&world.cluster, now.saturating_sub(FLOW_SECONDS * 1_000_000));
+        let mut requests = traffic::requests(world.cluster(), now.saturating_sub(FLOW_SECONDS * 1_000_000));
         requests.retain(|request| matches!(request.first.passage.sender, Sender::Node));
 
         let mut flows = Vec::new();

@@ -1,130 +1,40 @@
-//! Support for worlds with Kubernetes: creates the components, and reports on them to the page.
+//! Reports on Kubernetes to the page: the components, nodes and pods of the diagram, and their panels.
 //!
-//! Everything is reached through [`Kubernetes`], which only drivers with support for such worlds have. So the wasm module
-//! for worlds with only etcd is linked without it.
+//! A driver only reaches it through [`Reporter`], so the wasm module for worlds with only etcd is linked without it.
 
-mod causes;
-mod completion;
-mod decisions;
-mod deletions;
-mod failures;
+pub(crate) mod deletions;
 mod flows;
-mod graph;
-mod names;
-mod naming;
-mod objects;
-mod outages;
-mod registry;
-mod routing;
-mod services;
-mod story;
-mod survey;
-mod switched_off;
-mod traffic;
 mod unreported;
-mod visitors;
-mod witness;
 
-use crate::history::Recorder;
-use crate::{World, cluster::Cluster, quiet::written, view};
-pub(crate) use failures::{failed_calls, ways};
-pub(crate) use naming::naming;
-use protocol::{
-    ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Program, ServiceView, Session,
-};
+use crate::insides::decisions;
+use crate::members::panel;
+use crate::objects;
+use crate::stored::registry::Registry;
+use crate::stored::routing::Rules;
+use protocol::decisions::{Report, Target};
+use protocol::{ComponentView, Details, Fact, Flow, KubernetesNews, Part, Power, Program, ServiceView};
 use protocol::{mechanisms::Query, objects::Packed};
-use registry::Registry;
-pub(crate) use registry::{store, stored, stored_revision};
-use routing::Rules;
 use sorted::SortedMap;
-use switched_off::SwitchedOff;
-pub(crate) use traffic::{keep_traffic, send_traffic};
 use unreported::Corrections;
-pub(crate) use visitors::{Visiting, Visitors};
+use world::World;
+use world::cluster::registry::store;
+use world::cluster::{Cluster, view};
+use world::records::history::Recorder;
 
-/// Adds the components of a cluster with these nodes to a world that already has their etcd members.
-pub type Components = fn(&mut World, Nodes);
-
-/// The functions needed for a world with Kubernetes.
-#[derive(Clone, Copy)]
-pub struct Kubernetes {
-    pub(crate) components: Components,
-    /// The components on nodes that are not set up yet.
-    pub(crate) bare: Components,
-    /// Adds the components without starting them. Returns the names and addresses of those that would have started.
-    pub(crate) stopped_components: fn(&mut World) -> Vec<(String, sim::NodeId)>,
-    pub(crate) switched_off: &'static SwitchedOff,
-    /// Creates the initial workload of a cluster.
-    pub(crate) workload: Components,
-    /// The same with a Service.
-    pub(crate) exposed_workload: Components,
-    /// Whether every node is ready and all containers are running.
-    pub(crate) is_ready: fn(&World) -> bool,
-    observer: fn() -> Box<dyn Reporter>,
-    /// The time of the last write to the cluster after a record of the trace. Advances the record.
-    pub(crate) last_write: fn(&World, &mut u64) -> Option<u64>,
-    /// The generated names in a typed line.
-    pub(crate) generated_names: fn(&World, &str) -> Vec<MadeUp>,
-    /// Completes names in the cluster for a program.
-    pub(crate) complete: fn(&World, &machine_api::Named) -> Vec<protocol::Candidate>,
-    /// What finds the events for the timeline.
-    pub(crate) witness: fn() -> Box<dyn crate::history::Witness>,
-    pub(crate) survey: fn(&World) -> protocol::timeline::Survey,
-    /// The story of a command.
-    pub(crate) story: fn(&World, &protocol::CommandView) -> Option<protocol::Story>,
-    /// Makes the cluster generate the names that a stored session contains or that were typed in it.
-    pub(crate) give_names: fn(&mut World, &mut Session),
+/// Creates an observer that has not reported anything yet.
+pub fn observer() -> Box<dyn Reporter> {
+    Box::new(Observer::default())
 }
 
-impl Kubernetes {
-    /// Clusters in kubeadm's layout.
-    pub fn kubeadm() -> Self {
-        Self {
-            components: |world, nodes| place(world, kube_cluster::Layout::of(nodes)),
-            bare: |world, nodes| {
-                place(world, kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) })
-            },
-            stopped_components: place_stopped,
-            switched_off: &SwitchedOff::KUBEADM,
-            workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes, false)),
-            exposed_workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes, true)),
-            is_ready: |world| registry::is_ready(&world.cluster),
-            observer: || Box::new(Observer::default()),
-            last_write: |world, record| written(&world.cluster, record),
-            generated_names: names::generated_names,
-            complete: completion::names,
-            story: story::of,
-            witness: || Box::new(witness::Sample::default()),
-            survey: survey::of,
-            give_names: names::set_names,
-        }
-    }
-
-    /// Creates an observer that has not reported anything yet.
-    pub(crate) fn observer(self) -> Box<dyn Reporter> {
-        (self.observer)()
-    }
-}
-
-fn place(world: &mut World, layout: kube_cluster::Layout) {
-    let layout = kube_cluster::Layout { revision: world.cluster.setup().revision, ..layout };
-    world.place(kube_cluster::placed(&world.etcd(), world.cluster.epoch(), layout));
-}
-
-fn place_stopped(world: &mut World) -> Vec<(String, sim::NodeId)> {
-    let setup = world.cluster.setup();
-    let layout =
-        kube_cluster::Layout { set_up: !setup.bare, revision: setup.revision, ..kube_cluster::Layout::of(setup.nodes) };
-    let mut placed = kube_cluster::placed(&world.etcd(), setup.epoch, layout);
-
-    let starting = placed.iter().filter(|one| one.starts).map(|one| (one.name.clone(), one.node)).collect();
-    placed.iter_mut().for_each(|one| one.starts = false);
-    world.place(placed);
-    starting
+/// What a page would show inside a component of a Kubernetes cluster now.
+pub fn inside(world: &World, target: &Target) -> Report {
+    let mut reporter = observer();
+    reporter.changes(world);
+    crate::insides::report(world, reporter.stored_objects(), target)
 }
 
 /// An observer that remembers what it has reported, so that only changes are sent.
-pub(crate) trait Reporter {
+pub trait Reporter {
     /// Changes since the last call; `None` if there are none.
     fn changes(&mut self, world: &World) -> Option<KubernetesNews>;
 
@@ -144,7 +54,7 @@ pub(crate) trait Reporter {
     fn look_at(&mut self, past: Option<u64>);
 
     /// The objects as of the last call of [`Self::changes`].
-    fn stored_objects(&self) -> &dyn crate::decisions::Objects;
+    fn stored_objects(&self) -> &dyn crate::insides::Objects;
 
     /// The number of pods among those objects.
     fn pod_count(&self) -> usize;
@@ -157,7 +67,7 @@ pub(crate) trait Reporter {
 struct Observer {
     components: SortedMap<Part, ComponentView>,
     registry: Registry,
-    viewer: graph::Viewer,
+    viewer: objects::Viewer,
     flows: flows::Flows,
     unpowered: Vec<String>,
     booting: Vec<String>,
@@ -174,20 +84,20 @@ struct Observer {
 
 impl Observer {
     fn read_rules(&mut self, world: &World) {
-        self.rules.refresh(&world.cluster, world.history.as_ref().zip(self.past));
+        self.rules.refresh(world.cluster(), world.history().zip(self.past));
     }
 
     /// Adds the pods that you have just deleted, and returns whether they are others than before.
     fn add_deleted(&mut self, world: &World, news: &mut KubernetesNews) -> bool {
         let ending = std::mem::take(&mut self.registry.ending);
-        let prepared_at = world.history.as_ref().map_or(0, |history| history.prepared_at);
+        let prepared_at = world.history().map_or(0, |history| history.prepared_at);
         if self.past.is_none() {
-            self.deletions.note(&world.cluster, prepared_at..=world.now(), ending);
+            self.deletions.note(world.cluster(), prepared_at..=world.now(), ending);
         }
 
         // A later fault changes the subject.
         let time = self.past.unwrap_or(world.now());
-        let mut marks = world.history.iter().flat_map(|history| &history.marks);
+        let mut marks = world.history().into_iter().flat_map(|history| &history.marks);
         let fault = marks.rfind(|mark| mark.at <= time && mark.event.is_input());
         news.deleted = self.deletions.between(fault.map_or(0, |fault| fault.at), time);
         std::mem::replace(&mut self.deleted, news.deleted.clone()) != self.deleted
@@ -210,7 +120,7 @@ impl Observer {
 
     /// Takes the pods of nodes that cannot report from those nodes. The history only has what was stored.
     fn correct_pods(&mut self, world: &World, news: &mut KubernetesNews) {
-        let cluster = &world.cluster;
+        let cluster = world.cluster();
         let works = |view: &ComponentView| view.power == Power::Running && !view.cut_off;
         let members = cluster.members().iter().filter(|member| view::power(cluster, member.node) == Power::Running);
         let has_api = 2 * members.count() > cluster.members().len()
@@ -220,7 +130,7 @@ impl Observer {
             let has_kubelet = self.components.get(&Program::Kubelet.on(node)).is_some_and(works);
             !(has_api && has_kubelet && self.registry.is_node_ready(node)) && cluster.has_power(node)
         };
-        let is_present = cluster.past.is_none() && world.history.is_some();
+        let is_present = cluster.past.is_none() && world.history().is_some();
         let machines = cluster.components().iter().filter_map(|actor| actor.name.strip_prefix(kube_cluster::MACHINE));
         let silent: Vec<&str> = machines.filter(|node| is_present && is_silent(node)).collect();
 
@@ -239,7 +149,7 @@ impl Reporter for Observer {
     }
 
     fn recorder(&self, query: &Packed<Query>) -> Option<Box<dyn Recorder>> {
-        Some(Box::new(graph::Record::new(query.open()?)))
+        Some(Box::new(objects::Record::new(query.open()?)))
     }
 
     fn look_at(&mut self, past: Option<u64>) {
@@ -255,7 +165,7 @@ impl Reporter for Observer {
         self.viewer.report(world, &self.rules, &self.corrections.addresses, tells_causes).map(protocol::Inside::Objects)
     }
 
-    fn stored_objects(&self) -> &dyn crate::decisions::Objects {
+    fn stored_objects(&self) -> &dyn crate::insides::Objects {
         &self.registry
     }
 
@@ -268,11 +178,10 @@ impl Reporter for Observer {
     }
 
     fn changes(&mut self, world: &World) -> Option<KubernetesNews> {
-        let cluster = &world.cluster;
+        let cluster = world.cluster();
         // Pods keep running without etcd. A page that opens during the outage gets the last stored state.
-        let store =
-            store(cluster).or_else(|| world.history.as_ref().filter(|_| self.registry.is_unread())?.last_store());
-        self.registry.described_images.clone_from(&world.described_images);
+        let store = store(cluster).or_else(|| world.history().filter(|_| self.registry.is_unread())?.last_store());
+        self.registry.described_images.clone_from(world.described_images());
         let stored = store.and_then(|store| self.registry.changes(cluster, store));
         let was_silent = stored.is_none();
         let mut changes = stored.unwrap_or(KubernetesNews { more: self.registry.more, ..KubernetesNews::default() });
@@ -300,7 +209,7 @@ impl Reporter for Observer {
             let shown_time = cluster.past.as_ref().map_or(world.now(), |moment| moment.at);
             let has_run = view.power != Power::Stopped
                 || cluster.past.is_none() && cluster.by_hand.contains(&component.node)
-                || world.history.as_ref().is_some_and(|history| history.has_run(component.node, shown_time));
+                || world.history().is_some_and(|history| history.has_run(component.node, shown_time));
             if self.components.get(&view.part).map_or(has_run, |known| *known != view) {
                 self.components.insert(view.part.clone(), view.clone());
                 changes.components.push(view);
@@ -309,7 +218,7 @@ impl Reporter for Observer {
 
         // The history does not record Podman's containers.
         if cluster.past.is_none() {
-            changes.containers.clone_from(&world.podman_containers);
+            changes.containers = world.podman_containers().to_vec();
         }
         let containers_changed = self.containers != changes.containers;
         self.containers.clone_from(&changes.containers);
@@ -332,7 +241,7 @@ impl Reporter for Observer {
     }
 
     fn details(&self, cluster: &Cluster, part: &Part) -> Option<Details> {
-        let mut details = component(cluster, part).or_else(|| objects::details(cluster, part))?;
+        let mut details = component(cluster, part).or_else(|| crate::stored::objects::details(cluster, part))?;
         if let Some(service) = self.services.iter().find(|service| service.part() == *part) {
             let fact = |name: &str, value: String| Fact { name: name.into(), value };
             details
@@ -352,7 +261,7 @@ fn component(cluster: &Cluster, part: &Part) -> Option<Details> {
     let component = cluster.components().iter().find(|component| component.name == name)?;
     let summary = cluster.component_summary(component.node)?;
     let fact = |(name, value)| Fact { name, value };
-    let mut facts = vec![fact(("Process".into(), view::process(cluster, component.node, component.condition)))];
+    let mut facts = vec![fact(("Process".into(), panel::process(cluster, component.node, component.condition)))];
     // A dead process has no status, but its log is still on the disk.
     if view::power(cluster, component.node) == Power::Stopped {
         let is_own = cluster.setup().nodes.is_plain() && cluster.by_hand.contains(&component.node);
@@ -367,11 +276,11 @@ fn component(cluster: &Cluster, part: &Part) -> Option<Details> {
     }
     let flags = match part.program() {
         Some(protocol::Program::Kubelet) if summary.command_line.is_empty() => {
-            crate::node_requests::KUBELET_LINE.split(' ').skip(1).map(str::to_owned).collect()
+            world::nodes::node_requests::KUBELET_LINE.split(' ').skip(1).map(str::to_owned).collect()
         }
         _ => summary.command_line.into_iter().skip(1).collect(),
     };
-    let earlier = summary.log.len().saturating_sub(view::LINES_MAX);
+    let earlier = summary.log.len().saturating_sub(panel::LINES_MAX);
     let lines = summary.log.into_iter().skip(earlier).collect();
     Some(Details { component: part.clone(), facts, flags, lines })
 }

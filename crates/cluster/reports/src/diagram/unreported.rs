@@ -1,15 +1,15 @@
 //! The pods of nodes that cannot report to the API. What etcd has of them may be out of date, so the page gets what
 //! their container runtimes hold, as `crictl` does.
 
-use super::causes::because;
-use super::registry::Registry;
-use crate::cluster::Cluster;
+use crate::stored::causes::because;
+use crate::stored::registry::Registry;
 use kube_runtime::decisions::Inquiry;
 use protocol::decisions::{Component, Decisions, ObjectName, SandboxState};
 use protocol::{CauseKind, KubernetesNews, Part, PodPhase, PodState, PodView, Program};
 use sim::Time;
 use sorted::SortedMap;
 use std::net::Ipv4Addr;
+use world::cluster::Cluster;
 
 /// What the page has differently from etcd.
 #[derive(Default)]

@@ -1,27 +1,22 @@
 //! The contents of the page's view of etcd, read from the simulation without changing it.
 
-mod keys;
-mod message_faults;
-mod raft;
-mod recent_events;
+pub(crate) mod keys;
+mod restores;
 mod watches;
 
-use crate::World;
+use crate::members::{raft, recent_events};
 use protocol::objects::Packed;
 use protocol::store::DirectCall;
 use protocol::{FromWorld, Inside, KeysView, RaftView, Subscription, WatchView};
-
-pub(crate) use keys::{EtcdCalls, beginning};
-pub(crate) use message_faults::{MessageFault, message, outcome, redirect};
-pub(crate) use raft::{held_raft, is_caught, spread, still_raft};
+use world::World;
 
 /// An observer that remembers what was shown last, so that only changes are sent.
 #[derive(Default)]
-pub(crate) struct Observer {
+pub struct Observer {
     view: Subscription,
     recent_events: recent_events::RecentEvents,
     keys: keys::KeysCache,
-    restores: crate::restores::RestoreReporter,
+    restores: restores::RestoreReporter,
     raft_shown: Option<RaftView>,
     keys_shown: Option<KeysView>,
     watches_shown: Vec<WatchView>,
@@ -44,14 +39,14 @@ impl Observer {
     /// Reports what changed since the last call. `slow` says whether the clock runs slowly, and `past` is the world time
     /// at which the page looks back.
     pub fn report_changes(&mut self, world: &World, slow: bool, past: Option<u64>, out: &mut Vec<FromWorld>) {
-        let cluster = &world.cluster;
+        let cluster = world.cluster();
         let watches = watches::open(cluster);
         if self.watches_shown != watches {
             self.watches_shown.clone_from(&watches);
             out.push(FromWorld::Inside(Inside::Watches(watches)));
         }
 
-        let call = world.etcd_calls.direct_call();
+        let call = world.etcd_calls().direct_call();
         if self.call_shown != call {
             self.call_shown.clone_from(&call);
             out.push(FromWorld::Inside(Inside::DirectCall(call)));

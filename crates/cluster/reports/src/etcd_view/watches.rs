@@ -1,9 +1,9 @@
 //! The open watches.
 
-use crate::cluster::Cluster;
 use etcd::store::KeyRange;
 use protocol::WatchView;
 use protocol::store::Span;
+use world::cluster::Cluster;
 
 /// The most watches that are shown.
 const WATCHES_MAX: usize = 64;
@@ -27,7 +27,7 @@ pub(super) fn open(cluster: &Cluster) -> Vec<WatchView> {
 /// Describes a range of keys: a key, a prefix with an ellipsis, or a start and an end.
 fn words(range: &KeyRange) -> String {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    match super::keys::span_of(range) {
+    match world::records::calls::values::span_of(range) {
         Span::Key(key) => text(&key),
         Span::Prefix(prefix) if prefix.is_empty() => "every key".into(),
         Span::Prefix(prefix) => format!("{}…", text(&prefix)),

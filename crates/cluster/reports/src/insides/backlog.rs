@@ -2,10 +2,10 @@
 
 use super::Reader;
 use super::exchanges::object_of;
-use crate::writes::Write;
 use protocol::decisions::{Backlog, Decisions, Process, Report};
 use protocol::writes::Headline;
 use protocol::{Part, Power, Program, Subject};
+use world::records::writes::Write;
 
 /// The most writes that are searched.
 const EXAMINED_MAX: usize = 200;

@@ -1,17 +1,18 @@
 //! What the insides of the components need to know about the stored objects.
 
-use super::objects::object;
-use super::registry::{Registry, stored};
-use crate::cluster::Cluster;
-use crate::decisions::{Objects, ask};
+use super::Objects;
+use crate::stored::registry::Registry;
 use json::Value;
 use kube_api::Object;
 use kube_runtime::client::pods::is_active;
 use protocol::decisions::{ApiRequest, Comparison, Component, Decisions, ObjectName, ServicePort, ServiceRules};
 use protocol::{Election, Part, Program, Subject};
+use world::cluster::Cluster;
+use world::cluster::decisions::ask;
+use world::cluster::registry::{object, stored};
 
 /// Whether a scheduler or a controller manager is idle, as after a restart, when the Lease still names its predecessor.
-pub(super) fn lacks_lease(cluster: &Cluster, actor: sim::NodeId, part: &Part) -> bool {
+pub(crate) fn lacks_lease(cluster: &Cluster, actor: sim::NodeId, part: &Part) -> bool {
     let Some(program @ (Program::Scheduler | Program::ControllerManager)) = part.program() else { return false };
 
     // Up to the time 0, it has no decisions to copy.
@@ -69,7 +70,7 @@ fn objects_in(cluster: &Cluster, prefix: &str) -> Vec<Object> {
 }
 
 /// The latest requests of your commands to each API server.
-pub(super) fn your_requests(cluster: &Cluster, now: u64) -> impl Iterator<Item = ApiRequest> {
+pub(crate) fn your_requests(cluster: &Cluster, now: u64) -> impl Iterator<Item = ApiRequest> {
     let servers = cluster.components().iter().filter(|actor| actor.name.starts_with(Program::ApiServer.name()));
     let logs = servers.filter_map(move |server| {
         match ask(cluster, server.node, Component::Program(Program::ApiServer), now)? {

@@ -2,7 +2,6 @@
 //! last, so the example is an earlier one, about a workload that a beginner knows.
 
 use super::{Reader, credit_setup};
-use crate::history::History;
 use kube_runtime::decisions::{Familiarity, Inquiry, WORKLOADS};
 use protocol::decisions::{
     ApiOutcome, Component, ControlLoop, Decisions, Example, Focus, ObjectName, Process, Report, Revisions, Target,
@@ -11,6 +10,7 @@ use protocol::writes::Since;
 use protocol::{Nodes, Part, Power, Program, Subject};
 use sim::{NodeId, Time};
 use std::cmp::Reverse;
+use world::records::history::History;
 
 /// The most processes of a component that are asked for an example.
 const CANDIDATES_MAX: usize = 4;

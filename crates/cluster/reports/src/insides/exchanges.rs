@@ -1,13 +1,14 @@
 //! Finds the writes that belong to each decision: the one that the component has made, and its recorded cause.
 
 use super::Reader;
-use crate::writes::{Sheet, Trigger, Write};
+use crate::writes::table::Sheet;
 use protocol::decisions::{
     ApiOutcome, Decisions, Exchange, ObjectName, Reconciliation, Report, SchedulingCycle, Source, Topic,
 };
 use protocol::writes::{Headline, WriteRow, WrittenObject};
 use protocol::{Program, Subject};
 use sim::NodeId;
+use world::records::writes::{Trigger, Write};
 
 /// The most writes before a pass that are searched for changes to its object.
 const CHANGES_MAX: usize = 200;
@@ -25,7 +26,7 @@ impl Reader<'_> {
     pub(super) fn record(&self) -> Option<Record<'_>> {
         let sheet = Sheet {
             cluster: self.cluster,
-            writes: Some(self.world.write_log.of_kubernetes()?),
+            writes: Some(self.world.write_log().of_kubernetes()?),
             compacted: 0,
             revision: i64::MAX,
             now: self.now,

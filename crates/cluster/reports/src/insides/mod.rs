@@ -1,6 +1,7 @@
 //! Asks a component for its decisions while the page shows its inside.
 
 mod backlog;
+pub(crate) mod decisions;
 mod examples;
 mod exchanges;
 mod network;
@@ -8,9 +9,6 @@ mod revisions;
 
 pub(crate) use revisions::watched;
 
-use crate::history::{History, SAMPLE};
-use crate::writes::Write;
-use crate::{Kubernetes, World, cluster::Cluster, view};
 use calendar::micros::SECOND;
 use kube_runtime::decisions::{Inquiry, SentRequest};
 use protocol::decisions::{
@@ -20,12 +18,17 @@ use protocol::naming::Naming;
 use protocol::objects::Packed;
 use protocol::{FromWorld, Inside, Nodes, Part, Power, Program, Subject};
 use sim::{NodeId, Time};
+use world::World;
+use world::cluster::decisions::{ask, state_holder};
+use world::cluster::{Cluster, view};
+use world::records::history::{History, SAMPLE};
+use world::records::writes::Write;
 
 /// The shortest interval between two reports, in microseconds of wall time.
 const INTERVAL: u64 = 200_000;
 
 /// What the insides need to know about the objects of Kubernetes. Worlds with only etcd are linked without it.
-pub(crate) trait Objects {
+pub trait Objects {
     /// The name of the pod with an address.
     fn pod_with_address(&self, address: &str) -> Option<String>;
 
@@ -41,7 +44,7 @@ pub(crate) trait Objects {
 
 /// Reports the insides that the page shows when one of them changes.
 #[derive(Default)]
-pub(crate) struct Inspector {
+pub struct Inspector {
     targets: Vec<Target>,
     /// The wall time since the last look.
     waited: u64,
@@ -84,13 +87,9 @@ impl Inspector {
     }
 }
 
-impl World {
-    /// What a page would show inside a component of a Kubernetes cluster now.
-    pub fn inside(&self, target: &Target) -> Report {
-        let mut reporter = Kubernetes::kubeadm().observer();
-        reporter.changes(self);
-        Reader::new(self, Some(reporter.stored_objects()), target, None).report()
-    }
+/// The inside of a component as it is now.
+pub(crate) fn report(world: &World, objects: &dyn Objects, target: &Target) -> Report {
+    Reader::new(world, Some(objects), target, None).report()
 }
 
 /// The commands that prepare a note or a lab look like yours to an API server, but you have not typed them.
@@ -105,20 +104,6 @@ fn credit_setup(decisions: &mut Decisions, history: &History) {
     if let Decisions::ApiServer(log) = decisions {
         let early = log.requests.iter_mut().filter(|request| request.at < history.prepared_at);
         early.map(|request| &mut request.client).for_each(credit);
-    }
-}
-
-/// The answer of an actor, which may hold the state of two components.
-pub(crate) fn ask(cluster: &Cluster, actor: NodeId, component: Component, now: u64) -> Option<Decisions> {
-    let inquiry = Inquiry::new(component, Time(now));
-    cluster.sim.actor(actor)?.component()?.decisions(&inquiry)
-}
-
-/// The actor that holds the state of one of the programs on every node.
-pub(crate) fn state_holder(cluster: &Cluster, program: Program, node: &str) -> Option<NodeId> {
-    match program {
-        Program::KubeProxy => cluster.node(&format!("{}{node}", kube_cluster::MACHINE)),
-        _ => cluster.node(&Program::Kubelet.on(node).to_string()),
     }
 }
 
@@ -138,9 +123,9 @@ impl<'a> Reader<'a> {
         let past = target.focus.as_ref().map(|focus| focus.at).or(past);
         let now = past.map_or(world.now(), |past| past.min(world.now()));
         Self {
-            cluster: &world.cluster,
+            cluster: world.cluster(),
             world,
-            history: world.history.as_ref(),
+            history: world.history(),
             objects,
             target,
             now,
@@ -195,8 +180,8 @@ impl<'a> Reader<'a> {
     }
 
     fn naming(&self) -> Naming {
-        let store = crate::kubernetes::store(self.cluster);
-        store.map_or(Naming::Plain, |store| crate::kubernetes::naming(store, []))
+        let store = world::cluster::registry::store(self.cluster);
+        store.map_or(Naming::Plain, |store| crate::stored::naming::naming(store, []))
     }
 
     /// Whether a process has asked for the focused write, or has stored it as an API server.
@@ -310,7 +295,7 @@ impl<'a> Reader<'a> {
     }
 
     fn focused_write(&self) -> Option<&'a Write> {
-        self.world.write_log.of_kubernetes()?.at(self.focused_revision()?)
+        self.world.write_log().of_kubernetes()?.at(self.focused_revision()?)
     }
 
     fn focused_revision(&self) -> Option<i64> {

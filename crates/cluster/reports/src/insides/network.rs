@@ -1,8 +1,9 @@
 //! The rules and the queries of the nodes, with the names of the pods that have their addresses.
 
-use super::{Reader, ask, state_holder};
+use super::Reader;
 use protocol::decisions::{Decisions, NameService, Process, ServicePort, ServiceRules};
 use protocol::{Nodes, Program};
+use world::cluster::decisions::{ask, state_holder};
 
 impl Reader<'_> {
     /// Gives recorded rules the connections up to the time that is shown, because a connection causes no snapshot.

@@ -1,18 +1,19 @@
 //! The latest writes in the store of an etcd member, and the state of its cluster.
 
 use super::Reader;
-use crate::inside::still_raft;
-use crate::writes::{Sheet, last_change};
-use crate::{World, cluster::MIRROR, view};
+use crate::members::raft::still_raft;
+use crate::writes::table::{Sheet, last_change};
 use etcd::store::Store;
 use protocol::decisions::{Component, PendingWrite, Revisions, Target};
 use protocol::writes::{Since, WriteTable};
 use protocol::{MemberView, Power, RaftMember, Role};
 use sim::NodeId;
+use world::World;
+use world::cluster::{MIRROR, view};
 
 /// The events of your running watch on keys of Kubernetes.
 pub(crate) fn watched(world: &World) -> Option<Revisions> {
-    let member = world.cluster.name_of(world.etcd_calls.watch_on_registry()?.member);
+    let member = world.cluster().name_of(world.etcd_calls().watch_on_registry()?.member);
     let revisions = Reader::new(world, None, &Target::new(Component::Etcd), None).revisions(member)?;
     matches!(revisions.table.since, Since::Watch(_)).then_some(revisions)
 }
@@ -92,7 +93,7 @@ impl Reader<'_> {
     pub(super) fn sheet(&self, member: NodeId, store: &Store, revision: i64) -> Sheet<'_> {
         Sheet {
             cluster: self.cluster,
-            writes: self.world.write_log.of_member(member),
+            writes: self.world.write_log().of_member(member),
             compacted: store.compact_revision(),
             revision,
             now: self.now,
@@ -105,7 +106,7 @@ impl Reader<'_> {
         if !sheet.writes.is_some_and(|writes| writes.has_kubernetes) {
             return sheet.latest();
         }
-        if let Some(watch) = self.world.etcd_calls.watch_on_registry().filter(|_| !self.is_past) {
+        if let Some(watch) = self.world.etcd_calls().watch_on_registry().filter(|_| !self.is_past) {
             return sheet.watched(watch.span, watch.events.iter(), watch.count);
         }
 

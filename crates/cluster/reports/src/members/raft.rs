@@ -1,22 +1,22 @@
 //! The Raft view: timers, votes and logs of the members, and the messages between them.
 
-use super::keys::listed;
-use crate::{
-    cluster::{Cluster, Member},
-    view, wire,
-};
+use super::panel;
+use crate::messages::wire;
 use etcd::server::{Msg as EtcdMsg, Server, View};
 use kube_runtime::Msg;
 use protocol::raft::{Membership, Spread, WrongAddress};
 use protocol::{Happening, RaftMember, RaftView, WireFate, WireMessage};
-use sim::{InFlight, NodeId};
+use sim::InFlight;
+use world::cluster::{Cluster, Member, view};
+use world::network::flights::{self, flights};
+use world::records::calls::actions::listed;
 
 /// The most messages in flight that are shown.
 const FLIGHTS_MAX: usize = 60;
 
 /// The view, with recent events. Messages in flight are included only if the clock is slow enough for them to be
 /// visible.
-pub(super) fn view(cluster: &Cluster, happened: Vec<Happening>, slow: bool) -> RaftView {
+pub(crate) fn view(cluster: &Cluster, happened: Vec<Happening>, slow: bool) -> RaftView {
     if let Some(past) = &cluster.past {
         let happened = happened.into_iter().filter(|event| event.at <= past.at).collect();
         return RaftView { happened, ..past.raft.clone() };
@@ -42,7 +42,7 @@ fn last_entry(msg: &Msg) -> Option<u64> {
 }
 
 /// How far the entry with the highest index has spread.
-pub(crate) fn spread(cluster: &Cluster) -> Spread {
+pub fn spread(cluster: &Cluster) -> Spread {
     let seen = |member| (member, view::shown_view(cluster, member));
     let views: Vec<(&Member, View)> = cluster.members().iter().map(seen).collect();
     let index = views.iter().map(|(_, seen)| seen.last_index).max().unwrap_or(0);
@@ -56,34 +56,23 @@ pub(crate) fn spread(cluster: &Cluster) -> Spread {
 }
 
 /// The view of a paused world, without the recent events.
-pub(crate) fn held_raft(cluster: &Cluster) -> RaftView {
+pub fn held_raft(cluster: &Cluster) -> RaftView {
     view(cluster, Vec::new(), true)
 }
 
 /// The view without what moves: messages and timers.
-pub(crate) fn still_raft(cluster: &Cluster) -> RaftView {
+pub fn still_raft(cluster: &Cluster) -> RaftView {
     let mut still = view(cluster, Vec::new(), false);
     still.members.iter_mut().for_each(|member| (member.acts_at, member.patience) = (0, 0));
     still
 }
 
-/// Whether a node is one of the etcd members.
-pub(super) fn is_member(cluster: &Cluster, node: NodeId) -> bool {
-    cluster.members().iter().any(|member| member.node == node)
-}
-
-/// Messages in flight between members that are relevant for the learner.
-pub(super) fn flights(cluster: &Cluster) -> impl Iterator<Item = InFlight<'_, Msg>> {
-    let between = |flight: &InFlight<'_, Msg>| is_member(cluster, flight.from) && is_member(cluster, flight.to);
-    cluster.sim.in_flight().filter(move |flight| between(flight) && wire::kind(flight.msg).is_some())
-}
-
 /// Whether a message sent between members after the record `after` is in flight. Heartbeats count only with
 /// `heartbeats`.
-pub(crate) fn is_caught(cluster: &Cluster, after: u64, heartbeats: bool) -> bool {
+pub fn is_caught(cluster: &Cluster, after: u64, heartbeats: bool) -> bool {
     use protocol::WireKind::{Heartbeat, HeartbeatAnswer};
     flights(cluster).any(|flight| {
-        let heartbeat = matches!(wire::kind(flight.msg), Some(Heartbeat | HeartbeatAnswer));
+        let heartbeat = matches!(flights::kind(flight.msg), Some(Heartbeat | HeartbeatAnswer));
         heartbeats || (flight.sent.0 > after && !heartbeat)
     })
 }
@@ -93,13 +82,13 @@ fn message(cluster: &Cluster, flight: &InFlight<'_, Msg>) -> WireMessage {
         id: flight.sent.0,
         from: cluster.name_of(flight.from).into(),
         to: cluster.name_of(flight.to).into(),
-        kind: wire::kind(flight.msg).unwrap_or(protocol::WireKind::Other),
+        kind: flights::kind(flight.msg).unwrap_or(protocol::WireKind::Other),
         label: wire::label(flight.msg),
         sent_at: flight.sent_at.as_micros(),
         arrives_at: flight.deliver_at.as_micros(),
         fate: WireFate::Carried,
         root: cluster.sim.trace().get(flight.sent).map_or(0, |record| record.cause.root),
-        gist: crate::gist::of(flight.msg),
+        gist: crate::messages::gist::of(flight.msg),
     }
 }
 
@@ -124,9 +113,9 @@ fn member(cluster: &Cluster, member: &Member) -> RaftMember {
         patience,
         votes: if candidate { votes.into_iter().map(named).collect() } else { Vec::new() },
         first_index: seen.first_index,
-        log: view::entries(&seen.entries, settled_commit),
-        writing: view::entries(&seen.writing, seen.commit),
-        discarded: view::entries(&seen.discarded, 0),
+        log: panel::entries(&seen.entries, settled_commit),
+        writing: panel::entries(&seen.writing, seen.commit),
+        discarded: panel::entries(&seen.discarded, 0),
         membership: membership(cluster, member, &seen),
         has_lost_data: view::has_lost_data(cluster, member),
         has_failed: seen.failure.is_some(),
@@ -134,7 +123,7 @@ fn member(cluster: &Cluster, member: &Member) -> RaftMember {
         wrong_addresses: wrong_addresses(cluster, member),
         version: cluster.server(member.node).map(|server| server.config().version.clone()).unwrap_or_default(),
         cut_from: cluster.members().iter().filter(is_cut).map(|other| other.name.clone()).collect(),
-        peers: view::peers(&seen),
+        peers: panel::peers(&seen),
     }
 }
 
@@ -171,7 +160,7 @@ fn membership(cluster: &Cluster, member: &Member, seen: &View) -> Membership {
 }
 
 /// Converts a time on a member's clock to world time.
-pub(super) fn world_time(cluster: &Cluster, member: &Member, local: u64) -> u64 {
+pub(crate) fn world_time(cluster: &Cluster, member: &Member, local: u64) -> u64 {
     let now = cluster.sim.now().as_micros();
     let shown = cluster.sim.local_time(member.node).map_or(now, sim::Time::as_micros);
     local.saturating_add(now.saturating_sub(shown))

@@ -1,12 +1,14 @@
 //! Recent events in plain words: those records of the trace that matter to someone who learns Raft.
 
-use crate::{cash_register::is_of_sale, cluster::Cluster, wire};
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::{Msg, Note};
 use protocol::{Happening, WireKind};
 use raft::MessageKind;
 use sim::{EventId, Fault, Kind, Record, Why};
 use std::collections::VecDeque;
+use world::cluster::Cluster;
+use world::cluster::cash_register::is_of_sale;
+use world::network::flights;
 
 /// The number of events shown.
 const KEPT: usize = 14;
@@ -15,7 +17,7 @@ const LOOK_BACK: u64 = 20_000;
 
 /// The latest events, and the position up to which the trace was read.
 #[derive(Default)]
-pub(super) struct RecentEvents {
+pub(crate) struct RecentEvents {
     read: u64,
     latest: VecDeque<Happening>,
 }
@@ -53,8 +55,8 @@ impl RecentEvents {
 
 /// The members' ids in the format of the notes, and their names.
 fn ids(cluster: &Cluster) -> Vec<(String, String)> {
-    let id = |member: &crate::cluster::Member| {
-        (format!("{:x}", crate::view::server_view(cluster, member).id), member.name.clone())
+    let id = |member: &world::cluster::Member| {
+        (format!("{:x}", world::cluster::view::server_view(cluster, member).id), member.name.clone())
     };
     cluster.members().iter().map(id).filter(|(id, _)| id != "0").collect()
 }
@@ -62,7 +64,7 @@ fn ids(cluster: &Cluster) -> Vec<(String, String)> {
 /// The place and the description of an event; `None` if it is not worth reporting.
 fn describe(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<(String, String)> {
     let name = cluster.name_of(record.node).to_string();
-    let is_member = |node| super::raft::is_member(cluster, node);
+    let is_member = |node| world::network::flights::is_member(cluster, node);
     let text = match &record.kind {
         _ if is_of_sale(record) => return None,
         // The trace also has the notes of Kubernetes components.
@@ -96,7 +98,7 @@ fn describe(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<(String, St
 /// Describes a message that is still in the trace; `None` for heartbeats.
 fn describe_message(cluster: &Cluster, sent: EventId) -> Option<&'static str> {
     let Kind::Sent { msg, .. } = &cluster.sim.trace().get(sent)?.kind else { return None };
-    match wire::kind(msg)? {
+    match flights::kind(msg)? {
         WireKind::Heartbeat | WireKind::HeartbeatAnswer => None,
         _ => Some(msg.kind()),
     }

@@ -1,25 +1,22 @@
 //! The causal tree of a command, built from the trace.
 
-use crate::{
-    World,
-    cluster::{Cluster, LEARNER_NAME},
-    wire,
-};
+use super::wire;
 use kube_runtime::Msg;
 use net::Message;
 use protocol::{CommandState, CommandView, Waterfall, WaterfallSpan};
 use sim::{EventId, Kind};
 use sorted::{SortedMap, SortedSet};
+use world::World;
+use world::cluster::{Cluster, LEARNER_NAME};
+use world::network::flights;
 
 /// The most spans that are shown.
 const SPANS_MAX: usize = 500;
 
-impl World {
-    /// The causal tree of a command.
-    pub fn waterfall(&self, command: u64) -> Option<Waterfall> {
-        let view = self.commands().into_iter().find(|view| view.id == command)?;
-        of(&self.cluster, &view, self.now())
-    }
+/// The causal tree of a command.
+pub fn waterfall(world: &World, command: u64) -> Option<Waterfall> {
+    let view = world.commands().into_iter().find(|view| view.id == command)?;
+    of(world.cluster(), &view, world.now())
 }
 
 /// Whether a message only opens or closes a connection.
@@ -59,13 +56,13 @@ fn of(cluster: &Cluster, command: &CommandView, now: u64) -> Option<Waterfall> {
         match &record.kind {
             // Logs and files stay on their machine, and would look like calls between its programs.
             Kind::Sent { msg, .. }
-                if wire::kind(msg).is_none() || is_transport(msg) && !failed.contains(&record.id) =>
+                if flights::kind(msg).is_none() || is_transport(msg) && !failed.contains(&record.id) =>
             {
                 tree.lead(record.cause.event, record.id);
             }
             Kind::Sent { to, deliver_at, msg } => {
                 let to = Some(cluster.name_of(*to).into());
-                tree.add(record.id, span(to, wire::kind(msg), wire::label(msg), deliver_at.as_micros()));
+                tree.add(record.id, span(to, flights::kind(msg), wire::label(msg), deliver_at.as_micros()));
             }
             Kind::Delivered { sent, .. } | Kind::Refused { sent, .. } | Kind::Dropped { sent, .. } => {
                 tree.close(

@@ -1,25 +1,25 @@
 //! Network traffic as the diagram draws it.
 
-use crate::cash_register::is_of_sale;
-use crate::cluster::Cluster;
-use crate::contained::is_contained;
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::{Msg, Note};
-use protocol::{Part, Program, WireFate, WireKind, WireMessage};
-use raft::MessageKind;
+use protocol::{Part, Program, WireFate, WireMessage};
 use sim::{EventId, Kind, Record};
 use sorted::SortedMap;
+use world::cluster::Cluster;
+use world::cluster::cash_register::is_of_sale;
+use world::cluster::contained::is_contained;
+use world::network::flights::kind;
 
 /// The most characters of a request line in a label.
 const LABEL_MAX: usize = 120;
 
 /// The number of the latest record of the trace.
-pub(crate) fn last(cluster: &Cluster) -> u64 {
+pub fn last(cluster: &Cluster) -> u64 {
     cluster.sim.trace().last().0
 }
 
 /// Whether a relevant message has arrived since the record `after`.
-pub(crate) fn arrived_since(cluster: &Cluster, after: u64) -> bool {
+pub fn arrived_since(cluster: &Cluster, after: u64) -> bool {
     let trace = cluster.sim.trace();
     trace.since(EventId(after)).any(|record| match &record.kind {
         Kind::Delivered { sent, .. } => {
@@ -31,13 +31,13 @@ pub(crate) fn arrived_since(cluster: &Cluster, after: u64) -> bool {
 }
 
 /// Whether [`since`] has a message that was sent after the record `after`.
-pub(crate) fn sent_since(cluster: &Cluster, mut after: u64) -> bool {
+pub fn sent_since(cluster: &Cluster, mut after: u64) -> bool {
     let (_, count) = since(cluster, &mut after, 0);
     count > 0
 }
 
 /// The latest `limit` messages sent after the record `cursor`, and the number of further ones. Advances the cursor.
-pub(crate) fn since(cluster: &Cluster, cursor: &mut u64, limit: usize) -> (Vec<WireMessage>, u64) {
+pub fn since(cluster: &Cluster, cursor: &mut u64, limit: usize) -> (Vec<WireMessage>, u64) {
     let trace = cluster.sim.trace();
     let mut sent = Vec::new();
     let mut fates = SortedMap::new();
@@ -79,73 +79,13 @@ pub(crate) fn message(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<W
         arrives_at: deliver_at.as_micros(),
         fate: WireFate::Carried,
         root: record.cause.root,
-        gist: crate::gist::of(msg),
+        gist: super::gist::of(msg),
     })
 }
 
 /// The component on the diagram where a message begins or ends: traffic of a node's machine comes from its containers.
 fn drawn_at(name: &str) -> Part {
     name.strip_prefix(kube_cluster::MACHINE).map_or_else(|| name.into(), |node| Program::Runtime.on(node))
-}
-
-/// The kind of a message; `None` for messages that would only add noise.
-pub(crate) fn kind(msg: &Msg) -> Option<WireKind> {
-    Some(match msg {
-        msg if kube_node::kubelet::is_local_probe(msg) => return None,
-        Msg::Net(message) => kind_of_net(message),
-        Msg::Etcd(msg) => return kind_of_etcd(msg),
-        Msg::Call { .. } | Msg::Cancel { .. } => WireKind::Request,
-        Msg::Answer { .. } | Msg::End { .. } => WireKind::Reply,
-        Msg::Event { .. } => WireKind::Event,
-        // Messages between processes of one machine do not use the network.
-        Msg::Exec { .. }
-        | Msg::Signal { .. }
-        | Msg::Launched
-        | Msg::Printed { .. }
-        | Msg::Append { .. }
-        | Msg::Write { .. }
-        | Msg::Listening
-        | Msg::Unit { .. }
-        | Msg::Runtime { .. }
-        | Msg::Manifests
-        | Msg::Shim(_) => {
-            return None;
-        }
-        Msg::Host(msg) if msg.is_answer() => WireKind::Reply,
-        Msg::Host(_) => WireKind::Request,
-    })
-}
-
-fn kind_of_net(message: &net::Message) -> WireKind {
-    use net::Message::*;
-    match message {
-        Dial { .. } | Rejected { .. } | Call { .. } | StreamSend { .. } | Cancel { .. } => WireKind::Request,
-        Accepted { .. } | Reply { .. } | StreamEnd { .. } => WireKind::Reply,
-        StreamItem { .. } => WireKind::Event,
-    }
-}
-
-fn kind_of_etcd(msg: &EtcdMsg) -> Option<WireKind> {
-    use EtcdMsg as Msg;
-    Some(match msg {
-        Msg::LinkHeartbeat { .. } => return None,
-        Msg::Net(message) => kind_of_net(message),
-        Msg::Forward { .. } => WireKind::Request,
-        Msg::Forwarded { .. } => WireKind::Reply,
-        Msg::Peer(peer) => match peer.message.kind {
-            MessageKind::App => WireKind::Append,
-            MessageKind::AppResp => WireKind::AppendAnswer,
-            MessageKind::Heartbeat => WireKind::Heartbeat,
-            MessageKind::HeartbeatResp => WireKind::HeartbeatAnswer,
-            MessageKind::Vote | MessageKind::PreVote => WireKind::Vote,
-            MessageKind::VoteResp | MessageKind::PreVoteResp => WireKind::VoteAnswer,
-            MessageKind::Snap => WireKind::Snapshot,
-            MessageKind::Prop | MessageKind::ReadIndex => WireKind::Request,
-            MessageKind::ReadIndexResp => WireKind::Reply,
-            _ => WireKind::Other,
-        },
-        Msg::Removed { .. } | Msg::AskMembers | Msg::TellMembers(_) => WireKind::Other,
-    })
 }
 
 /// A short description of a message.

@@ -1,11 +1,11 @@
 //! Services with the pods that they select, and the applications that these connections form.
 
-use super::super::{routing, services, traffic};
 use super::cards::{self, copy_id, flag};
 use super::facts::ITEMS_MAX;
 use super::space::{Builder, is_standard};
 use super::stock::Stored;
 use super::workloads::Made;
+use crate::stored::{routing, services};
 use json::Value;
 use kube_api::selector;
 use protocol::Routing;
@@ -13,6 +13,7 @@ use protocol::decisions::ObjectName;
 use protocol::facts::{Endpoint, Facts};
 use protocol::objects::{App, Card, CardRole, Health, LinkState, PodGroup, Workload};
 use std::collections::{BTreeMap, BTreeSet};
+use world::traffic;
 
 /// The most workloads, Services and routes of one application; further ones form another.
 const MEMBERS_MAX: usize = 16;
@@ -207,7 +208,7 @@ impl<'a> Builder<'a> {
 /// Flags a Service whose rules are not what its ready endpoints suggest.
 fn check_rules(card: &mut Card, routing: &Routing, ready: usize) {
     if let Some(trouble) = routing::trouble(routing, ready > 0) {
-        flag(card, Health::Bad, &crate::story::sentence(&trouble));
+        flag(card, Health::Bad, &crate::words::sentence(&trouble));
     } else if routing.dead_addresses().next().is_some() {
         flag(card, Health::Busy, &format!("The rules on {} are out of date", routing.node));
     }

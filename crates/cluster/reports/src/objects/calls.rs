@@ -4,11 +4,11 @@ use super::apps::Members;
 use super::cards::{self, copy_id, flag};
 use super::space::{Builder, is_standard};
 use super::workloads::Made;
-use crate::cluster::Cluster;
 use container_api::addresses::{self, Address};
 use json::Value;
 use machine_api::node::{Request, Response};
 use protocol::objects::{App, Health, LinkState};
+use world::cluster::Cluster;
 
 /// The most Services that a workload is shown to call.
 const CALLS_MAX: usize = 8;

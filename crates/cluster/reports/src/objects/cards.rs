@@ -1,8 +1,8 @@
 //! Summarizes an object on a card.
 
-use super::super::objects::{missing_programs, pod_state, summary};
 use super::facts;
 use super::stock::{Stock, Stored};
+use crate::stored::objects::{missing_programs, pod_state, summary};
 use fnv1a::Fnv64;
 use json::Value;
 use kube_api::{Object, pods};

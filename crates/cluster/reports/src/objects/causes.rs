@@ -1,10 +1,10 @@
 //! Writes the causes that "Why?" finds on the cards of their objects.
 
 use super::cards;
-use crate::World;
 use calendar::micros::SECOND;
 use protocol::objects::{Card, Health, ObjectsView, Space};
 use why::Label;
+use world::World;
 
 /// The least time between two searches, in microseconds of wall time.
 const INTERVAL: u64 = 3 * SECOND / 2;
@@ -26,8 +26,7 @@ pub(super) struct Causes {
 impl Causes {
     /// Lets wall time pass, and searches if that is due.
     pub fn refresh(&mut self, world: &World, pods: usize, wall: u64) {
-        let Some(history) = world.history.as_ref().filter(|history| history.acted_at.is_some() && pods <= PODS_MAX)
-        else {
+        let Some(history) = world.history().filter(|history| history.acted_at.is_some() && pods <= PODS_MAX) else {
             *self = Self::default();
             return;
         };

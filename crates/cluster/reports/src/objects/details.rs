@@ -1,13 +1,13 @@
 //! The details of the selected object.
 
-use super::super::objects::{self, object};
-use super::super::registry::stored;
 use super::cards;
 use super::stock::{Stock, Stored};
-use crate::cluster::Cluster;
+use crate::stored::objects;
 use kube_api::{Object, selector};
 use protocol::objects::{ObjectDetails, ObjectEvent};
 use protocol::{Fact, Part, Subject};
+use world::cluster::Cluster;
+use world::cluster::registry::{object, stored};
 
 /// The most events, and the most bytes of YAML.
 const EVENTS_MAX: usize = 12;

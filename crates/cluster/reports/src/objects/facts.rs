@@ -1,8 +1,8 @@
 //! Reads the [`Facts`] of a card from its object.
 
-use super::super::services::cluster_ip;
 use super::cards::plain;
 use super::stock::Stored;
+use crate::stored::services::cluster_ip;
 use json::Value;
 use kube_api::{Object, selector};
 use kube_runtime::client::pods::{is, is_active};
@@ -146,7 +146,7 @@ fn volume(object: &Object, size: &str, bound_to: Option<ObjectName>) -> VolumeFa
 }
 
 /// The rules of an Ingress or of a route, in their order.
-pub(in crate::kubernetes) fn route_rules(route: &Object) -> Vec<RouteRule> {
+pub(crate) fn route_rules(route: &Object) -> Vec<RouteRule> {
     let spec = &route["spec"];
     let mut rules = match route.kind() {
         "Ingress" => ingress_rules(spec),

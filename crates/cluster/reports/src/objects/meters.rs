@@ -1,11 +1,9 @@
 //! Adds the recent traffic to the view: counts on the cards, the clients, and the requests to draw.
 
-use super::super::traffic::{self, Request};
 use super::apps::{dead_address_id, sender};
 use super::cards::{self, copy_id, id_of};
 use super::stock::Stock;
 use super::{Graph, Place, name_server, serves};
-use crate::World;
 use calendar::micros::SECOND;
 use kube_runtime::journal::{Fate, Load, Question};
 use protocol::Subject;
@@ -13,6 +11,8 @@ use protocol::objects::{
     App, Card, CardRole, Flight, Health, Link, LinkState, METER_SECONDS, Meter, ObjectsView, Space,
 };
 use std::collections::{BTreeMap, BTreeSet};
+use world::World;
+use world::traffic::{self, Request};
 
 /// How long a failure marks its line and is named on its Service.
 const RECENT: u64 = 10 * SECOND;
@@ -51,10 +51,10 @@ struct Counter<'a> {
 pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &World, since: u64, calls: &mut Calls) {
     let now = world.now();
     let first_of = |span: usize| (now / SECOND + 1).saturating_sub(span as u64);
-    let forgotten = traffic::forgotten_before(&world.cluster);
+    let forgotten = traffic::forgotten_before(world.cluster());
     let span = SPANS.into_iter().find(|span| forgotten.is_none_or(|at| at <= first_of(*span) * SECOND)).unwrap_or(1);
     let first = first_of(span);
-    let (requests, loads) = (traffic::requests(&world.cluster, first * SECOND), traffic::shown_loads(world));
+    let (requests, loads) = (traffic::requests(world.cluster(), first * SECOND), traffic::shown_loads(world));
     if requests.is_empty() && loads.is_empty() && calls.is_empty() {
         return;
     }

@@ -22,9 +22,7 @@ pub(super) use facts::route_rules;
 pub(super) use mechanisms::Record;
 pub(super) use routes::serves;
 
-use super::registry::store;
-use super::routing::Rules;
-use crate::World;
+use crate::stored::routing::Rules;
 use calendar::micros::SECOND;
 use protocol::decisions::ObjectName;
 use protocol::objects::{ObjectsQuery, ObjectsView, OwnKey, Packed};
@@ -32,6 +30,8 @@ use protocol::{Subject, Subscription};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 pub(super) use stock::Stock;
+use world::World;
+use world::cluster::registry::store;
 
 /// The shortest interval between two views, in microseconds of wall time.
 const INTERVAL: u64 = 200_000;
@@ -99,7 +99,7 @@ impl Viewer {
         let is_closed = self.query.is_none() && !self.stock.all("Service").is_empty();
         if is_closed
             && self.waited >= CALM_INTERVAL
-            && let Some(store) = store(&world.cluster)
+            && let Some(store) = store(world.cluster())
         {
             self.waited = 0;
             self.stock.refresh(store);
@@ -128,18 +128,18 @@ impl Viewer {
             self.graph = None;
         }
 
-        let store = store(&world.cluster);
+        let store = store(world.cluster());
         // A replay can end with etcd stopped, before anybody has read the objects.
-        let last_known = store.or_else(|| world.history.as_ref()?.last_store());
+        let last_known = store.or_else(|| world.history()?.last_store());
         if last_known.is_some_and(|store| self.stock.refresh(store)) {
             self.graph = None;
         }
-        let peers = calls::peers(&world.cluster);
+        let peers = calls::peers(world.cluster());
         if peers != self.stock.peers {
             (self.stock.peers, self.graph) = (peers, None);
         }
-        if world.described_images != self.stock.described_images {
-            (self.stock.described_images, self.graph) = (world.described_images.clone(), None);
+        if *world.described_images() != self.stock.described_images {
+            (self.stock.described_images, self.graph) = (world.described_images().clone(), None);
         }
         let keys = last_known.filter(|_| query.is_calm).map(own_keys::read).filter(|keys| *keys != self.keys);
         if let Some(keys) = keys {
@@ -155,14 +155,14 @@ impl Viewer {
         let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query, rules, unstored, finds_broken));
         let mut view = ObjectsView {
             is_stale: store.is_none(),
-            is_past: world.cluster.past.is_some(),
+            is_past: world.cluster().past.is_some(),
             selected: query.selected.clone(),
             ..graph.view.clone()
         };
         view.details = query.selected.as_ref().and_then(|subject| match self.stock.folder(&subject.kind) {
-            Some(_) => details::of(&self.stock, &world.cluster, subject),
+            Some(_) => details::of(&self.stock, world.cluster(), subject),
             // Other pictures name kinds that this view does not draw.
-            None => details::of(&Stock::of_kind(last_known?, &subject.kind), &world.cluster, subject),
+            None => details::of(&Stock::of_kind(last_known?, &subject.kind), world.cluster(), subject),
         });
         let since = self.looked_at.replace(world.now()).unwrap_or(world.now());
         meters::add(&mut view, graph, &self.stock, world, since, &mut self.calls);

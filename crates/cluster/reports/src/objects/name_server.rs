@@ -1,14 +1,14 @@
 //! CoreDNS in the view of the objects: its pods, and what other pods have recently asked it.
 
-use super::super::services::cluster_ip;
-use super::super::traffic::Request;
 use super::facts::ITEMS_MAX;
 use super::stock::Stock;
+use crate::stored::services::cluster_ip;
 use kube_api::selector;
 use kube_runtime::client::pods::{is, is_active};
 use kube_runtime::journal::{End, Question};
 use protocol::decisions::ObjectName;
 use protocol::facts::{Lookup, LookupResult, NameServer};
+use world::traffic::Request;
 
 const CLIENTS_MAX: usize = 3;
 /// The queries of a client within this many microseconds are one lookup, which tries its search domains.

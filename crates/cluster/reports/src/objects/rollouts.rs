@@ -1,12 +1,12 @@
 //! The course of a Deployment's latest rollout, from the versions of its ReplicaSets in etcd. A good rollout is over in
 //! seconds, so the view keeps its steps.
 
-use super::super::objects::object;
 use super::stock::{Stock, Stored};
 use super::workloads::revision_of;
 use etcd::store::Store;
 use protocol::objects::{ObjectsView, RolloutStep};
 use std::collections::BTreeMap;
+use world::cluster::registry::object;
 
 /// The most replicas whose rollout is drawn pod by pod.
 const REPLICAS_MAX: i64 = 10;

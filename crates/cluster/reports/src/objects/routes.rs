@@ -52,7 +52,7 @@ pub(super) fn targets(route: &Stored) -> Vec<Target<'_>> {
 }
 
 /// Whether a route for some hosts, or for all, applies to a request with this `Host` header.
-pub(in crate::kubernetes) fn serves(hosts: &[String], authority: &str) -> bool {
+pub(crate) fn serves(hosts: &[String], authority: &str) -> bool {
     let host = authority.split(':').next().unwrap_or_default();
     let fits = |name: &String| name.strip_prefix('*').map_or(name == host, |domain| host.ends_with(domain));
     hosts.is_empty() || hosts.iter().any(fits)

@@ -1,11 +1,10 @@
 //! Puts the view together, one namespace after the other.
 
-use super::super::objects::own_address;
-use super::super::routing::{Addresses, Rules};
-use super::Graph;
 use super::cards::{self, count};
 use super::stock::{Stock, Stored};
-use super::workloads;
+use super::{Graph, workloads};
+use crate::stored::objects::own_address;
+use crate::stored::routing::{Addresses, Rules};
 use kube_runtime::decisions::is_system_namespace as is_system;
 use protocol::Subject;
 use protocol::decisions::ObjectName;

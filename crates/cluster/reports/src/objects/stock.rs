@@ -1,12 +1,12 @@
 //! The stored objects of the kinds in the view. An object is only parsed again when it has changed.
 
-use super::super::causes::{Diagnosis, EVENT_READERS_MAX};
-use super::super::{objects::object, registry::read_at};
+use crate::stored::causes::{Diagnosis, EVENT_READERS_MAX};
 use etcd::{Bytes, rpc::KeyValue, store::Store};
 use json::json;
 use kube_api::{Object, built_in};
 use protocol::Subject;
 use sorted::SortedSet;
+use world::cluster::registry::{object, read_at};
 
 const DEFINITION: &str = "CustomResourceDefinition";
 /// The built-in kinds that the view reads.
@@ -47,7 +47,7 @@ pub(super) struct Folder {
 
 /// The objects as of the last refresh.
 #[derive(Default)]
-pub(in crate::kubernetes) struct Stock {
+pub(crate) struct Stock {
     revision: i64,
     folders: Vec<Folder>,
     /// The built-in kinds that it reads besides the usual ones.

@@ -1,16 +1,15 @@
 //! The cause of a pod's trouble in a few words, read from its status and its events. "Why?" follows it further.
 
-use super::objects::object;
-use super::registry::read_at;
 use container_api::Missing;
 use etcd::store::Store;
 use json::Value;
 use kube_api::{Object, quantity};
 use kube_runtime::client::pods::{condition, is};
 use protocol::{CauseKind, PodCause};
+use world::cluster::registry::{object, read_at};
 
 /// The most pods whose events are read at once. The others have the cause that their status gives.
-pub(super) const EVENT_READERS_MAX: usize = 200;
+pub(crate) const EVENT_READERS_MAX: usize = 200;
 /// After this many events about a pod, its kubelet drops most further ones.
 const EVENT_BURST: i64 = 25;
 /// The most characters of a name in a cause.
@@ -36,7 +35,7 @@ const OBSTACLES: [(&str, CauseKind, &str); 13] = [
 
 /// The cause of one version of a pod, which follows the pod's events.
 #[derive(Clone, Default)]
-pub(super) struct Diagnosis {
+pub(crate) struct Diagnosis {
     pub cause: Option<PodCause>,
     /// The pod, if its events can say more than its status.
     pod: Option<Object>,
@@ -84,7 +83,7 @@ impl Diagnosis {
     }
 }
 
-pub(super) fn because(kind: CauseKind, words: impl Into<String>) -> PodCause {
+pub(crate) fn because(kind: CauseKind, words: impl Into<String>) -> PodCause {
     PodCause { kind, words: words.into() }
 }
 

@@ -1,13 +1,13 @@
 //! Completes names of kinds and objects.
 
-use super::registry::stored;
-use crate::World;
 use etcd::rpc::KeyValue;
 use kube_api::{Scope, built_in, find};
 use machine_api::Named;
 use machine_api::node::{Cri, Request, Response};
 use protocol::Candidate;
 use why::Scene;
+use world::World;
+use world::cluster::registry::stored;
 
 /// The most names that are offered.
 const NAMES_MAX: usize = 100;
@@ -18,7 +18,7 @@ const OWN: &str = "kube-";
 fn containers(world: &World, namespace: &str, pod: &str) -> Vec<String> {
     let folder = format!("/registry/pods/{namespace}");
     let is_it = |kv: &&KeyValue| kv.key.rsplit(|byte| *byte == b'/').next() == Some(pod.as_bytes());
-    let found = stored(&world.cluster, &folder);
+    let found = stored(world.cluster(), &folder);
     let object = found.iter().find(is_it).and_then(|kv| kube_api::stored::read(&kv.value));
     let spec = object.map(|object| object["spec"].clone()).unwrap_or_default();
     let lists = ["containers", "initContainers", "ephemeralContainers"];
@@ -47,7 +47,7 @@ fn in_runtime(world: &World, wanted: &Named) -> Option<Vec<(String, String)>> {
 }
 
 /// The names that match.
-pub(super) fn names(world: &World, wanted: &Named) -> Vec<Candidate> {
+pub fn names(world: &World, wanted: &Named) -> Vec<Candidate> {
     let resources = built_in();
     let candidate =
         |name: &str, hint: &str| Candidate { text: format!("{}{name} ", wanted.lead), hint: hint.to_owned() };
@@ -67,7 +67,7 @@ pub(super) fn names(world: &World, wanted: &Named) -> Vec<Candidate> {
     } else {
         let Some(resource) = find(&resources, wanted.kind) else { return Vec::new() };
         let folder = format!("{}/", resource.prefix);
-        let keys = stored(&world.cluster, &folder);
+        let keys = stored(world.cluster(), &folder);
         let name = |kv: &KeyValue| {
             let key = kv.key.to_lossy();
             let own = key.strip_prefix(&folder)?;

@@ -1,8 +1,6 @@
 //! Summarizes nodes and pods in the words of `kubectl`.
 
 use super::causes::Diagnosis;
-use super::registry::store;
-use crate::cluster::Cluster;
 use etcd::rpc::KeyValue;
 use etcd::store::{KeyRange, RangeOptions};
 use json::Value;
@@ -10,19 +8,12 @@ use kube_api::{Object, pods};
 use kube_runtime::client::pods::is_done;
 use protocol::{Details, Fact, NodeState, NodeView, Part, PodPhase, PodState, PodView};
 use std::net::Ipv4Addr;
-
-pub(super) fn object(stored: &[u8]) -> Option<Object> {
-    kube_api::stored::read(stored).map(Object::from).filter(|object| !object.name().is_empty())
-}
+use world::cluster::Cluster;
+use world::cluster::registry::{object, store};
 
 /// The summary of a node.
 pub(super) fn node(stored: &[u8]) -> Option<NodeView> {
     object(stored).as_ref().map(node_view)
-}
-
-/// The summary of a pod.
-pub(super) fn pod(stored: &[u8]) -> Option<PodView> {
-    stored_pod(stored).map(|pod| pod.view)
 }
 
 /// The summary of a pod, with what links it to other objects.
@@ -85,12 +76,12 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
 }
 
 /// The address of a pod, unless it shares that of its node, or has given it back.
-pub(super) fn own_address(pod: &Object) -> Option<Ipv4Addr> {
+pub(crate) fn own_address(pod: &Object) -> Option<Ipv4Addr> {
     pod.text("/status/podIP").parse().ok().filter(|_| !pod.flag("/spec/hostNetwork") && !is_done(pod))
 }
 
 /// What `kubectl` prints, except that a container that will be started again does not make its pod `Completed`.
-pub(super) fn summary(pod: &Object) -> pods::Summary {
+pub(crate) fn summary(pod: &Object) -> pods::Summary {
     let mut summary = pods::summary(pod);
     if summary.reason == "Completed" && !is_done(pod) && pod.text("/spec/restartPolicy") == "Always" {
         summary.reason = "Restarting".into();
@@ -99,7 +90,7 @@ pub(super) fn summary(pod: &Object) -> pods::Summary {
 }
 
 /// The images of a pod whose programs Kubarium does not have.
-pub(super) fn missing_programs(pod: &Object) -> impl Iterator<Item = &str> {
+pub(crate) fn missing_programs(pod: &Object) -> impl Iterator<Item = &str> {
     pod.list("/spec/containers").iter().filter_map(|container| {
         let (image, program) = (container.at("/image").text(), container.at("/command/0").text());
         let known = container_api::find(image);
@@ -109,20 +100,10 @@ pub(super) fn missing_programs(pod: &Object) -> impl Iterator<Item = &str> {
 
 /// The workload that owns a pod. A Deployment's pods belong to one of its ReplicaSets, whose name ends with the hash of
 /// the template.
-pub(super) fn workload(pod: &Object) -> String {
+pub(crate) fn workload(pod: &Object) -> String {
     let Some(owner) = pod.controller() else { return pod.name().into() };
     let (name, hash) = (owner.at("/name").text(), pod.label("pod-template-hash").unwrap_or("-"));
     name.strip_suffix(hash).and_then(|name| name.strip_suffix('-')).unwrap_or(name).into()
-}
-
-/// Whether a Deployment has the desired number of pods, and all are available.
-pub(super) fn is_available(stored: &[u8]) -> bool {
-    object(stored).is_some_and(|of| of.number("/spec/replicas") == of.number("/status/availableReplicas"))
-}
-
-/// The number of endpoints in an EndpointSlice.
-pub(super) fn endpoints(stored: &[u8]) -> usize {
-    object(stored).map_or(0, |slice| slice.list("/endpoints").len())
 }
 
 fn condition<'a>(object: &'a Object, kind: &str) -> Option<&'a Value> {
@@ -133,7 +114,7 @@ fn is_true(object: &Object, kind: &str) -> bool {
     condition(object, kind).is_some_and(|condition| condition["status"] == "True")
 }
 
-pub(super) fn node_view(node: &Object) -> NodeView {
+pub(crate) fn node_view(node: &Object) -> NodeView {
     let state = match condition(node, "Ready") {
         None => NodeState::Unknown,
         Some(condition) if condition["status"] == "True" => NodeState::Ready,
@@ -143,7 +124,7 @@ pub(super) fn node_view(node: &Object) -> NodeView {
 }
 
 /// The state of a pod with this [`pod_status`]. The API has no list of the reasons for a failure, so it is the rest.
-pub(super) fn pod_state(pod: &Object, status: &str) -> PodState {
+pub(crate) fn pod_state(pod: &Object, status: &str) -> PodState {
     let is_unschedulable = || condition(pod, "PodScheduled").is_some_and(|one| one["reason"] == "Unschedulable");
     match status {
         "Terminating" => PodState::Terminating,
@@ -159,7 +140,7 @@ pub(super) fn pod_state(pod: &Object, status: &str) -> PodState {
 }
 
 /// A pod's status as a single word.
-pub(super) fn pod_status(pod: &Object) -> String {
+pub(crate) fn pod_status(pod: &Object) -> String {
     summary(pod).reason
 }
 
@@ -172,7 +153,7 @@ fn reason(container: &Value) -> &str {
 }
 
 /// The panel of a node, a pod or a Service; `None` if the object does not exist.
-pub(super) fn details(cluster: &Cluster, part: &Part) -> Option<Details> {
+pub(crate) fn details(cluster: &Cluster, part: &Part) -> Option<Details> {
     let (folder, name, facts): (_, _, fn(&Object) -> Vec<Fact>) = match part {
         Part::Node(name) => ("minions", name.clone(), node_facts),
         Part::Pod { namespace, name } => ("pods", format!("{namespace}/{name}"), pod_facts),
@@ -187,8 +168,10 @@ pub(super) fn details(cluster: &Cluster, part: &Part) -> Option<Details> {
         && !is_true(&object, "Ready")
         && !object.text("/status/phase").starts_with("Succ")
     {
-        let warning =
-            || warning(&super::registry::stored(cluster, &format!("/registry/events/{name}."))).unwrap_or_default();
+        let warning = || {
+            warning(&world::cluster::registry::stored(cluster, &format!("/registry/events/{name}.")))
+                .unwrap_or_default()
+        };
         let why = Some(unready(&object)).filter(|why| !why.is_empty()).unwrap_or_else(warning);
         if !why.is_empty() {
             facts.insert(1, fact("Why it is not ready", why));
@@ -309,13 +292,17 @@ mod tests {
     use super::*;
     use json::json;
 
+    fn view(stored: &[u8]) -> Option<PodView> {
+        stored_pod(stored).map(|pod| pod.view)
+    }
+
     fn check(status: Value, deleted: bool, expected: &str) {
         let mut pod = json!({"kind": "Pod", "metadata": {"name": "web", "namespace": "default"}, "status": status});
         if deleted {
             pod["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z".into();
         }
         pod["spec"]["initContainers"] = pod["status"]["initContainerStatuses"].clone();
-        assert_eq!(super::pod(pod.to_string().as_bytes()).map(|pod| pod.status).as_deref(), Some(expected));
+        assert_eq!(view(pod.to_string().as_bytes()).map(|pod| pod.status).as_deref(), Some(expected));
     }
 
     fn containers(states: &[Value]) -> Value {
@@ -381,7 +368,7 @@ mod tests {
 
     #[test]
     fn values_other_than_pods_are_ignored() {
-        assert_eq!(super::pod(b"by hand"), None);
-        assert_eq!(super::pod(b"{}"), None);
+        assert_eq!(view(b"by hand"), None);
+        assert_eq!(view(b"{}"), None);
     }
 }

@@ -1,24 +1,16 @@
 //! Stored nodes, pods and Services, read directly from the memory of an etcd member.
 
-use super::{
-    causes::EVENT_READERS_MAX,
-    objects::{self, StoredPod},
-    services::{self, ServiceEndpoints, ServiceSpec},
-};
-use crate::cluster::Cluster;
-use etcd::{
-    Bytes,
-    rpc::KeyValue,
-    server::Server,
-    store::{KeyRange, RangeOptions, Store},
-};
+use super::causes::EVENT_READERS_MAX;
+use super::objects::{self, StoredPod};
+use super::services::{self, ServiceEndpoints, ServiceSpec};
+use etcd::{Bytes, rpc::KeyValue, store::Store};
 use protocol::decisions::ObjectName;
 use protocol::facts::Endpoint;
-use protocol::{
-    Election, KubernetesNews, NodeView, Part, PodPhase, PodState, PodView, Program, ServiceView, WORKERS_MAX,
-};
+use protocol::{Election, KubernetesNews, NodeView, Part, PodState, PodView, Program, ServiceView, WORKERS_MAX};
 use sorted::{SortedMap, SortedSet};
 use std::net::{Ipv4Addr, SocketAddrV4};
+use world::cluster::Cluster;
+use world::cluster::registry::{self, read, read_at};
 
 /// The most pods that are reported, besides those of the cluster itself.
 const PODS_MAX: usize = 1_500;
@@ -29,7 +21,7 @@ const NODES_MAX: usize = WORKERS_MAX as usize + 3;
 const SERVICES_MAX: usize = 60;
 
 /// The key prefixes of the reported objects.
-pub(super) const FOLDERS: [&str; 5] = [
+pub(crate) const FOLDERS: [&str; 5] = [
     "/registry/minions/",
     "/registry/pods/",
     "/registry/services/specs/",
@@ -38,11 +30,11 @@ pub(super) const FOLDERS: [&str; 5] = [
 ];
 
 /// The contents of these prefixes, and the number of further pods.
-pub(super) type StoredObjects = ([Vec<KeyValue>; 5], u64);
+pub(crate) type StoredObjects = ([Vec<KeyValue>; 5], u64);
 
 /// The stored objects as last reported.
 #[derive(Default)]
-pub(super) struct Registry {
+pub(crate) struct Registry {
     /// The store's revision at the last read.
     revision: i64,
     nodes: SortedMap<Bytes, (i64, NodeView)>,
@@ -67,22 +59,12 @@ const ELECTED: [Program; 2] = [Program::Scheduler, Program::ControllerManager];
 /// The process that holds the Lease of a program. Its identity is its host name, an underscore and a UUID.
 fn leader(store: &Store, program: Program) -> Option<Part> {
     let (found, _) = read(store, &format!("/registry/leases/kube-system/{}", program.name()), 1);
-    let lease = objects::object(&found.first()?.value)?;
+    let lease = registry::object(&found.first()?.value)?;
     Some(program.on(lease.text("/spec/holderIdentity").split_once('_')?.0))
 }
 
-/// The store of the most advanced member.
-pub(crate) fn store(cluster: &Cluster) -> Option<&Store> {
-    if let Some(past) = &cluster.past {
-        return past.store.as_ref();
-    }
-    let inside = |member: &crate::cluster::Member| cluster.server(member.node).and_then(Server::inside);
-    let stores = cluster.members().iter().filter_map(inside).map(|inside| inside.store);
-    stores.max_by_key(|store| store.revision())
-}
-
 /// The reported objects at a revision, or the current ones if the revision is 0 or compacted.
-pub(super) fn stored_objects(store: &Store, revision: i64) -> StoredObjects {
+pub(crate) fn stored_objects(store: &Store, revision: i64) -> StoredObjects {
     let limits = [NODES_MAX, PODS_MAX, SERVICES_MAX, SERVICES_MAX, PODS_MAX];
     let mut pods = 0;
     let mut at = |index: usize| {
@@ -97,59 +79,6 @@ pub(super) fn stored_objects(store: &Store, revision: i64) -> StoredObjects {
     }
     let more = pods.saturating_sub(all[1].len() as u64);
     (all, more)
-}
-
-/// The first keys with a prefix, and the number of all of them.
-pub(super) fn read(store: &Store, folder: &str, limit: usize) -> (Vec<KeyValue>, u64) {
-    read_at(store, folder, limit, 0)
-}
-
-/// The same at a revision, or now if that is 0 or compacted.
-pub(super) fn read_at(store: &Store, folder: &str, limit: usize, revision: i64) -> (Vec<KeyValue>, u64) {
-    let mut end = folder.as_bytes().to_vec();
-    match end.last_mut() {
-        Some(last) => *last += 1,
-        None => end.push(0),
-    }
-    let range = KeyRange::new(&Bytes::from(folder), &Bytes::from(end));
-    let options = RangeOptions { limit: limit as i64, ..RangeOptions::default() };
-    let then = store.range(&range, RangeOptions { revision, ..options });
-    let found = then.or_else(|_| store.range(&range, options)).unwrap_or_default();
-    (found.kvs, found.count.unsigned_abs())
-}
-
-/// The keys with a prefix, and their values.
-pub(crate) fn stored(cluster: &Cluster, folder: &str) -> Vec<KeyValue> {
-    store(cluster).map(|store| read(store, folder, 0).0).unwrap_or_default()
-}
-
-/// The revision of the store that [`stored`] reads; 0 while no member runs.
-pub(crate) fn stored_revision(cluster: &Cluster) -> i64 {
-    store(cluster).map_or(0, Store::revision)
-}
-
-/// Whether every node is ready, the Service `kubernetes` has every API server as an endpoint, and every Deployment has
-/// its pods.
-pub(super) fn is_ready(cluster: &Cluster) -> bool {
-    let Some(store) = store(cluster) else { return false };
-    let count = |folder, holds: fn(&[u8]) -> bool| {
-        let found = read(store, folder, 0).0;
-        found.iter().all(|kv| holds(&kv.value)).then_some(found.len())
-    };
-    let nodes = count("/registry/minions/", |value| {
-        objects::node(value).is_some_and(|node| node.is_ready() && !node.is_cordoned)
-    });
-    let pods = count("/registry/pods/", |value| {
-        objects::pod(value).is_some_and(|pod| pod.phase == PodPhase::Running && pod.ready.0 == pod.ready.1)
-    });
-    let deployments = count("/registry/deployments/", objects::is_available);
-    let found = read(store, "/registry/endpointslices/default/kubernetes", 1).0;
-    let servers = found.first().map_or(0, |slice| objects::endpoints(&slice.value));
-    let planned = cluster.setup().nodes;
-    nodes == Some(planned.count() as usize)
-        && servers == usize::from(planned.control_planes)
-        && pods.is_some()
-        && deployments.is_some_and(|count| count > 0)
 }
 
 impl Registry {

@@ -2,9 +2,6 @@
 //! while kube-proxy works.
 
 use super::registry::Registry;
-use super::traffic::load_sender;
-use crate::cluster::Cluster;
-use crate::history::History;
 use kube_runtime::netfilter::Ruleset;
 use protocol::decisions::{Decisions, ObjectName};
 use protocol::facts::Endpoint;
@@ -13,13 +10,16 @@ use sim::NodeId;
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
+use world::cluster::Cluster;
+use world::records::history::History;
+use world::traffic::load_sender;
 
 /// The sorted addresses to which the Services lead, by namespace and name. One that leads nowhere is left out.
 type Backends = BTreeMap<(String, String), Vec<Ipv4Addr>>;
 
 /// The rules of the nodes that have power.
 #[derive(Default)]
-pub(super) struct Rules {
+pub(crate) struct Rules {
     nodes: BTreeMap<NodeId, NodeRules>,
     /// The number of all nodes, and the host that plays the visitors.
     node_count: u32,
@@ -38,7 +38,7 @@ struct NodeRules {
 }
 
 /// The pods by their addresses.
-pub(super) struct Addresses {
+pub(crate) struct Addresses {
     pub pods: BTreeMap<Ipv4Addr, ObjectName>,
     /// Whether the cluster has further pods.
     pub is_partial: bool,
@@ -48,7 +48,7 @@ pub(super) struct Addresses {
 fn hosts(cluster: &Cluster) -> impl Iterator<Item = (NodeId, &str)> {
     let components = cluster.components().iter();
     let hosts = components.filter_map(|actor| Some((actor.node, actor.name.strip_prefix(kube_cluster::MACHINE)?)));
-    hosts.filter(|(host, _)| crate::view::power(cluster, *host) != Power::Stopped)
+    hosts.filter(|(host, _)| world::cluster::view::power(cluster, *host) != Power::Stopped)
 }
 
 fn collect<'a>(ports: impl Iterator<Item = (&'a str, &'a str, Vec<Ipv4Addr>)>) -> Backends {
@@ -132,7 +132,7 @@ impl Rules {
 
         !cluster.components().iter().any(|proxy| {
             let is_connected = !proxy.condition.cut_incoming && !proxy.condition.cut_outgoing;
-            proxy.name == name && is_connected && crate::view::power(cluster, proxy.node) == Power::Running
+            proxy.name == name && is_connected && world::cluster::view::power(cluster, proxy.node) == Power::Running
         })
     }
 
@@ -182,7 +182,7 @@ pub(super) fn leads_somewhere(routing: &Routing) -> bool {
 }
 
 /// Why the rules let no connection arrive. If the API has no ready endpoint either, they are not to blame.
-pub(super) fn trouble(routing: &Routing, has_ready_endpoint: bool) -> Option<String> {
+pub(crate) fn trouble(routing: &Routing, has_ready_endpoint: bool) -> Option<String> {
     match routing.destinations.len() {
         _ if leads_somewhere(routing) => None,
         0 => has_ready_endpoint.then(|| format!("no rule on {}", routing.node)),

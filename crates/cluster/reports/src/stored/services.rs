@@ -1,13 +1,14 @@
 //! Services with their endpoints, and why there are none: a selector or port that does not match, or pods that are not
 //! ready.
 
-use super::{objects::object, traffic};
 use json::Value;
 use kube_api::Object;
 use protocol::ServiceView;
 use protocol::decisions::ObjectName;
 use protocol::facts::Endpoint;
 use std::net::SocketAddrV4;
+use world::cluster::registry::object;
+use world::traffic;
 
 /// The specification of a Service.
 #[derive(Clone, Debug, PartialEq)]
@@ -76,12 +77,12 @@ pub(super) fn parse_service(stored: &[u8]) -> Option<ServiceSpec> {
 }
 
 /// `None` for a headless Service, and for an alias.
-pub(super) fn cluster_ip(service: &Object) -> Option<&str> {
+pub(crate) fn cluster_ip(service: &Object) -> Option<&str> {
     Some(service.text("/spec/clusterIP")).filter(|address| !matches!(*address, "" | "None"))
 }
 
 /// The entries of an EndpointSlice.
-pub(super) fn endpoints(slice: &Object) -> impl Iterator<Item = Endpoint> {
+pub(crate) fn endpoints(slice: &Object) -> impl Iterator<Item = Endpoint> {
     slice.list("/endpoints").iter().map(|endpoint| Endpoint {
         address: endpoint.at("/addresses/0").text().to_owned(),
         pod: endpoint["targetRef"]["name"].as_str().map(str::to_owned),

@@ -1,8 +1,8 @@
 //! The story of a command that reaches etcd: request, log, majority, answer. Each step begins with the first trace
 //! record of its kind, so a step never shows the effects of a later one.
 
-use super::{Step, is_learner, list, number, program, sentence};
-use crate::cluster::{Cluster, LEARNER_NAME, Member};
+use super::{Step, is_learner, program};
+use crate::words::{number, sentence};
 use etcd::{
     rpc::Request,
     server::{Msg as EtcdMsg, Note as EtcdNote},
@@ -12,6 +12,8 @@ use net::Message;
 use protocol::{CommandView, STEPS_MAX, WireKind};
 use raft::MessageKind;
 use sim::{EventId, Kind, NodeId, Record};
+use world::cluster::{Cluster, LEARNER_NAME, Member};
+use world::words::list;
 
 /// The subject of a step. Each occurs once per request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,13 +1,10 @@
 //! The state of etcd members at earlier times, reconstructed from their own notes in the trace.
 
-use crate::{
-    cluster::{Cluster, Member},
-    view,
-};
 use etcd::server::Note as EtcdNote;
 use kube_runtime::Note;
 use protocol::{MemberView, Power, Role};
 use sim::{EventId, Kind};
+use world::cluster::{Cluster, Member, view};
 
 /// A state change that a member records in its notes.
 #[derive(Clone, Copy)]

@@ -1,13 +1,10 @@
 //! The story of a command: its effects in a few steps with captions, derived from the causes in the trace.
 
 mod etcd;
+pub mod kubernetes;
 mod members;
 
-use crate::{
-    World,
-    cluster::{Cluster, LEARNER_NAME},
-    wire,
-};
+use crate::messages::wire;
 use kube_runtime::{Msg, Note};
 use protocol::objects::{ObjectsView, Packed};
 use protocol::{
@@ -15,6 +12,8 @@ use protocol::{
     WireMessage,
 };
 use sim::Record;
+use world::World;
+use world::cluster::{Cluster, LEARNER_NAME};
 
 /// The most messages in a step; more at once cannot be followed.
 const WIRE_MAX: usize = 16;
@@ -57,8 +56,8 @@ impl Step {
 }
 
 /// The story of a command in an etcd cluster; `None` if it reached no member, or the trace no longer contains it.
-pub(crate) fn of(world: &World, command: &CommandView) -> Option<Story> {
-    let cluster = &world.cluster;
+pub fn of(world: &World, command: &CommandView) -> Option<Story> {
+    let cluster = world.cluster();
     let mut steps = etcd::steps(cluster, command);
     add_changes(world, command, &mut steps);
 
@@ -70,7 +69,7 @@ pub(crate) fn of(world: &World, command: &CommandView) -> Option<Story> {
 fn add_changes(world: &World, command: &CommandView, steps: &mut [Step]) {
     // A story has lost the first requests of a long command.
     let began_at = steps.first().and_then(|step| step.wire.first()).map_or(0, |message| message.sent_at);
-    let own = world.write_log.all().filter(|write| write.is_yours() && write.command() == command.id);
+    let own = world.write_log().all().filter(|write| write.is_yours() && write.command() == command.id);
 
     for write in own.filter(|write| write.at >= began_at) {
         let Some(step) = steps.iter_mut().find(|step| step.until >= write.at) else { continue };
@@ -145,25 +144,4 @@ pub(crate) fn program(text: &str) -> &str {
 /// Whether a record is a message sent or received by the learner's machine.
 pub(crate) fn is_learner(cluster: &Cluster, node: sim::NodeId) -> bool {
     cluster.name_of(node) == LEARNER_NAME
-}
-
-/// A number, spelled for use in a sentence.
-pub(crate) fn number(count: usize) -> String {
-    const WORDS: [&str; 10] = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
-    WORDS.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
-}
-
-/// `a`, `a and b`, `a, b and c`.
-pub(crate) fn list(names: &[String]) -> String {
-    match names {
-        [] => String::new(),
-        [one] => one.clone(),
-        [rest @ .., last] => format!("{} and {last}", rest.join(", ")),
-    }
-}
-
-/// Capitalizes the first letter.
-pub(crate) fn sentence(words: &str) -> String {
-    let mut letters = words.chars();
-    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
 }

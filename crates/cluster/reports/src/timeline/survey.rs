@@ -1,16 +1,17 @@
 //! The facts from which the front page decides what its buttons can break.
 
-use super::objects::{object, workload};
-use super::{registry::stored, witness::placement};
-use crate::World;
+use super::witness::placement;
+use crate::stored::objects::workload;
 use kube_api::Object;
 use kube_runtime::client::pods::is;
 use protocol::Program;
 use protocol::timeline::{DEPLOYMENT, NAMESPACE, Survey, Web, Worker};
 use why::Scene;
+use world::World;
+use world::cluster::registry::{object, stored};
 
-pub(super) fn of(world: &World) -> Survey {
-    let cluster = &world.cluster;
+pub fn of(world: &World) -> Survey {
+    let cluster = world.cluster();
     let all =
         |folder: &str| -> Vec<Object> { stored(cluster, folder).iter().filter_map(|kv| object(&kv.value)).collect() };
     let (nodes, registered, pods) = (cluster.setup().nodes, all("/registry/minions/"), all("/registry/pods/"));

@@ -1,9 +1,6 @@
 //! Finds the events for the timeline, by comparing nodes, pods and processes with the last sample.
 
-use super::objects::{object, workload};
-use super::registry::{read, store};
-use super::traffic;
-use crate::{cluster::Cluster, history::Witness, quiet::written, view};
+use crate::stored::objects::workload;
 use calendar::micros::SECOND;
 use etcd::{Bytes, store::Store};
 use kube_api::Object;
@@ -13,6 +10,11 @@ use protocol::timeline::{Event, NAMESPACE, Placement, PodChange, Pods, Requests,
 use protocol::{Power, Program};
 use std::collections::VecDeque;
 use std::net::SocketAddrV4;
+use world::cluster::quiet::written;
+use world::cluster::registry::{object, read, store};
+use world::cluster::{Cluster, view};
+use world::records::history::Witness;
+use world::traffic;
 
 /// For this many seconds, the outcome of a request may still be open.
 const OPEN_SECONDS: u64 = 4;
@@ -24,7 +26,7 @@ type Seen<T> = Vec<(Bytes, i64, T)>;
 
 /// What the last sample has found.
 #[derive(Default)]
-pub(super) struct Sample {
+pub struct Sample {
     revision: i64,
     /// The last record of the trace that was read, and whether it had a write that may not have been stored yet.
     record: u64,

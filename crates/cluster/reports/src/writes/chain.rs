@@ -1,9 +1,9 @@
 //! Chooses the writes that tell what has happened, and gathers similar ones in one row.
 
-use super::Write;
 use protocol::Subject;
 use protocol::writes::{Author, Common, Headline, Line};
 use sorted::{SortedMap, SortedSet};
+use world::records::writes::Write;
 
 /// The most rows of a chain.
 const ROWS_MAX: usize = 64;

@@ -1,9 +1,6 @@
 //! Makes a table of recorded writes: the chain that tells what has happened, and the others.
 
 use super::chain::{Chain, common};
-use super::{ClusterWrites, Write, difference};
-use crate::World;
-use crate::cluster::Cluster;
 use etcd::rpc::{Event, EventType};
 use kube_runtime::decisions::{Familiarity, WORKLOADS};
 use protocol::decisions::ObjectName;
@@ -12,6 +9,9 @@ use protocol::store::{Span, WriteVerb};
 use protocol::writes::{Author, Headline, Reaction, Since, WriteCause, WriteRow, WriteTable};
 use protocol::{Part, Subject};
 use sorted::SortedSet;
+use world::World;
+use world::cluster::Cluster;
+use world::records::writes::{ClusterWrites, Write, difference};
 
 /// The most rows for a store without Kubernetes.
 const LATEST_MAX: usize = 24;
@@ -20,11 +20,11 @@ const OTHERS_MAX: usize = 100;
 
 /// The last time up to `now` that you have changed something. A command that only looks around does not count.
 pub(crate) fn last_change(world: &World, now: u64) -> Option<(u64, Since)> {
-    let history = world.history.as_ref()?;
+    let history = world.history()?;
     let commands = world.commands();
     let has_changed = |line: &LineRecord| line.effects.iter().any(|effect| *effect != Effect::Shell);
-    let lines: Vec<LineRecord> = world.machine.line_records(&[]).into_iter().filter(has_changed).collect();
-    let writers: SortedSet<u64> = world.write_log.all().filter(|it| it.is_yours()).map(Write::command).collect();
+    let lines: Vec<LineRecord> = world.machine().line_records(&[]).into_iter().filter(has_changed).collect();
+    let writers: SortedSet<u64> = world.write_log().all().filter(|it| it.is_yours()).map(Write::command).collect();
 
     let command = commands.into_iter().rfind(|command| {
         let is_its = |line: &LineRecord| (line.terminal, line.started_at) == (command.terminal, command.started_at);

@@ -1,7 +1,5 @@
 //! Compares the record with etcd's history and with all messages, after random commands and faults.
 
-use super::{Trigger, Write};
-use crate::{Kubernetes, World};
 use calendar::micros::SECOND;
 use kube_api::{Request, Verb};
 use kube_runtime::Msg;
@@ -9,6 +7,8 @@ use protocol::writes::Author;
 use protocol::{Fault, Input, Nodes, Story, TerminalId};
 use sim::{EventId, Kind, NodeId, Random};
 use std::sync::Arc;
+use world::records::writes::{Trigger, Write};
+use world::{Kubernetes, World};
 
 const ACTIONS: usize = 14;
 /// `#` stands for a number from 0 to 4. A command may fail.
@@ -50,7 +50,7 @@ struct Accepted {
 
 impl Traffic {
     fn read(&mut self, world: &World) {
-        let trace = world.cluster.sim.trace();
+        let trace = world.cluster().sim.trace();
         let message = |id| match &trace.get(id)?.kind {
             Kind::Sent { msg, .. } => Some(&**msg),
             _ => None,
@@ -86,7 +86,7 @@ impl Traffic {
 
     /// Returns whether the write has had a cause to check.
     fn check(&self, world: &World, write: &Write) -> bool {
-        let (key, author) = (write.key.to_lossy(), write.author(&world.cluster, 0));
+        let (key, author) = (write.key.to_lossy(), write.author(world.cluster(), 0));
         let context = format!("revision {} of {key} by {author:?}", write.revision);
         let Some(origin) = &write.origin else {
             assert_eq!(author, Author::Lease, "{context}");
@@ -129,12 +129,12 @@ impl Traffic {
 
 /// The record has each version that etcd has stored since a revision, and no other.
 fn check_history(world: &World, first: i64) {
-    let store = crate::kubernetes::store(&world.cluster).expect("etcd runs");
+    let store = world::cluster::registry::store(world.cluster()).expect("etcd runs");
     let stored = store.records_since(first).map(|record| {
         let before = store.change_of(record).prev.map(|before| &before.kv.value);
         (record.kv.mod_revision, &record.kv.key, before, (!record.tombstone).then_some(&record.kv.value))
     });
-    let writes = world.write_log.of_kubernetes().expect("Kubernetes has written").since(first);
+    let writes = world.write_log().of_kubernetes().expect("Kubernetes has written").since(first);
     let recorded = writes.map(|write| (write.revision, &write.key, write.before.as_ref(), write.after.as_ref()));
     assert!(stored.eq(recorded), "the record differs from the history since revision {first}");
 }
@@ -142,7 +142,7 @@ fn check_history(world: &World, first: i64) {
 /// Everything that Follow says and draws of a command, once its story has ended.
 fn told(world: &World, command: u64) -> Option<String> {
     let command = world.commands().into_iter().find(|it| it.id == command)?;
-    let Story { steps, before, .. } = (Kubernetes::kubeadm().story)(world, &command).filter(|story| story.is_final)?;
+    let Story { steps, before, .. } = crate::stories::kubernetes::of(world, &command).filter(|story| story.is_final)?;
     let has_written = steps.iter().any(|step| step.write.is_some());
     let pods: Vec<_> = before.pods.iter().map(|pod| (&pod.name, &pod.status)).collect();
     let steps: Vec<_> = steps.iter().map(|step| (&step.caption, &step.change, &step.event)).collect();
@@ -187,7 +187,7 @@ fn play(seed: u64, nodes: Nodes) {
         }
 
         // The latest writes may still wait for their responses.
-        let writes = world.write_log.of_kubernetes().expect("Kubernetes has written").since(checked + 1);
+        let writes = world.write_log().of_kubernetes().expect("Kubernetes has written").since(checked + 1);
         for write in writes.take_while(|write| write.at + SECOND < world.now()) {
             causes += usize::from(traffic.check(&world, write));
             checked = write.revision;
@@ -197,7 +197,7 @@ fn play(seed: u64, nodes: Nodes) {
     assert!(causes > ACTIONS && stories.len() > 2, "too little has happened");
 
     world.run_until(world.now() + 20 * 60 * SECOND);
-    assert!(crate::kubernetes::store(&world.cluster).is_some_and(|store| store.compact_revision() > checked));
+    assert!(world::cluster::registry::store(world.cluster()).is_some_and(|store| store.compact_revision() > checked));
     for (command, story) in stories {
         assert_eq!(told(&world, command), Some(story), "command {command}");
     }
@@ -217,7 +217,7 @@ fn the_record_is_true_behind_a_load_balancer() {
 
 /// The first recorded write since a revision that passes a test.
 fn first_since<'a>(world: &'a World, revision: i64, test: &dyn Fn(&Write) -> bool) -> &'a Write {
-    let mut writes = world.write_log.of_kubernetes().expect("Kubernetes has written").since(revision);
+    let mut writes = world.write_log().of_kubernetes().expect("Kubernetes has written").since(revision);
     writes.find(|write| test(write)).expect("the record has such a write")
 }
 
@@ -226,7 +226,7 @@ fn a_late_write_keeps_its_cause_but_periodic_work_and_a_crash_have_none() {
     let mut world = World::serving(5, Nodes::FEW, &machine::maker(), Kubernetes::kubeadm()).expect("it starts");
     world.open_terminal(TerminalId(0));
     // The trace is gone long before a toleration runs out.
-    world.cluster.sim.set_trace_capacity(2_000);
+    world.cluster_mut().sim.set_trace_capacity(2_000);
     let start = world.stored_revision();
     let text = r#"kubectl create cronjob tick --image=busybox --schedule='*/3 * * * *' -- true; \
         kubectl run late --image=busybox --overrides='{"spec":{"nodeName":"worker2"}}' -- sleep 100"#;
@@ -241,7 +241,7 @@ fn a_late_write_keeps_its_cause_but_periodic_work_and_a_crash_have_none() {
     });
     let cause = first_since(&world, eviction.cause().expect("an eviction has a cause"), &|_| true);
     assert!(headline(cause).contains("NoExecute"), "{}", headline(cause));
-    assert!(world.cluster.sim.trace().get(cause.origin.as_ref().expect("it has an author").path[0]).is_none());
+    assert!(world.cluster().sim.trace().get(cause.origin.as_ref().expect("it has an author").path[0]).is_none());
 
     let trigger = |write: &Write| write.origin.as_ref().map(|origin| (origin.trigger, origin.command));
     let job = first_since(&world, start, &|write| write.key.starts_with(b"/registry/jobs/"));

@@ -3,5 +3,5 @@
 #![forbid(unsafe_code)]
 
 fn main() {
-    wasm_cluster::start(Some(world::Kubernetes::kubeadm()));
+    wasm_cluster::start(Some(driver::KubernetesSupport::kubeadm()));
 }

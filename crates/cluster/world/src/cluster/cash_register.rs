@@ -1,8 +1,8 @@
 //! The cash register of a lesson: a client of etcd whose sales go on for the whole session, and are all counted, like the
 //! visitors of a Service. It is a process on the simulated network, so a fork of the world has it too.
 
-use crate::cluster::{Cluster, Member};
-use crate::node::Node;
+use super::node::Node;
+use super::{Cluster, Member};
 use calendar::micros::SECOND;
 use etcd::rpc::{PutRequest, RangeRequest, Request, errors};
 use kube_runtime::{Msg, Note};
@@ -15,7 +15,7 @@ use sim::{Cause, EventId, Fault, Input, Kind, NodeId, Record, Time};
 use std::collections::VecDeque;
 
 /// The only key that it reads and writes.
-pub(crate) const KEY: &str = "cash-register/sold";
+pub const KEY: &str = "cash-register/sold";
 pub(crate) const ADDRESS: NodeId = NodeId(1_002);
 /// The cause of its messages, and of all that follow from them. No command has this number.
 const CAUSE: Cause = Cause { event: EventId::NONE, root: u64::MAX };
@@ -31,7 +31,7 @@ type Out = sim::Out<Msg, Note>;
 
 /// Each sale is a linearizable read, which needs a quorum, but adds nothing to the log. Only some also write.
 #[derive(Clone)]
-pub(crate) struct CashRegister {
+pub struct CashRegister {
     /// The client port of each member, and the process that listens there.
     endpoints: Vec<(u16, Option<NodeId>)>,
     /// Whether most voting members of its cluster are running.
@@ -313,6 +313,6 @@ impl Cluster {
 }
 
 /// Whether a record of the trace belongs to a sale. The views leave those out, because they would bury your own.
-pub(crate) fn is_of_sale(record: &Record<Msg, Note>) -> bool {
+pub fn is_of_sale(record: &Record<Msg, Note>) -> bool {
     record.cause.root == CAUSE.root || matches!(record.kind, Kind::Sent { to: ADDRESS, .. })
 }

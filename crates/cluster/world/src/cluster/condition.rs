@@ -1,6 +1,6 @@
 //! Conditions imposed on a process from outside: its network, disk and clock.
 
-use crate::cluster::{Cluster, Member};
+use super::{Cluster, Member};
 use machine_api::LEARNER;
 use protocol::Fault as Press;
 use sim::{Fault, Micros, NodeId};
@@ -10,7 +10,7 @@ const SLOW_SYNC: Micros = Micros::millis(1_200);
 
 /// The conditions imposed on a process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Condition {
+pub struct Condition {
     /// Outgoing and incoming traffic is blocked.
     pub cut_outgoing: bool,
     pub cut_incoming: bool,
@@ -52,7 +52,7 @@ impl Cluster {
         let all: Vec<(NodeId, Condition)> = self.conditions().collect();
         let condition = |id: NodeId| all.iter().find(|(of, _)| *of == id).map(|(_, is)| *is).unwrap_or_default();
         let mut now = condition(node);
-        let register = self.cash_register().map(|_| crate::cash_register::ADDRESS);
+        let register = self.cash_register().map(|_| super::cash_register::ADDRESS);
         let everybody = all.iter().map(|(other, _)| *other).chain([LEARNER]).chain(register);
         let others: Vec<NodeId> = everybody.filter(|other| *other != node).collect();
         let outgoing = others.iter().map(|other| (node, *other));

@@ -1,7 +1,7 @@
 //! The etcd members that run in containers: in pods, and in Podman.
 
-use crate::cluster::{Cluster, Member};
-use crate::node::Node;
+use super::node::Node;
+use super::{Cluster, Member};
 use etcd::server::{Config, Server};
 use machine_api::{Launch, Routes};
 use sim::NodeId;
@@ -11,7 +11,7 @@ use std::ops::Range;
 const ADDRESSES: Range<u32> = 500..532;
 
 /// Whether a process is such a member.
-pub(crate) fn is_contained(node: NodeId) -> bool {
+pub fn is_contained(node: NodeId) -> bool {
     ADDRESSES.contains(&node.0)
 }
 

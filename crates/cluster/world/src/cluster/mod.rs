@@ -1,6 +1,22 @@
 //! The cluster: the simulated processes by name, and their addresses.
 
-use crate::{condition::Condition, messages, node::Node, pipe::Pipe, setup::WorldSetup};
+pub mod cash_register;
+pub mod condition;
+pub mod contained;
+pub mod decisions;
+pub(crate) mod listeners;
+pub(crate) mod messages;
+pub mod moment;
+mod node;
+mod peers;
+mod pipe;
+mod power;
+pub mod quiet;
+pub mod registry;
+pub mod view;
+
+use crate::WorldSetup;
+use condition::Condition;
 use etcd::server::{Config, Server};
 use etcd_api::flags::{self, Settings};
 use etcd_api::{Feature, Release};
@@ -10,21 +26,23 @@ use machine_api::node::{Request, Response, RuntimeVerb};
 use machine_api::{
     Certificate, Event, InContainer, LEARNER, Launch, Listener, Names, OWN_ADDRESSES, Sending, ServerTls,
 };
+use node::Node;
+use pipe::Pipe;
 use protocol::Nodes;
 use sim::{Cause, EventId, Fault, Kind, Mail, NodeId, Power, Sim, Time};
 use sorted::SortedMap;
 
 /// The name of the learner's machine on the diagram.
-pub(crate) const LEARNER_NAME: &str = "learner";
+pub const LEARNER_NAME: &str = "learner";
 /// The only member of the second cluster.
-pub(crate) const MIRROR: &str = "mirror";
+pub const MIRROR: &str = "mirror";
 
 /// kubeadm's data directory for etcd.
 const DATA_DIR: &str = "/var/lib/etcd";
 
 /// The addresses and the data directory of an etcd process.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Member {
+pub struct Member {
     pub name: String,
     pub node: NodeId,
     /// The address it advertises to other members.
@@ -51,7 +69,7 @@ pub(crate) struct Member {
 
 /// A Kubernetes component in the cluster.
 #[derive(Clone, Debug)]
-pub(crate) struct Component {
+pub struct Component {
     pub name: String,
     pub node: NodeId,
     /// Addresses and ports on which it serves clients.
@@ -126,10 +144,10 @@ impl Member {
 
 /// The members and the network between them. Cloning it forks the cluster.
 #[derive(Clone)]
-pub(crate) struct Cluster {
+pub struct Cluster {
     pub sim: Sim<Node>,
     /// The moment that the readers for the views see instead of the present. Only set during a report.
-    pub past: Option<std::sync::Arc<crate::history::Moment>>,
+    pub past: Option<std::sync::Arc<moment::Moment>>,
     members: Vec<Member>,
     /// The members in containers. They are workloads, so the views and "Why?" do not take them for the cluster's etcd.
     pub contained: Vec<Member>,

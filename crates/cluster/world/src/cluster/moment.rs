@@ -1,6 +1,7 @@
 //! What the views need to show an earlier time. Copies of etcd's store share their data, so a moment is small.
 
-use crate::{cluster::Cluster, condition::Condition, inside, kubernetes, view};
+use super::condition::Condition;
+use super::{Cluster, registry, view};
 use etcd::{server::Server, store::Store};
 use protocol::{MemberView, Power, RaftView};
 use sim::NodeId;
@@ -8,7 +9,7 @@ use sorted::SortedMap;
 use std::sync::Arc;
 
 /// The state of a cluster at a time.
-pub(crate) struct Moment {
+pub struct Moment {
     pub at: u64,
     pub members: Vec<MemberView>,
     pub raft: RaftView,
@@ -18,11 +19,11 @@ pub(crate) struct Moment {
     pub store: Option<Store>,
     /// At most this many bytes of the previous moment's stores are not shared with this one.
     pub outdates: i64,
-    pub(super) processes: SortedMap<NodeId, (Power, Condition)>,
+    processes: SortedMap<NodeId, (Power, Condition)>,
 }
 
 impl Moment {
-    pub fn of(cluster: &Cluster, at: u64, previous: Option<&Self>) -> Self {
+    pub fn of(cluster: &Cluster, at: u64, raft: RaftView, previous: Option<&Self>) -> Self {
         let store_of = |node| Some((node, cluster.server(node).and_then(Server::inside)?.store.clone()));
         let stores: SortedMap<_, _> = cluster.members().iter().filter_map(|member| store_of(member.node)).collect();
         let is_outdated = |(node, old): &(&NodeId, &Store)| {
@@ -33,8 +34,8 @@ impl Moment {
         Self {
             at,
             members: view::members(cluster),
-            raft: inside::still_raft(cluster),
-            store: kubernetes::store(cluster).or_else(|| previous?.store.as_ref()).cloned(),
+            raft,
+            store: registry::store(cluster).or_else(|| previous?.store.as_ref()).cloned(),
             outdates: outdated.map(|(_, old)| old.db_size_in_use()).max().unwrap_or(0),
             processes: cluster.conditions().map(process).collect(),
             stores,
@@ -54,7 +55,7 @@ impl Moment {
 
 /// What [`Cluster::show_past`] has set aside.
 #[must_use]
-pub(crate) struct Present(Vec<(NodeId, Condition)>);
+pub struct Present(Vec<(NodeId, Condition)>);
 
 impl Cluster {
     /// Makes the readers for the views see a moment. The cluster must not run before [`Cluster::show_present`].

@@ -1,13 +1,14 @@
 //! The process at an address of the simulation.
 
-use crate::{cash_register::CashRegister, pipe::Pipe};
+use super::cash_register::CashRegister;
+use super::pipe::Pipe;
 use etcd::server::Server;
 use kube_runtime::{Component, Msg, Note};
 use sim::{Actor, Input, NodeId, Out, Time};
 
 /// A process of the cluster.
 #[expect(clippy::large_enum_variant, reason = "there are few, and a member's state is best reached without a detour")]
-pub(crate) enum Node {
+pub enum Node {
     /// An etcd member, and the reader of its output.
     Member(Server, Option<Pipe>),
     /// A Kubernetes component.

@@ -2,8 +2,8 @@
 //! `client/pkg/transport`, `server/etcdserver/api/rafthttp`). Both members dial, and one connection is enough for both
 //! directions.
 
+use super::{Cluster, Member};
 use crate::World;
-use crate::cluster::{Cluster, Member};
 use certificate::tls::{ClientTls, handshake_at, server_error};
 use etcd_api::flags::urls;
 use etcd_api::{Config, PeerFailure};
@@ -104,7 +104,7 @@ impl Cluster {
     }
 
     /// The peer URL that the other members have for a running one, if it neither listens on that port nor advertises it.
-    pub(crate) fn unused_peer_url(&self, member: &Member) -> Option<&String> {
+    pub fn unused_peer_url(&self, member: &Member) -> Option<&String> {
         let server = self.server(member.node)?;
         let (id, advertised) = (server.member_id()?, &server.config().advertise_peer_urls);
         let port = |url: &String| Some(net::Url::parse(url, "http")?.port);

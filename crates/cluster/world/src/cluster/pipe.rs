@@ -7,7 +7,7 @@ use sim::{NodeId, Time};
 
 /// Passes a member's log to its kubelet.
 #[derive(Clone, Debug)]
-pub(crate) struct Pipe {
+pub struct Pipe {
     reader: NodeId,
     /// The position up to which the log was passed on.
     cursor: u64,

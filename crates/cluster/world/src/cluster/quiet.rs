@@ -1,7 +1,8 @@
 //! Detects whether a cluster is idle. Components renew their leases forever, so a cluster is idle when nothing else is
 //! written.
 
-use crate::{World, cluster::Cluster};
+use super::Cluster;
+use crate::World;
 use etcd::rpc::{Request, RequestOp, TxnRequest};
 use kube_runtime::Msg;
 use sim::{EventId, Kind};
@@ -31,7 +32,7 @@ impl World {
 }
 
 /// The time of the last write other than a lease renewal after the record `cursor`. Advances the cursor.
-pub(crate) fn written(cluster: &Cluster, cursor: &mut u64) -> Option<u64> {
+pub fn written(cluster: &Cluster, cursor: &mut u64) -> Option<u64> {
     let trace = cluster.sim.trace();
     let writes = trace.since(EventId(*cursor)).filter(|record| match &record.kind {
         Kind::Sent { msg, .. } => match &**msg {

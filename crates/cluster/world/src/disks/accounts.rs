@@ -49,7 +49,7 @@ impl Accounts {
 impl World {
     /// Whether its members have the users and roles of members with these states. It does not matter which member has
     /// which, because a replay may elect another leader.
-    pub(crate) fn has_accounts_of(&self, stored_states: &[Bytes]) -> bool {
+    pub fn has_accounts_of(&self, stored_states: &[Bytes]) -> bool {
         let stored: Vec<Accounts> = stored_states.iter().filter_map(|state| Accounts::in_state(&state.0)).collect();
         let members = members::read_all(self);
         let own: Vec<Accounts> = members.iter().filter_map(|member| Accounts::in_state(&member.state)).collect();

@@ -49,7 +49,7 @@ pub(super) fn cuts(cluster: &Cluster) -> Vec<(String, String)> {
     cluster.sim.network().cuts().map(|(from, to)| (name(from), name(to))).collect()
 }
 
-pub(super) fn restore_cuts(cluster: &mut Cluster, cuts: &[(String, String)]) {
+pub(crate) fn restore_cuts(cluster: &mut Cluster, cuts: &[(String, String)]) {
     for (from, to) in cuts {
         let address = |name: &str| if name == LEARNER_NAME { Some(LEARNER) } else { cluster.node(name) };
         if let Some((from, to)) = address(from).zip(address(to)) {
@@ -60,18 +60,18 @@ pub(super) fn restore_cuts(cluster: &mut Cluster, cuts: &[(String, String)]) {
 
 /// Whether a fault has to wait during the start. Only a running process can be paused, and the static pods that have
 /// outlived the kubelet of a control plane need it to start again.
-pub(super) fn must_wait(world: &World, name: &str, fault: Fault) -> bool {
+pub(crate) fn must_wait(world: &World, name: &str, fault: Fault) -> bool {
     service(name).is_some_and(|(_, node)| Nodes::is_control_plane(node))
         || matches!(fault, Fault::Pause | Fault::StopClock) && world.running(name).is_none()
 }
 
-pub(super) fn restore(world: &mut World, name: &str, fault: Fault) {
+pub(crate) fn restore(world: &mut World, name: &str, fault: Fault) {
     match (fault, name.strip_prefix(MACHINE).zip(world.supervision)) {
         // The process has not been started.
         (Fault::Kill, _) => {}
         (Fault::Stop, Some((node, supervision))) => (supervision.switch)(world, node, fault),
         (Fault::Stop, None) => {
-            world.journal.press(world.now(), name, fault);
+            world.records.journal.press(world.now(), name, fault);
             world.systemctl(name, UnitVerb::Stop);
         }
         _ => world.press(name, fault),

@@ -1,6 +1,7 @@
 //! The members of etcd on stored disks.
 
-use crate::{World, cluster::Member};
+use crate::World;
+use crate::cluster::Member;
 use etcd::server::{Config, DataDir};
 use etcd::store::{self, Store};
 use etcd::{Bytes, rpc::KeyValue};
@@ -48,7 +49,7 @@ fn process(world: &World, member: &Member) -> MemberProcess {
 
     if !world.cluster.is_running(member.node) {
         MemberProcess::Stopped
-    } else if is_static_pod || member.container.is_some() || world.links.values().any(|link| link.node == member.node) {
+    } else if is_static_pod || member.container.is_some() || world.programs.runs(member.node) {
         MemberProcess::Child
     } else {
         MemberProcess::Standalone
@@ -98,7 +99,7 @@ fn to_row(record: KeyRecord<Bytes>) -> (KeyValue, u32) {
 }
 
 /// A member on its way from the disks.
-pub(super) struct StoredMember {
+pub(crate) struct StoredMember {
     name: String,
     launch: Launch,
     process: MemberProcess,
@@ -145,7 +146,7 @@ impl StoredMember {
         // Whatever starts it again finds the data in its files.
         if self.process == MemberProcess::Child {
             if world.cluster.setup().revision.keeps(protocol::Quirk::DataOutsideVolumes) {
-                world.unmounted_data.push(self.launch.data_dir);
+                world.members.unmounted_data.push(self.launch.data_dir);
             }
             let name = world.cluster.name_of(node).to_owned();
             world.save_disk(&name);
@@ -170,7 +171,7 @@ impl StoredMember {
 }
 
 /// Ends the members with which a new world begins.
-pub(super) fn stop_all(world: &mut World) {
+pub(crate) fn stop_all(world: &mut World) {
     for node in world.etcd() {
         world.cluster.fault(&Fault::Crash { node, lose_unsynced: true });
     }

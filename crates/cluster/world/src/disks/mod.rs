@@ -1,12 +1,10 @@
-//! Takes a world's disks, and starts a world from them (`docs/internals/disks.md`).
+//! Takes a world's disks, and reads them for a start (`docs/internals/disks.md`).
 
 mod accounts;
-mod boot;
-mod faults;
-mod members;
+pub(crate) mod faults;
+pub(crate) mod members;
 mod work;
 
-pub(crate) use boot::Boot;
 pub(crate) use members::KeyPages;
 
 use crate::World;

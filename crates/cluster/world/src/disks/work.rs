@@ -28,7 +28,7 @@ fn pair_digest(key: &[u8], value: &[u8]) -> u64 {
 
 /// Covers the desired state of an object that no controller owns.
 fn object_digest(kv: &KeyValue) -> u64 {
-    if DERIVED.iter().chain(&crate::quiet::RENEWED).any(|prefix| kv.key.starts_with(prefix)) {
+    if DERIVED.iter().chain(&crate::cluster::quiet::RENEWED).any(|prefix| kv.key.starts_with(prefix)) {
         return 0;
     }
     let Some(mut object) = json::from_slice(&kv.value).ok().filter(|object| object["metadata"].is_object()) else {

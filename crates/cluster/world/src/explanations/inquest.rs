@@ -21,7 +21,7 @@ const STRIDE: u64 = SECOND;
 const CALL: u64 = u64::MAX;
 
 /// Answers that experiments are still checking. Worlds without Kubernetes are linked without its implementation.
-pub(crate) trait Investigation {
+pub trait Investigation {
     /// Runs experiments as long as `in_time` returns true, and no code has to load. Returns whether all are over.
     fn advance(&mut self, in_time: &mut dyn FnMut() -> bool) -> bool;
 
@@ -35,8 +35,27 @@ pub(crate) trait Investigation {
     fn answers(&self) -> Vec<Why>;
 }
 
+/// The questions of the program `why`.
+#[derive(Default)]
+pub(crate) struct Questions {
+    /// Those that have no answer yet, each with its program. Meanwhile, no time passes.
+    open: Vec<(u64, Pending)>,
+    /// The line that has last run `why`, and the slug of the note on its answer, until a driver has offered that note.
+    note_of_answer: Option<(TypedLine, String)>,
+}
+
+impl Questions {
+    pub fn ask(&mut self, program: u64, question: &Question) {
+        self.open.push((program, Pending::Tip(question.clone())));
+    }
+
+    pub fn are_answered(&self) -> bool {
+        self.open.is_empty()
+    }
+}
+
 /// What a question of the program `why` waits for.
-pub(crate) enum Pending {
+enum Pending {
     /// The tip of the last command, whose code may have to load.
     Tip(Question),
     Experiments(Box<dyn Investigation>),
@@ -224,9 +243,18 @@ impl World {
         Ok(investigation.answers())
     }
 
-    /// Takes the question of the program `why`.
-    pub(crate) fn ask_why(&mut self, program: u64, question: &Question) {
-        self.investigations.push((program, Pending::Tip(question.clone())));
+    /// Applies the rules to a question of the page, and plans experiments if the flag is set; `None` without Kubernetes.
+    pub fn open_investigation(
+        &self,
+        question: &Question,
+        experiments: bool,
+    ) -> Option<Result<Box<dyn Investigation>, String>> {
+        Some((self.supervision?.investigate)(self, question, Asker::Page, experiments))
+    }
+
+    /// Takes the line that has last run `why`, and the slug of the note on its answer.
+    pub fn take_note_of_answer(&mut self) -> Option<(TypedLine, String)> {
+        self.questions.note_of_answer.take()
     }
 
     /// The latest line that has ended, with its tip. The answer of `why` is output, so it cannot use the tip that a
@@ -245,10 +273,10 @@ impl World {
     #[inline(never)]
     fn apply_rules(&mut self, program: u64, question: &Question, last: Option<&LastCommand>) {
         // A check has a budget of its own, and an incident knows its causes.
-        let experiments = !self.is_fork && !self.journal.is_staging();
+        let experiments = !self.is_fork && !self.records.journal.is_staging();
 
         match self.supervision.map(|it| (it.investigate)(self, question, Asker::Console(last), experiments)) {
-            Some(Ok(investigation)) => self.investigations.insert(0, (program, Pending::Experiments(investigation))),
+            Some(Ok(investigation)) => self.questions.open.insert(0, (program, Pending::Experiments(investigation))),
             Some(Err(error)) => self.answer_why(program, Err(error)),
             None => self.answer_why(program, why::of_etcd_in_console(self, question, last)),
         }
@@ -256,26 +284,26 @@ impl World {
 
     /// Answers the questions that programs wait for, while the clock stands still. Returns whether none remains.
     pub(crate) fn finish_investigations(&mut self, in_time: &mut dyn FnMut() -> bool) -> bool {
-        while let Some((_, pending)) = self.investigations.first_mut() {
+        while let Some((_, pending)) = self.questions.open.first_mut() {
             match pending {
                 Pending::Tip(question) => {
                     let question = question.clone();
                     let last = self.last_command();
-                    self.fetching = last.is_err();
+                    self.handover.fetching = last.is_err();
                     let Ok(last) = last else { return false };
 
-                    let (program, _) = self.investigations.remove(0);
+                    let (program, _) = self.questions.open.remove(0);
                     self.apply_rules(program, &question, last.as_ref());
                 }
                 Pending::Experiments(investigation) => {
                     let is_over = investigation.advance(in_time);
-                    self.fetching = investigation.is_fetching();
+                    self.handover.fetching = investigation.is_fetching();
                     if !is_over {
                         return false;
                     }
 
                     let answers = investigation.answers();
-                    let (program, _) = self.investigations.remove(0);
+                    let (program, _) = self.questions.open.remove(0);
                     self.answer_why(program, Ok(answers));
                 }
             }
@@ -284,13 +312,13 @@ impl World {
     }
 
     /// The number of the program whose experiments are running, and how many of them have ended.
-    pub(crate) fn investigation_progress(&self) -> Option<(u64, u32)> {
-        let (program, Pending::Experiments(investigation)) = self.investigations.first()? else { return None };
+    pub fn investigation_progress(&self) -> Option<(u64, u32)> {
+        let (program, Pending::Experiments(investigation)) = self.questions.open.first()? else { return None };
         Some((*program, investigation.finished()))
     }
 
     /// The latest line that is running `why` at a terminal.
-    pub(crate) fn asking_line(&self) -> Option<TypedLine> {
+    pub fn asking_line(&self) -> Option<TypedLine> {
         let is_asking = |line: &TypedLine| {
             line.state == LineState::Running && line.text.split([' ', ';', '\n']).any(|word| word == "why")
         };
@@ -299,8 +327,8 @@ impl World {
 
     fn answer_why(&mut self, program: u64, answers: Result<Vec<Why>, String>) {
         let note = answers.iter().flatten().find_map(|why| why.note.clone());
-        self.note_of_answer = note.and_then(|note| Some((self.asking_line()?, note)));
-        self.journal.keep(answers.as_deref().unwrap_or_default());
+        self.questions.note_of_answer = note.and_then(|note| Some((self.asking_line()?, note)));
+        self.records.journal.keep(answers.as_deref().unwrap_or_default());
         self.machine.notify(program, Event::Answer(Some(Response::Why(answers))));
     }
 }

@@ -1,17 +1,15 @@
-//! Connects the rules of "Why?" to the world: shows them the scene, and keeps their journal.
+//! Connects the rules of "Why?" to the world: shows them the scene.
 
-use crate::{Operation, World, cluster::MIRROR, kubernetes, view};
+use crate::World;
+use crate::cluster::{MIRROR, registry, view};
 use etcd::store::Store;
-use kube_api::kubeadm::kubeconfig::{ADMIN, CURRENT, decode, embedded, referring};
-use kube_api::kubeadm::pki;
+use kube_api::kubeadm::kubeconfig::ADMIN;
 use kube_runtime::Invocation;
 use kube_runtime::connection::Network;
 use kube_runtime::kubeconfig::Kubeconfig;
 use machine_api::node::{Request, Response};
 use machine_api::tips::{FailedLine, TypedLine};
-use machine_api::{Arrival, Message, Sending};
-use net::{Request as Call, Response as Reply};
-use protocol::{CommandView, Fault, Nodes, Subject};
+use protocol::{CommandView, Nodes, Subject};
 use why::{Finding, Journal, Member, Process, Scene};
 
 impl World {
@@ -50,83 +48,6 @@ impl World {
                 .to_string(),
         )
     }
-
-    /// Notes a request that may change an object, or something in etcd.
-    pub(crate) fn note_request(&mut self, sending: &Sending) {
-        if let Message::Call { id, request: Call::Etcd(request), .. } = &sending.message {
-            self.journal.changes.request(*id, sending.command, request);
-        }
-        let Message::Call { id, request: Call::Http(request), .. } = &sending.message else { return };
-        self.journal.session(sending.command, &request.target);
-        self.journal.forward(self.now(), &request.target);
-        if request.method != "GET" && request.target.starts_with("/api") && !request.target.contains("dryRun=") {
-            let revision = self.stored_revision();
-            self.journal.request(*id, sending.command, &request.target, revision);
-        }
-    }
-
-    /// Notes what a request to etcd has changed.
-    pub(crate) fn note_etcd_response(&mut self, arrival: &Arrival) {
-        if let Arrival::Answer { id, result: Ok(Reply::Etcd(response)) } = arrival {
-            let now = self.now();
-            let registry = || self.supervision.and_then(|_| kubernetes::store(&self.cluster));
-            self.journal.etcd_response(now, *id, response, &registry);
-        }
-    }
-
-    /// Notes what a request to the API server has changed.
-    pub(crate) fn note_response(&mut self, arrival: &Arrival) {
-        if let Arrival::Answer { id, result: Ok(Reply::Http(response)) }
-        | Arrival::Item { id, response: Reply::Http(response) } = arrival
-            && (200..300).contains(&response.status)
-        {
-            let now = self.now();
-            self.journal.response(now, *id, &response.body, || kubernetes::store(&self.cluster));
-        }
-    }
-
-    /// Notes a node's manifests: as a change by a program at this time, or else as the effect of a button.
-    pub(crate) fn note_manifests(&mut self, at: Option<u64>, node: &str, files: &[(String, Vec<u8>)]) {
-        let setup = self.cluster.setup();
-        self.journal.manifests(at, (!setup.bare).then_some(setup.nodes), setup.revision, node, files);
-    }
-
-    /// Notes the other files that a node's components read.
-    pub(crate) fn note_disk(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
-        let (nodes, is_set_up) = (self.cluster.setup().nodes, !self.cluster.is_bare());
-        let Some(index) = nodes.index(node) else { return };
-        let revision = self.cluster.setup().revision;
-        let initial = || {
-            let mut all = kube_runtime::files::of(nodes, index, is_set_up, revision);
-            let credentials =
-                pki::of_node(node, &Nodes::address(index), &nodes.endpoint(), index >= nodes.control_planes.into());
-            for (path, text) in
-                credentials.into_iter().filter(|(path, _)| is_set_up && (index == 0 || !path.contains("super-admin")))
-            {
-                if path.ends_with("kubelet.conf") {
-                    let identity = text.lines().filter_map(embedded).map(|(_, data)| decode(data)).collect();
-                    all.extend([(CURRENT.to_owned(), identity), (path, referring(&text))]);
-                } else {
-                    all.push((path, text));
-                }
-            }
-            all
-        };
-        let now = self.now();
-        self.journal.disk(now, node, files, &initial);
-    }
-
-    /// Notes an operation of a lab's setup.
-    pub(crate) fn note_operation(&mut self, operation: &Operation) {
-        let now = self.now();
-        match operation {
-            Operation::Stop(name) | Operation::Terminate(name) => self.journal.press(now, name, Fault::Stop),
-            Operation::Start(name) => self.journal.press(now, name, Fault::Restart),
-            Operation::Pause(name) => self.journal.press(now, name, Fault::Pause),
-            Operation::Wipe(name) => self.journal.wipe(now, name),
-            _ => {}
-        }
-    }
 }
 
 impl Scene for World {
@@ -143,7 +64,7 @@ impl Scene for World {
     }
 
     fn store(&self) -> Option<&Store> {
-        kubernetes::store(&self.cluster)
+        registry::store(&self.cluster)
     }
 
     fn etcd(&self) -> Option<etcd::server::Inside<'_>> {
@@ -153,7 +74,7 @@ impl Scene for World {
     }
 
     fn server_asked_by(&self, line: &TypedLine) -> Option<&etcd::server::Server> {
-        self.cluster.server(self.etcd_calls.asked_by(line.command)?)
+        self.cluster.server(self.etcd_calls().asked_by(line.command)?)
     }
 
     fn members(&self) -> Vec<Member> {
@@ -226,7 +147,8 @@ impl Scene for World {
     }
 
     fn units(&self) -> Vec<(String, machine_api::by_hand::OwnUnit)> {
-        self.units
+        self.programs
+            .units()
             .iter()
             .filter(|(node, unit)| self.machine.read(&self.on_node(node, &unit.path)).is_some())
             .cloned()
@@ -263,6 +185,6 @@ impl Scene for World {
     }
 
     fn journal(&self) -> &Journal {
-        &self.journal
+        &self.records.journal
     }
 }

@@ -3,7 +3,7 @@
 
 use crate::World;
 use calendar::micros::SECOND;
-use machine_api::tips::{Advice, Cause, Inquiry, LineState, Member, Tact, Topic, TypedLine};
+use machine_api::tips::{Advice, Cause, Inquiry, LineState, Member, Tact, Topic};
 use protocol::Subject;
 use protocol::help::Tip;
 use std::collections::VecDeque;
@@ -66,11 +66,6 @@ impl Told {
 }
 
 impl World {
-    /// The latest command lines with an id above `after`, the oldest first.
-    pub fn typed_lines(&self, after: u64) -> Vec<TypedLine> {
-        self.machine.typed_lines(after)
-    }
-
     /// The tips for one of these lines. The world stays as it is. `None` while code is loading: ask again.
     pub fn tips(&self, line: u64, tact: Tact) -> Option<Vec<Tip>> {
         self.new_tips(line, tact, &mut Told::default())
@@ -147,7 +142,7 @@ impl World {
     fn members_for_clients(&self) -> Vec<Member> {
         let describe = |view: protocol::MemberView| {
             let member = self.cluster.members().iter().find(|member| member.name == view.name)?;
-            let data_dir = crate::restores::local(&member.data_dir).to_owned();
+            let data_dir = crate::members::restores::local(&member.data_dir).to_owned();
             let local_ports = member.local_ports.clone();
             Some(Member { view, clients: member.clients.clone(), local_ports, peer_port: member.peer_port, data_dir })
         };

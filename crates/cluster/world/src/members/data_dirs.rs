@@ -1,7 +1,8 @@
 //! The disks of etcd members as files. A running member keeps its data in memory. The files are written when it stops or
 //! a command may look at them, and read when it starts.
 
-use crate::{World, cluster::Member};
+use crate::World;
+use crate::cluster::Member;
 use etcd::{apply::Damage, apply::Snapshot, server::DataDir, server::RestoreError};
 use etcd_api::Feature;
 use machine_api::{DAMAGED_PAGES, FOREIGN_DATABASE, IN_USE, UNKNOWN_MEMBER, WAL_FILE, database, snap_dir};
@@ -74,13 +75,13 @@ impl World {
             } else {
                 disk.to_bytes()
             };
-            self.open_files.retain(|(_, known, _)| *known != path);
+            self.members.open_files.retain(|(_, known, _)| *known != path);
             if !self.machine.write(&path, &content) {
                 // The member then starts from its own copy.
                 self.machine.write(&path, IN_USE);
                 fits = false;
             } else if self.cluster.is_running(member.node) {
-                self.open_files.push((member.node, path, digest(&content)));
+                self.members.open_files.push((member.node, path, digest(&content)));
             }
         }
         fits
@@ -102,7 +103,8 @@ impl World {
     pub(crate) fn files_in_use(&self) -> Vec<String> {
         let is_unchanged =
             |path: &str, shown: &Digest| self.machine.read(path).is_some_and(|now| digest(&now) == *shown);
-        self.open_files
+        self.members
+            .open_files
             .iter()
             .filter(|(_, path, shown)| is_unchanged(path, shown))
             .map(|(_, path, _)| path.clone())
@@ -111,7 +113,7 @@ impl World {
 
     /// Whether a file with this content only stands for the data that a member has in memory.
     fn is_open(&self, member: &Member, path: &str, content: &[u8]) -> bool {
-        content == IN_USE || self.open_files.contains(&(member.node, path.to_owned(), digest(content)))
+        content == IN_USE || self.members.open_files.contains(&(member.node, path.to_owned(), digest(content)))
     }
 
     /// Loads the disk of a member that is about to start from its data directory.
@@ -197,7 +199,7 @@ impl World {
     }
 
     fn open_data_dir(&mut self, member: &Member) {
-        self.open_files.retain(|(node, ..)| *node != member.node);
+        self.members.open_files.retain(|(node, ..)| *node != member.node);
         for path in [wal_file(member), database(&member.data_dir)] {
             // If there is no room for the marker, the next start finds no data, as on a full disk.
             self.machine.write(&path, IN_USE);

@@ -1,14 +1,14 @@
 //! Follows a restored snapshot to the member that should serve it, and on to the components of Kubernetes, for Why?,
 //! checks and the picture.
 
-use crate::{World, cluster::Member};
+use crate::World;
+use crate::cluster::Member;
 use etcd::server::DataDir;
 use etcd::store::Store;
 use kube_runtime::{Invocation, etcd_ports};
 use machine_api::{WAL_FILE, wal_dir};
-use protocol::objects::Packed;
 use protocol::restore::{DataVolume, Reload, RestoreBreak, RestoreChain, RestoredDirectory, StaleComponent};
-use protocol::{CommandState, CommandView, FromWorld, Inside, Part, Program};
+use protocol::{Part, Program};
 use sim::NodeId;
 
 /// kubeadm stores this before the cluster is of any use, so an etcd without it has lost the cluster.
@@ -54,51 +54,13 @@ struct Unused {
     modified: i64,
 }
 
-/// Tells the page when the chains change. Finding them is expensive, so it only looks after a command or a start.
-#[derive(Default)]
-pub(crate) struct RestoreReporter {
-    /// The latest command that had ended, unless the page looks further back, and the directory of each running member,
-    /// with whether it serves yet, and who has read its data.
-    examined: (Option<u64>, Vec<(String, bool, Reload)>),
-    shown: Vec<RestoreChain>,
-}
-
-impl RestoreReporter {
-    /// `past` is the world time at which the page looks back.
-    pub fn changes(&mut self, world: &World, past: Option<u64>) -> Option<FromWorld> {
-        let end_of = |command: CommandView| match command.state {
-            CommandState::Ended { at, .. } => Some((at, command.id)),
-            _ => None,
-        };
-        let latest = world.commands().into_iter().filter_map(end_of).max()?;
-
-        // A moment has no files, so the chains only hold since the last command and the last start.
-        let valid_from = world.data_changes.values().map(|change| change.at).fold(latest.0, u64::max);
-        let is_valid = past.is_none_or(|at| at >= valid_from);
-
-        let running = world.cluster.members().iter().filter(|member| world.cluster.is_running(member.node));
-        let describe = |member: &Member| {
-            let is_published = world.cluster.server(member.node).is_some_and(|server| server.is_published());
-            (member.data_dir.clone(), is_published, world.reload_from(member))
-        };
-        let now = (is_valid.then_some(latest.1), running.map(describe).collect());
-        if std::mem::replace(&mut self.examined, now) == self.examined {
-            return None;
-        }
-
-        let chains = if is_valid { world.restore_chains() } else { Vec::new() };
-        self.shown = Some(chains).filter(|chains| *chains != self.shown)?;
-        Some(FromWorld::Inside(Inside::Restores(Packed::of(&self.shown))))
-    }
-}
-
 impl World {
     /// Notes the disk from which a member is about to start.
     pub(crate) fn note_disk_of(&mut self, member: &Member, disk: &DataDir) {
         let before = self.cluster.server(member.node).and_then(|server| server.data_dir());
         let has_lost_data = disk.is_empty() && before.is_some_and(|before| !before.is_empty());
         let has_kubernetes = |disk: &DataDir| disk.snapshot().is_some_and(|state| has_kubernetes(state.store()));
-        let was_empty = self.data_changes.get(&member.node).is_some_and(|change| change.data == Data::Empty);
+        let was_empty = self.members.data_changes.get(&member.node).is_some_and(|change| change.data == Data::Empty);
 
         let data = match disk.restored_revision() {
             Some(revision) => Some(Data::Restored(revision)),
@@ -108,15 +70,20 @@ impl World {
         };
         if let Some(data) = data {
             let outdates_before = if before.is_some_and(|before| has_same_keys(before, disk)) {
-                self.data_changes.get(&member.node).map_or(0, |earlier| earlier.outdates_before)
+                self.members.data_changes.get(&member.node).map_or(0, |earlier| earlier.outdates_before)
             } else {
                 self.now()
             };
             let change = DataChange { at: self.now(), outdates_before, data_dir: member.data_dir.clone(), data };
-            self.data_changes.insert(member.node, change);
-        } else if self.data_changes.get(&member.node).is_some_and(|change| change.data_dir != member.data_dir) {
-            self.data_changes.remove(&member.node);
+            self.members.data_changes.insert(member.node, change);
+        } else if self.members.data_changes.get(&member.node).is_some_and(|change| change.data_dir != member.data_dir) {
+            self.members.data_changes.remove(&member.node);
         }
+    }
+
+    /// When members have started from a restore, without their data, or with their data back.
+    pub fn data_change_times(&self) -> impl Iterator<Item = u64> {
+        self.members.data_changes.values().map(|change| change.at)
     }
 
     /// The chain of each running member that has started from a restore or without its data, or should use a restore.
@@ -132,7 +99,7 @@ impl World {
 
     /// The line that sets `BROKEN_LINK` for a check. It is empty unless the script names that variable, because finding
     /// the chains is expensive.
-    pub(crate) fn broken_link_for(&self, script: &str) -> String {
+    pub fn broken_link_for(&self, script: &str) -> String {
         if !script.contains(BROKEN_LINK) {
             return String::new();
         }
@@ -141,8 +108,8 @@ impl World {
     }
 
     fn restore_chain(&self, member: &Member, unused: &[Unused]) -> Option<RestoreChain> {
-        let invocation = self.etcd_pods.get(&member.node);
-        let change = self.data_changes.get(&member.node);
+        let invocation = self.members.etcd_pods.get(&member.node);
+        let change = self.members.data_changes.get(&member.node);
         let node = self.cluster.setup().nodes.name(self.cluster.machine_of(member));
 
         // Members on one machine each get a directory, which etcd names after the member.
@@ -187,9 +154,11 @@ impl World {
     /// Whether Kubernetes has read the data with which a member in a pod has last started. A component that has only
     /// continued its watches since then still has the objects of the earlier data.
     #[inline(never)] // It stays out of the first download.
-    fn reload_from(&self, member: &Member) -> Reload {
-        let change = self.data_changes.get(&member.node).filter(|change| change.data != Data::Empty);
-        let Some(change) = change.filter(|_| self.etcd_pods.contains_key(&member.node)) else { return Reload::Done };
+    pub fn reload_from(&self, member: &Member) -> Reload {
+        let change = self.members.data_changes.get(&member.node).filter(|change| change.data != Data::Empty);
+        let Some(change) = change.filter(|_| self.members.etcd_pods.contains_key(&member.node)) else {
+            return Reload::Done;
+        };
 
         let nodes = self.cluster.setup().nodes;
         let node = nodes.name(self.cluster.machine_of(member));
@@ -202,7 +171,7 @@ impl World {
         }
 
         // The other components can read from any API server, as soon as the first members have this data.
-        let alike = self.data_changes.values().filter(|other| other.data == change.data);
+        let alike = self.members.data_changes.values().filter(|other| other.data == change.data);
         let first_start = alike.map(|other| other.outdates_before).fold(change.outdates_before, u64::min);
         let mut stale = Vec::new();
         for component in self.cluster.components() {
@@ -225,7 +194,7 @@ impl World {
     /// Whether a restore is on a member's node, and is neither another member's nor an attempt before one that worked.
     fn is_meant_for(&self, member: &Member, node: &str, restore: &Unused) -> bool {
         let is_on_node = |directory: &str| directory == self.on_node(node, local(directory));
-        let mut changes = self.data_changes.values();
+        let mut changes = self.members.data_changes.values();
         let is_outdated = changes.any(|change| {
             change.restored_revision().is_some()
                 && is_on_node(&change.data_dir)

@@ -1,7 +1,8 @@
 //! Drops or delays messages on request of the learner.
 
-use super::raft::flights;
-use crate::{World, cluster::Cluster, wire};
+use super::flights::{self, flights};
+use crate::World;
+use crate::cluster::Cluster;
 use calendar::micros::SECOND;
 use kube_runtime::Msg;
 use protocol::{Input, MadeUp, WireKind};
@@ -29,7 +30,7 @@ impl MessageFault {
 }
 
 /// Describes the effect of an input on a message for the learner. Call this before the input is applied.
-pub(crate) fn outcome(cluster: &Cluster, input: &Input) -> Option<String> {
+pub fn outcome(cluster: &Cluster, input: &Input) -> Option<String> {
     let MessageFault { message, by } = MessageFault::of(input)?;
     let Some(flight) = flights(cluster).find(|flight| flight.sent == message) else {
         return Some("Too late: that message had already arrived.".into());
@@ -49,7 +50,7 @@ fn describe_message(cluster: &Cluster, flight: &InFlight<'_, Msg>) -> String {
 }
 
 /// Describes the message that an input affects, for the stored session.
-pub(crate) fn message(cluster: &Cluster, input: &Input) -> Option<MadeUp> {
+pub fn message(cluster: &Cluster, input: &Input) -> Option<MadeUp> {
     let MessageFault { message, .. } = MessageFault::of(input)?;
     let flight = flights(cluster).find(|flight| flight.sent == message)?;
     Some(MadeUp { owner: describe_message(cluster, &flight), ordinal: 0, name: message.0.to_string() })
@@ -57,14 +58,14 @@ pub(crate) fn message(cluster: &Cluster, input: &Input) -> Option<MadeUp> {
 
 /// Redirects an input to the corresponding message that is in flight in this world. If the session does not describe
 /// the original message, this is the first one that is not a heartbeat.
-pub(crate) fn redirect(cluster: &Cluster, input: &Input, names: &[MadeUp]) -> Option<Input> {
+pub fn redirect(cluster: &Cluster, input: &Input, names: &[MadeUp]) -> Option<Input> {
     let meant = MessageFault::of(input)?.message;
     let known = names.iter().rev().find(|name| name.name == meant.0.to_string());
     let is_it = |flight: &InFlight<'_, Msg>| match known {
         Some(known) => describe_message(cluster, flight) == known.owner,
         None => {
             flight.sent == meant
-                || !matches!(wire::kind(flight.msg), Some(WireKind::Heartbeat | WireKind::HeartbeatAnswer))
+                || !matches!(flights::kind(flight.msg), Some(WireKind::Heartbeat | WireKind::HeartbeatAnswer))
         }
     };
     let message = flights(cluster).find(is_it)?.sent.0;

@@ -36,6 +36,11 @@ impl World {
         self.cluster.conditions().map(|(node, _)| self.cluster.name_of(node).to_owned()).collect()
     }
 
+    /// Takes the messages for real clients. They are kept from the first call on.
+    pub fn take_outbound(&mut self) -> Vec<Outbound> {
+        self.outbound.replace(Vec::new()).unwrap_or_default()
+    }
+
     /// Applies a [`protocol::Input::Outside`]. A damaged one has no effect.
     pub(crate) fn receive_from_outside(&mut self, encoded: &[u8]) {
         match Outside::decode(encoded) {

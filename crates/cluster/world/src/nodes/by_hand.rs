@@ -1,8 +1,9 @@
-//! Components that you start from a shell or a unit of your own. As with `etcd` ([`crate::hosted`]), the program on the
-//! machine owns a process of the simulation, which is the same one that a kubelet or the package's unit would start.
+//! Components that you start from a shell or a unit of your own. As with `etcd` ([`crate::processes::hosted`]), the
+//! program on the machine owns a process of the simulation, which is the same one that a kubelet or the
+//! package's unit would start.
 
 use crate::World;
-use crate::hosted::Link;
+use crate::processes::hosted::Link;
 use kube_runtime::connection::Machine;
 use kube_runtime::{Invocation, flags};
 use machine_api::Event;
@@ -44,7 +45,7 @@ impl World {
         let component = self.cluster.component_mut(process).ok_or_else(missing)?;
         component.configure(&invocation)?;
         let cursor = component.log().map_or(0, |log| log.count());
-        self.links.insert(owner, Link::new(process, cursor));
+        self.programs.link(owner, process, cursor);
         self.cluster.by_hand.insert(process);
         self.start(&name);
         if self.cluster.is_running(process) {
@@ -117,7 +118,7 @@ impl World {
             (None, Part::Process(program, Some(node))) => (node, program.command()),
             _ => return false,
         };
-        let mut units = self.units.iter().filter(|(of, unit)| *of == node && unit.program == program);
+        let mut units = self.programs.units().iter().filter(|(of, unit)| *of == node && unit.program == program);
         let is_word = |name: &&String| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.@".contains(&byte));
         // Which of several units has started a process is not known.
         let Some(unit) = units.next().filter(|_| units.next().is_none()).map(|(_, unit)| &unit.name).filter(is_word)

@@ -1,8 +1,8 @@
 //! The etcd member that a kubelet runs in the static pod of a control plane.
 
 use crate::World;
+use crate::cluster::listeners::addresses;
 use crate::cluster::listens;
-use crate::listeners::addresses;
 use etcd_api::flags::{Settings, Side};
 use kube_runtime::connection::{LOOPBACK, Listener, Port, Service};
 use kube_runtime::{Invocation, etcd_ports};
@@ -21,7 +21,7 @@ impl World {
         let is_running = self.cluster.is_running(process);
         let configured = if is_running { Ok(()) } else { self.configure_member(node, invocation, &settings) };
 
-        self.etcd_pods.insert(process, invocation.clone());
+        self.members.etcd_pods.insert(process, invocation.clone());
         self.publish_etcd(process, invocation, &settings);
         self.cluster.pipe(process, kubelet, &invocation.arguments, &settings);
 
@@ -74,10 +74,10 @@ impl World {
         let path = match invocation.on_node(directory) {
             Some(path) => {
                 let path = self.on_node(node, &path);
-                self.unmounted_data.retain(|stored| *stored != path);
+                self.members.unmounted_data.retain(|stored| *stored != path);
                 return path;
             }
-            None if self.unmounted_data.contains(&unmounted) => {
+            None if self.members.unmounted_data.contains(&unmounted) => {
                 self.machine.notice(OUTSIDE_OF_VOLUMES.to_owned());
                 return unmounted;
             }
@@ -127,7 +127,7 @@ impl World {
     /// etcd reads its certificates and their keys for every handshake, but its CAs only once.
     pub(crate) fn reload_etcd(&mut self, node: &str, files: &[(String, Vec<u8>)]) -> Option<()> {
         let process = self.cluster.find(node)?.node;
-        let invocation = Arc::make_mut(self.etcd_pods.get_mut(&process)?);
+        let invocation = Arc::make_mut(self.members.etcd_pods.get_mut(&process)?);
         let settings = etcd_ports::settings(invocation).ok()?;
 
         let paths = [Side::Clients, Side::Peers].into_iter().flat_map(|side| settings.identity(side));
@@ -137,7 +137,7 @@ impl World {
             invocation.files.insert(path, content.as_slice().into());
         }
 
-        let invocation = self.etcd_pods.get(&process)?.clone();
+        let invocation = self.members.etcd_pods.get(&process)?.clone();
         self.publish_etcd(process, &invocation, &settings);
         Some(())
     }

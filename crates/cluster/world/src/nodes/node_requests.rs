@@ -1,14 +1,15 @@
 //! Routes the request of a tool to the component of its node that responds. Processes and sockets belong to several
 //! components, so the world lists them itself.
 
-use crate::{World, hosted};
+use crate::World;
+use crate::processes::hosted;
 use kube_runtime::Msg;
 use kube_runtime::process::number;
 use machine_api::node::{Cri, Process, Request, Response, RuntimeVerb, Service, Signal, Socket, UnitVerb};
 use sim::{NodeId, Power};
 
 /// The kubelet's command line in the kubeadm package.
-pub(crate) const KUBELET_LINE: &str = "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
+pub const KUBELET_LINE: &str = "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
     --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml";
 
 /// The ports of the programs on a node that do not depend on their flags.
@@ -31,12 +32,12 @@ fn process_name(service: Service, node: &str) -> String {
 
 impl World {
     /// The response of a node's services to a tool there; `None` if no service responds.
-    pub(crate) fn answer(&mut self, node: &str, request: Request) -> Option<Response> {
+    pub fn answer(&mut self, node: &str, request: Request) -> Option<Response> {
         match request {
             _ if !self.cluster.has_power(node) => return None,
             Request::Control(service, verb) => {
                 let fault = if verb == UnitVerb::Stop { protocol::Fault::Stop } else { protocol::Fault::Restart };
-                self.journal.control(self.now(), &process_name(service, node), fault);
+                self.records.journal.control(self.now(), &process_name(service, node), fault);
                 self.systemctl(&process_name(service, node), verb);
             }
             Request::Reboot => self.reboot(node),
@@ -53,11 +54,6 @@ impl World {
             }
         }
         Some(Response::Done)
-    }
-
-    /// The process with this name, if it runs.
-    pub(crate) fn running(&self, name: &str) -> Option<NodeId> {
-        self.cluster.node(name).filter(|process| self.cluster.is_running(*process))
     }
 
     /// Changes an image, a container or a sandbox; `None` if the node has no runtime.
@@ -110,9 +106,7 @@ impl World {
         let mut processes = vec![Process { pid: 1, uid: 0, command_line: "/sbin/init".into() }];
         for (service, line) in [(Service::Containerd, "/usr/bin/containerd"), (Service::Kubelet, KUBELET_LINE)] {
             // The shell lists a process that you have started there.
-            let process = self
-                .running(&process_name(service, node))
-                .filter(|process| self.links.values().all(|link| link.node != *process));
+            let process = self.running(&process_name(service, node)).filter(|process| !self.programs.runs(*process));
             processes.extend(process.map(|process| Process {
                 pid: number(process),
                 uid: 0,

@@ -1,8 +1,7 @@
 //! The power of a node. Without it, all its processes end at once, and nobody is told.
 
-use crate::{World, cluster::Cluster};
-use machine_api::node::{ActiveState, Request, Response, Service};
-use protocol::{Fault, Nodes, Part, Program};
+use crate::World;
+use protocol::{Fault, Nodes, Program};
 
 /// The processes of a node besides its control plane, each named after the node. Their supervisor comes first.
 pub(crate) const SERVICES: [&str; 5] =
@@ -13,38 +12,6 @@ const SUDDEN_END: &str = "Kubarium cuts a machine's power at once, while a real 
 const STAYS_ON: &str = "This cluster is from an earlier release of Kubarium, so a command cannot switch its machines \
     off; use the switch before the node's name in the diagram.";
 
-impl Cluster {
-    /// Whether a node is not switched off.
-    pub fn has_power(&self, node: &str) -> bool {
-        self.node(&format!("machine {node}")).is_none_or(|machine| self.sim.power(machine) != Some(sim::Power::Off))
-    }
-
-    /// Whether a node has power, and its systemd is waiting to start the kubelet for the first time.
-    pub(crate) fn is_booting(&self, node: &str) -> bool {
-        let answer = self.answer(&format!("systemd {node}"), &Request::Status(Service::Kubelet));
-        matches!(answer, Some(Response::Status(unit)) if unit.state == ActiveState::Booting)
-    }
-
-    /// The node that a button switches on or off: Stop and Restart of the node, and Restart of a process that cannot run
-    /// without it.
-    pub fn switched_node(&self, component: &str, fault: Fault) -> Option<String> {
-        let part = Part::from(component);
-        let nodes = self.setup().nodes;
-        let node = match self.find(component).filter(|_| nodes.is_plain()) {
-            Some(member) => nodes.name(self.machine_of(member)),
-            None => part.node()?.to_owned(),
-        };
-
-        let has_switch = self.setup().kubernetes && nodes.index(&node).is_some();
-        let switches = if self.has_power(&node) {
-            matches!((&part, fault), (Part::Node(_), Fault::Stop))
-        } else {
-            fault == Fault::Restart
-        };
-        (has_switch && switches).then_some(node)
-    }
-}
-
 impl World {
     /// The first node, on which scripts run, if it has no power.
     pub fn unpowered_first_node(&self) -> Option<String> {
@@ -53,8 +20,8 @@ impl World {
 
     /// Switches a node off, or boots one that is off.
     pub(crate) fn switch(&mut self, node: &str, fault: Fault) {
-        self.journal.press(self.now(), &format!("machine {node}"), fault);
-        crate::kubernetes::keep_traffic(self, &|world| world.switch_processes(node, fault));
+        self.records.journal.press(self.now(), &format!("machine {node}"), fault);
+        crate::traffic::keep_traffic(self, &|world| world.switch_processes(node, fault));
     }
 
     /// Switches a node off for one of its programs.
@@ -64,8 +31,8 @@ impl World {
         }
 
         self.machine.notice(SUDDEN_END.to_owned());
-        self.journal.control(self.now(), &format!("machine {node}"), Fault::Stop);
-        crate::kubernetes::keep_traffic(self, &|world| world.switch_processes(node, Fault::Stop));
+        self.records.journal.control(self.now(), &format!("machine {node}"), Fault::Stop);
+        crate::traffic::keep_traffic(self, &|world| world.switch_processes(node, Fault::Stop));
     }
 
     fn switch_processes(&mut self, node: &str, fault: Fault) {

@@ -1,8 +1,9 @@
 //! Starts a world from disks, as after a power cut.
 
-use super::faults;
-use super::members::{self, StoredMember};
-use crate::{Kubernetes, World, WorldSetup, preparation::Preparation};
+use super::Preparation;
+use crate::disks::faults;
+use crate::disks::members::{self, StoredMember};
+use crate::{Kubernetes, World, WorldSetup};
 use calendar::micros::SECOND;
 use fnv1a::Fnv64;
 use machine_api::{Maker, Setup, disks::RestoreStep};
@@ -26,7 +27,7 @@ const MEMBERS_MAX: usize = 64;
 const FILE_SYSTEMS_MAX: usize = 20_000;
 
 /// A start in progress. Its result does not depend on where it is interrupted.
-pub(crate) struct Boot {
+pub struct Boot {
     /// The manifest, with the faults that are not restored yet.
     disks: Disks,
     file_systems: Vec<(Owner, Vec<FileRecord>)>,
@@ -119,8 +120,8 @@ impl Boot {
     fn load_code(&self, world: &mut World) -> bool {
         let mut owners = self.file_systems.iter().map(|(owner, _)| owner);
         let has_containers = owners.any(|owner| !matches!(owner, Owner::Machine { .. } | Owner::Base));
-        world.fetching = !world.machine.restore_disks(Packed::of(&RestoreStep::Load { has_containers }));
-        !world.fetching
+        world.handover.fetching = !world.machine.restore_disks(Packed::of(&RestoreStep::Load { has_containers }));
+        !world.is_fetching()
     }
 
     /// Adds the processes without starting them, and fills the disks. Returns the processes that start by themselves.

@@ -1,11 +1,12 @@
 //! Prepares a world before the learner starts.
 
-use crate::{
-    Operation, World, WorldSetup,
-    disks::Boot,
-    kubernetes::{Components, Kubernetes},
-    operations::TERMINATE_LIMIT,
-};
+mod boot;
+pub(crate) mod kubernetes;
+mod switched_off;
+
+use crate::processes::operations::TERMINATE_LIMIT;
+use crate::{Components, Kubernetes, Operation, World, WorldSetup};
+use boot::Boot;
 use calendar::micros::SECOND;
 use machine_api::{Job, Maker, SessionId};
 use protocol::{Fault, LabSetup, Preparation as Step, Session};
@@ -26,7 +27,7 @@ const STRIDE: u64 = SECOND / 100;
 const NO_KUBERNETES: &str = "it needs a cluster with Kubernetes, which this program does not include";
 
 /// A preparation in progress. Its result does not depend on where it is interrupted.
-pub(crate) struct Preparation {
+pub struct Preparation {
     /// The start from disks, which comes before the tasks.
     pub boot: Option<Box<Boot>>,
     remaining: VecDeque<Task>,
@@ -213,7 +214,7 @@ impl Preparation {
             match self.remaining.pop_front() {
                 Some(task) => self.start(task, world),
                 None => {
-                    world.journal.end_setup(world.now());
+                    world.records.journal.end_setup(world.now());
                     return true;
                 }
             }
@@ -237,7 +238,7 @@ impl Preparation {
             }
             Task::Script(text) => {
                 if self.is_incident {
-                    world.journal.stage(world.now());
+                    world.records.journal.stage(world.now());
                 }
                 let session = *self.session.get_or_insert_with(|| world.log_in());
                 (Wait::Job(world.exec(&text, session)), SCRIPT_LIMIT)
@@ -365,4 +366,18 @@ fn task(line: &str) -> Result<Task, String> {
         _ => Operation::parse(&op, &args).map(Task::Operate),
     };
     task.ok_or_else(|| format!("its lab has an unknown step: {line:?}"))
+}
+
+impl World {
+    /// Notes an operation of a lab's setup.
+    fn note_operation(&mut self, operation: &Operation) {
+        let now = self.now();
+        match operation {
+            Operation::Stop(name) | Operation::Terminate(name) => self.records.journal.press(now, name, Fault::Stop),
+            Operation::Start(name) => self.records.journal.press(now, name, Fault::Restart),
+            Operation::Pause(name) => self.records.journal.press(now, name, Fault::Pause),
+            Operation::Wipe(name) => self.records.journal.wipe(now, name),
+            _ => {}
+        }
+    }
 }

@@ -1,9 +1,10 @@
 //! A cluster that kubeadm has installed without its add-ons, and whose components were then switched off. The world does
 //! this itself, because a script would have to download `kubectl`, `etcdctl` and more before the first prompt.
 
-use super::{place, stored, stored_revision};
+use super::kubernetes::place;
 use crate::World;
-use crate::supervised::PARKED;
+use crate::cluster::registry::{stored, stored_revision};
+use crate::processes::supervised::PARKED;
 use etcd::rpc::{CompactionRequest, DeleteRangeRequest, Request};
 use kube_cluster::Layout;
 use machine_api::MANIFESTS;
@@ -12,10 +13,10 @@ use protocol::{Fault, Nodes};
 
 /// The steps that bring such a cluster about.
 pub(crate) struct SwitchedOff {
-    pub install: super::Components,
+    pub install: crate::Components,
     pub is_installed: fn(&World) -> bool,
     /// In order, each with the seconds that it needs to take effect.
-    pub shutdown: &'static [(super::Components, u64)],
+    pub shutdown: &'static [(crate::Components, u64)],
 }
 
 impl SwitchedOff {
@@ -89,7 +90,7 @@ fn stop_last_kubelet(world: &mut World, _: Nodes) {
 
 fn stop_kubelet(world: &mut World, node: &str) {
     let kubelet = format!("kubelet {node}");
-    world.journal.control(world.now(), &kubelet, Fault::Stop);
+    world.records.journal.control(world.now(), &kubelet, Fault::Stop);
     world.systemctl(&kubelet, UnitVerb::Stop);
 }
 

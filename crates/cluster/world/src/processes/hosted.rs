@@ -1,13 +1,15 @@
 //! Members that the learner starts with the program `etcd`. The program runs on the learner's machine, its member in
 //! the simulation, and this module passes events between the two.
 
-use crate::contained::{self, is_contained};
-use crate::{World, cluster::Member};
+use crate::World;
+use crate::cluster::Member;
+use crate::cluster::contained::{self, is_contained};
 use kube_runtime::connection::LOOPBACK;
 use kube_runtime::process::number;
+use machine_api::by_hand::OwnUnit;
 use machine_api::node::{Process, Request, Response, Signal, Socket};
-use machine_api::{Event, Launch, MachineRequest};
-use sim::{Fault, NodeId, Power};
+use machine_api::{Event, Launch};
+use sim::NodeId;
 use sorted::SortedMap;
 
 /// The most members with different names that a learner can start.
@@ -29,14 +31,49 @@ pub(crate) struct Link {
     ready: bool,
 }
 
-impl Link {
-    pub fn new(node: NodeId, cursor: u64) -> Self {
-        Self { node, cursor, started: false, ready: false }
-    }
+/// The programs and units of the learner that run processes of the cluster.
+#[derive(Default)]
+pub(crate) struct OwnPrograms {
+    /// Programs on the machine that have a member in the cluster.
+    links: SortedMap<u64, Link>,
+    /// The units that run in the shells, each with its node. The one that has changed last is at the end.
+    units: Vec<(String, OwnUnit)>,
 }
 
-/// The programs that have a running member.
-pub(crate) type Links = SortedMap<u64, Link>;
+impl OwnPrograms {
+    /// A fork has the units, but not the programs.
+    pub fn fork(&self) -> Self {
+        Self { links: SortedMap::new(), units: self.units.clone() }
+    }
+
+    /// Subscribes a program to the events of a process, from a position in its log on.
+    pub fn link(&mut self, program: u64, node: NodeId, cursor: u64) {
+        self.links.insert(program, Link { node, cursor, started: false, ready: false });
+    }
+
+    pub fn unlink(&mut self, program: u64) {
+        self.links.remove(&program);
+    }
+
+    pub fn linked(&self, program: u64) -> Option<NodeId> {
+        self.links.get(&program).map(|link| link.node)
+    }
+
+    /// Whether a program runs this process.
+    pub fn runs(&self, process: NodeId) -> bool {
+        self.links.values().any(|link| link.node == process)
+    }
+
+    pub fn units(&self) -> &[(String, OwnUnit)] {
+        &self.units
+    }
+
+    pub fn update_unit(&mut self, node: String, unit: OwnUnit) {
+        self.units.retain(|(of, known)| *of != node || known.name != unit.name);
+        self.units.push((node, unit));
+        self.units.drain(..self.units.len().saturating_sub(UNITS_MAX));
+    }
+}
 
 /// The sockets on which a member listens.
 pub(crate) fn sockets(member: &Member) -> impl Iterator<Item = Socket> {
@@ -58,99 +95,36 @@ fn process(member: &Member) -> Process {
 }
 
 impl World {
-    /// Carries out the requests of programs.
-    pub(crate) fn execute_orders(&mut self, requests: Vec<MachineRequest>) {
-        self.cluster.run_until(self.now());
-        for request in requests {
-            match request {
-                MachineRequest::Launch { program, launch } => self.launch(program, *launch),
-                MachineRequest::Exited { node, exit } => self.journal.exit(self.now(), node, exit),
-                MachineRequest::Terminate { program } => {
-                    if let Some(node) = self.linked(program) {
-                        // bash and systemd also resume a process that they ask to end.
-                        if self.cluster.sim.power(node) == Some(Power::Paused) {
-                            self.pause_by_signal(node, false);
-                        }
-                        self.cluster.fault(&Fault::Terminate { node });
-                    }
-                }
-                MachineRequest::Pause { program, is_paused } => {
-                    if let Some(node) = self.linked(program) {
-                        self.pause_by_signal(node, is_paused);
-                    }
-                }
-                MachineRequest::Route { program, routes } => {
-                    if let Some(node) = self.linked(program) {
-                        self.cluster.set_routes(node, routes);
-                    }
-                }
-                MachineRequest::Abandon { program } => {
-                    let node = self.linked(program).filter(|node| self.cluster.is_running(*node));
-                    self.links.remove(&program);
-                    if let Some(name) = node.map(|node| self.cluster.name_of(node).to_owned()) {
-                        match self.cluster.find(&name) {
-                            Some(_) => self.operate(&crate::Operation::Stop(name)),
-                            None => self.kill(&name),
-                        }
-                    }
-                }
-                MachineRequest::Ask { program, request: Request::Why(question), .. } => {
-                    self.ask_why(program, &question)
-                }
-                MachineRequest::Ask { program, request: Request::DataDir(dir), .. } => {
-                    self.show_disk(&dir);
-                    self.machine.notify(program, Event::Answer(Some(Response::Done)));
-                }
-                MachineRequest::Ask { program, node, request: Request::Report(unit) } => {
-                    self.journal.changes.unit(self.now(), &node, &unit);
-                    self.units.retain(|(of, known)| *of != node || known.name != unit.name);
-                    self.units.push((node, unit));
-                    self.units.drain(..self.units.len().saturating_sub(UNITS_MAX));
-                    self.machine.notify(program, Event::Answer(Some(Response::Done)));
-                }
-                request => match (self.supervision, request) {
-                    (Some(supervision), request) => (supervision.execute_order)(self, request),
-                    (None, MachineRequest::Ask { program, request: Request::Signal { pid, signal }, .. }) => {
-                        let answer = self.signal_member(pid, signal);
-                        self.machine.notify(program, Event::Answer(answer));
-                    }
-                    (None, MachineRequest::Ask { program, node, request }) => {
-                        let answer = self.answer_of_members(&node, &request);
-                        self.machine.notify(program, Event::Answer(answer));
-                    }
-                    _ => {}
-                },
-            }
-        }
-        self.forward_member_events();
+    /// The members that units of systemd run. A fork has those members, but not the programs that supervise them.
+    pub fn unit_members(&self) -> Vec<String> {
+        let has_etcd_units = self.programs.units.iter().any(|(_, unit)| unit.program == "etcd");
+        let linked = self.cluster.members().iter().filter(|member| has_etcd_units && self.programs.runs(member.node));
+        linked.map(|member| member.name.clone()).collect()
     }
 
     /// Lists the processes of a machine's members that were not started by hand, or the sockets of all its members;
     /// `None` for other requests.
-    fn answer_of_members(&self, machine: &str, request: &Request) -> Option<Response> {
+    pub(crate) fn answer_of_members(&self, machine: &str, request: &Request) -> Option<Response> {
         let is_here = |member: &&Member| member.other_machine().unwrap_or(protocol::Nodes::FIRST) == machine;
         let running = self.cluster.members().iter().filter(is_here).filter(|it| self.cluster.is_running(it.node));
         match request {
             Request::Sockets => Some(Response::Sockets(running.flat_map(sockets).collect())),
-            Request::Processes => {
-                let by_hand: Vec<NodeId> = self.links.values().map(|link| link.node).collect();
-                Some(Response::Processes(
-                    running.filter(|member| !by_hand.contains(&member.node)).map(process).collect(),
-                ))
-            }
+            Request::Processes => Some(Response::Processes(
+                running.filter(|member| !self.programs.runs(member.node)).map(process).collect(),
+            )),
             _ => None,
         }
     }
 
     /// Sends a signal to a member that was there from the start; `None` if none has this process id.
-    fn signal_member(&mut self, pid: u32, signal: Signal) -> Option<Response> {
+    pub(crate) fn signal_member(&mut self, pid: u32, signal: Signal) -> Option<Response> {
         let member = self.cluster.members().iter().find(|member| number(member.node) == pid)?;
         let (node, name) = (member.node, member.name.clone());
 
         match signal {
             Signal::Pause | Signal::Resume => self.pause_by_signal(node, signal == Signal::Pause),
             Signal::Terminate | Signal::Kill => {
-                self.journal.control(self.now(), &name, protocol::Fault::Kill);
+                self.records.journal.control(self.now(), &name, protocol::Fault::Kill);
                 self.kill(&name);
                 self.machine.notice(KILLED.to_owned());
             }
@@ -162,19 +136,15 @@ impl World {
     pub(crate) fn pause_by_signal(&mut self, process: NodeId, is_paused: bool) {
         let name = self.cluster.name_of(process).to_owned();
         if is_paused {
-            self.journal.control(self.now(), &name, protocol::Fault::Pause);
+            self.records.journal.control(self.now(), &name, protocol::Fault::Pause);
             self.operate(&crate::Operation::Pause(name));
         } else {
-            self.journal.control(self.now(), &name, protocol::Fault::Resume);
+            self.records.journal.control(self.now(), &name, protocol::Fault::Resume);
             self.operate(&crate::Operation::Resume(name));
         }
     }
 
-    fn linked(&self, program: u64) -> Option<NodeId> {
-        self.links.get(&program).map(|link| link.node)
-    }
-
-    fn launch(&mut self, program: u64, launch: Launch) {
+    pub(crate) fn launch(&mut self, program: u64, launch: Launch) {
         if launch.container.is_some() {
             return self.launch_in_container(program, launch);
         }
@@ -182,7 +152,7 @@ impl World {
             self.machine.notify(program, Event::Ended { code: 1 });
             return;
         };
-        self.journal.forget_exits(&launch.config.name);
+        self.records.journal.forget_exits(&launch.config.name);
         let node = self.cluster.put(Member::launched(&name, &launch));
         self.start_for(program, node, launch);
     }
@@ -192,7 +162,7 @@ impl World {
         let is_orphan = |member: &&Member| {
             member.data_dir == launch.data_dir
                 && self.cluster.is_running(member.node)
-                && self.links.values().all(|link| link.node != member.node)
+                && !self.programs.runs(member.node)
         };
         if let Some(node) = self.cluster.contained.iter().find(is_orphan).map(|member| member.node) {
             return self.link(program, node);
@@ -223,7 +193,7 @@ impl World {
     /// Subscribes a program to the events of a member.
     fn link(&mut self, program: u64, node: NodeId) {
         let cursor = self.cluster.server(node).map_or(0, |server| server.log_since(u64::MAX).1);
-        self.links.insert(program, Link::new(node, cursor));
+        self.programs.link(program, node, cursor);
     }
 
     /// The name of a member on the diagram: its own name, unless another running member has it.
@@ -240,10 +210,10 @@ impl World {
 
     /// Sends the events of members to their programs.
     pub(crate) fn forward_member_events(&mut self) {
-        if self.links.is_empty() {
+        if self.programs.links.is_empty() {
             return;
         }
-        let mut links = std::mem::take(&mut self.links);
+        let mut links = std::mem::take(&mut self.programs.links);
         links.retain(|program, link| {
             let node = link.node;
             let Some(server) = self.cluster.server(node) else {
@@ -273,6 +243,6 @@ impl World {
             }
             !ended
         });
-        self.links = links;
+        self.programs.links = links;
     }
 }

@@ -94,7 +94,7 @@ impl World {
         self.cluster.run_until(self.now());
         self.cluster.set_link(one, other, is_cut);
         if is_cut {
-            self.journal.cut(self.now(), why::CutLink { one: one.to_owned(), other: other.to_owned() });
+            self.records.journal.cut(self.now(), why::CutLink { one: one.to_owned(), other: other.to_owned() });
         }
     }
 
@@ -104,7 +104,7 @@ impl World {
             return (supervision.switch)(self, &node, fault);
         }
         let name = component.to_string();
-        self.journal.press(self.now(), component, fault);
+        self.records.journal.press(self.now(), component, fault);
         if self.supervision.is_some_and(|supervision| (supervision.press_by_hand)(self, component, fault)) {
             return;
         }

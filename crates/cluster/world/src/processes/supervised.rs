@@ -5,11 +5,9 @@
 
 use crate::World;
 use kube_runtime::Msg;
-use kube_runtime::host::HostMsg;
+use machine_api::MANIFESTS;
 use machine_api::node::UnitVerb;
-use machine_api::{Event, MANIFESTS, MachineRequest, firewall};
 use protocol::Nodes;
-use sim::NodeId;
 
 /// The directory for manifests that are disabled.
 pub(crate) const PARKED: &str = "/etc/kubernetes";
@@ -23,109 +21,9 @@ enum Move {
 const KUBELET: &str = "kubelet controlplane";
 
 /// Files of a machine: path and content.
-type Files = [(String, Vec<u8>)];
-
-/// Supervises the nodes of a Kubernetes cluster. Worlds without one do not refer to this module, so the wasm module for
-/// etcd alone is linked without it.
-#[derive(Clone, Copy)]
-pub(crate) struct Supervision {
-    /// Carries out a program's request to a node.
-    pub execute_order: fn(&mut World, MachineRequest),
-    /// Carries out a kubelet's request to its machine.
-    pub execute_request: fn(&mut World, NodeId, &Msg),
-    /// Gives the notices for an object that a program has stored.
-    pub review: fn(&mut World, &machine_api::Arrival),
-    /// Gives the notice for a program's change under `/registry`.
-    pub review_registry: fn(&mut World, &machine_api::Message),
-    /// Encodes the objects in a response of etcd.
-    pub encode: fn(&mut machine_api::Arrival, &crate::WorldSetup),
-    /// Makes the ports of a process known that has started.
-    pub publish_ports: fn(&mut World, NodeId),
-    /// Why `admin.conf` gets no connection.
-    pub connection_error: fn(&World) -> Option<String>,
-    /// Passes on the output of a component that you have started.
-    pub forward_output: fn(&mut World, u64, &mut crate::hosted::Link) -> bool,
-    /// Handles a button of such a component.
-    pub press_by_hand: fn(&mut World, &str, protocol::Fault) -> bool,
-    /// Switches a worker on or off.
-    pub switch: fn(&mut World, &str, protocol::Fault),
-    /// Answers "Why?".
-    pub investigate: crate::inquest::Opener,
-    /// See [`why::Scene::ways`] and [`why::Scene::failed_calls`].
-    pub ways: fn(&World, u64) -> Vec<why::Way>,
-    pub failed_calls: fn(&World, u64) -> Vec<why::FailedCall>,
-    /// Finds the fault of an object, and that of a line's request, for a tip.
-    pub explain_object: fn(&dyn why::Scene, &protocol::Subject) -> Option<why::Finding>,
-    pub explain_request: fn(&dyn why::Scene, &machine_api::tips::TypedLine) -> Option<why::Finding>,
-    /// What the repair of an incident has opened or removed.
-    pub side_effects: fn(&dyn why::Scene) -> Vec<protocol::SideEffect>,
-    /// Notes the manifests of a node after a button has moved one.
-    note_manifests: fn(&mut World, &str, &Files),
-    /// Starts or ends the traffic to a Service, by namespace and name.
-    pub send_traffic: fn(&mut World, &str, &str, Option<u64>),
-    pub visiting: crate::kubernetes::Visiting,
-}
-
-impl Supervision {
-    pub const NODES: Self = Self {
-        send_traffic: crate::kubernetes::send_traffic,
-        visiting: crate::kubernetes::Visiting::SERVICES,
-        execute_order: World::execute_on_node,
-        execute_request: World::execute_request,
-        switch: World::switch,
-        forward_output: World::forward_output,
-        press_by_hand: World::press_by_hand,
-        review: World::review_write,
-        review_registry: World::review_registry,
-        encode: crate::deferred::encode,
-        connection_error: World::admin_error,
-        publish_ports: World::publish_ports,
-        investigate: crate::inquest::open,
-        ways: crate::kubernetes::ways,
-        failed_calls: crate::kubernetes::failed_calls,
-        explain_object: why::of_object,
-        explain_request: why::of_line,
-        side_effects: why::side_effects,
-        note_manifests: |world, node, files| world.note_manifests(None, node, files),
-    };
-}
+pub(crate) type Files = [(String, Vec<u8>)];
 
 impl World {
-    /// The path of a node's file on the learner's machine.
-    pub(crate) fn on_node(&self, node: &str, path: &str) -> String {
-        if node == self.cluster.setup().nodes.name(0) { path.to_owned() } else { format!("{node}:{path}") }
-    }
-
-    fn execute_on_node(&mut self, request: MachineRequest) {
-        match request {
-            MachineRequest::Ask { program, node, request } => {
-                let answer = self.answer(&node, request);
-                self.machine.notify(program, Event::Answer(answer));
-            }
-            MachineRequest::Manifests { node, folder, files } => {
-                files
-                    .iter()
-                    .for_each(|(_, text)| self.give_notices(ledger::of_manifest(&String::from_utf8_lossy(text))));
-                if folder == MANIFESTS {
-                    self.note_manifests(Some(self.now()), &node, &files);
-                }
-                self.manifests_changed(&node, &folder, files);
-            }
-            MachineRequest::Disk { node, files } => {
-                self.note_disk(&node, &files);
-                self.disk_changed(&node, &files);
-            }
-            MachineRequest::Start { program, node, start } => self.start_by_hand(program, &node, start),
-            MachineRequest::Kubelet { node, runs } => self.control_kubelet(&node, runs),
-            MachineRequest::Launch { .. }
-            | MachineRequest::Terminate { .. }
-            | MachineRequest::Pause { .. }
-            | MachineRequest::Abandon { .. }
-            | MachineRequest::Exited { .. }
-            | MachineRequest::Route { .. } => {}
-        }
-    }
-
     /// Ends a process and prevents its restart.
     pub(crate) fn stop_process(&mut self, name: &str) {
         self.systemctl(name, UnitVerb::Stop);
@@ -210,129 +108,5 @@ impl World {
             component.on_disk(folder, &files);
         }
         self.cluster.send_to(kubelet, Msg::Manifests);
-    }
-
-    /// Handles a change in the files that determine how a node's kubelet starts. The kubelet reads them at its next
-    /// start. The API server watches its certificate at all times (`dynamiccertificates`).
-    fn disk_changed(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
-        self.reload_etcd(node, files);
-        self.reload_files(node, files);
-        self.review_files(node, files);
-        let Some(kubelet) = self.cluster.node(&format!("kubelet {node}")) else { return };
-
-        for process in [Some(kubelet), self.cluster.node(&format!("container runtime {node}"))].into_iter().flatten() {
-            if let Some(component) = self.cluster.component_mut(process) {
-                component.on_disk("/", files);
-            }
-        }
-    }
-
-    /// Passes the files of a node to its API server, its routes to its kernel, and its firewall to all that enforce it.
-    fn reload_files(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
-        let nodes = self.cluster.setup().nodes;
-        let Some(index) = nodes.index(node) else { return };
-        self.set_firewall(index, files);
-
-        let (kernel, server) =
-            (self.cluster.node(&format!("machine {node}")), self.cluster.node(&nodes.process("kube-apiserver", node)));
-        let enforcers = [kernel.as_slice(), &self.cluster.api_servers].concat();
-        let mut pass = |processes: &[NodeId], folder: &str, files: &Files| {
-            for process in processes {
-                self.cluster.component_mut(*process).into_iter().for_each(|component| component.on_disk(folder, files));
-            }
-        };
-        for (processes, path) in
-            [(&enforcers[..], firewall::PATH), (kernel.as_slice(), machine_api::by_hand::ADDED_NETWORK)]
-        {
-            let content = files.iter().find(|(known, _)| known == path).map(|(_, content)| content.clone());
-            pass(processes, path, &[(Nodes::address(index), content.unwrap_or_default())]);
-        }
-        pass(server.as_slice(), "/", files);
-        server.into_iter().for_each(|server| self.publish_ports(server));
-    }
-
-    /// Restarts a node's kubelet, whose configuration a program has written, or stops it with everything it runs.
-    fn control_kubelet(&mut self, node: &str, runs: bool) {
-        let name = format!("kubelet {node}");
-        let Some(kubelet) = self.cluster.node(&name) else { return };
-        self.cluster.run_until(self.now());
-        match runs {
-            true => self.allow_start(&name),
-            false => {
-                self.stop_process(&name);
-                self.end_control_plane(node);
-                if let Some(host) = self.cluster.node(&format!("machine {node}")) {
-                    self.cluster.send_to(host, Msg::from(HostMsg::RemovePods));
-                }
-                if let Some(component) = self.cluster.component_mut(kubelet) {
-                    component.wipe();
-                    component.on_disk("/", &[]);
-                }
-            }
-        }
-        self.refresh_network();
-    }
-
-    /// Reboots a node's machine. After the boot, its systemd starts its services.
-    pub(crate) fn reboot(&mut self, node: &str) {
-        self.cluster.run_until(self.now());
-        for service in crate::power::SERVICES {
-            self.kill(&format!("{service} {node}"));
-        }
-        self.end_control_plane(node);
-        if let Some(kubelet) = self.cluster.node(&format!("kubelet {node}"))
-            && let Some(component) = self.cluster.component_mut(kubelet)
-        {
-            component.on_disk(kube_node::kubelet::BOOT_ID, &[]);
-        }
-        for part in ["machine", "systemd"] {
-            self.kill(&format!("{part} {node}"));
-            self.start(&format!("{part} {node}"));
-        }
-        self.refresh_network();
-    }
-
-    /// Removes the containers of a control plane node, like `kubeadm reset`.
-    fn end_control_plane(&mut self, node: &str) {
-        let nodes = self.cluster.setup().nodes;
-        let programs = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
-        programs.iter().for_each(|program| self.kill(&nodes.process(program, node)));
-        if self.cluster.find(node).is_some() {
-            self.kill(node);
-            self.cluster.close_ports(node);
-        }
-    }
-
-    /// Writes a file on a node, or removes it without `content`.
-    fn write_for_kubelet(&mut self, kubelet: NodeId, node: &str, path: &str, content: Option<&str>) {
-        let Some(content) = content else { return self.machine.remove(&self.on_node(node, path)) };
-        self.machine.write(&self.on_node(node, path), content.as_bytes());
-
-        // The machine does not report this change, and may have just reported its files without it.
-        if let Some(component) = self.cluster.component_mut(kubelet) {
-            component.on_disk(kube_node::kubelet::INSTALLED_FILES, &[(path.to_owned(), content.into())]);
-        }
-    }
-
-    /// Carries out a kubelet's request to its machine: etcd's data is in the machine's file system.
-    fn execute_request(&mut self, kubelet: NodeId, ordered: &Msg) {
-        if let Msg::Append { path, text } = ordered {
-            let name = self.cluster.name_of(kubelet);
-            let node = name.split_once(' ').map_or(Nodes::FIRST, |(_, node)| node).to_owned();
-            let path = self.on_node(&node, path);
-            return self.machine.append(&path, text.as_bytes());
-        }
-        let node = self.cluster.name_of(kubelet).strip_prefix("kubelet ").unwrap_or_default().to_owned();
-        self.cluster.run_until(self.now());
-        match ordered {
-            Msg::Write { path, content } => return self.write_for_kubelet(kubelet, &node, path, content.as_deref()),
-            Msg::Listening => return self.publish_ports(kubelet),
-            Msg::Exec { invocation } => {
-                self.start_etcd_pod(&node, kubelet, invocation);
-                self.cluster.send_to(kubelet, Msg::Launched);
-            }
-            _ => self.kill(&node),
-        }
-        self.refresh_network();
     }
 }

@@ -45,7 +45,7 @@ impl World {
     /// Notes the effects of the call that a process has answered.
     pub(crate) fn note_effects(&mut self, sender: Option<NodeId>, arrival: &Arrival) {
         let Some(id) = arrival.id() else { return };
-        let Some(call) = self.open_calls.0.remove(&id) else { return };
+        let Some(call) = self.records.open_calls.0.remove(&id) else { return };
 
         let effects = match sender.and_then(|sender| self.cluster.server(sender)) {
             Some(member) => changes_in_etcd(member, id),
@@ -79,7 +79,7 @@ impl World {
             return None;
         }
 
-        let store = crate::kubernetes::store(&self.cluster)?;
+        let store = crate::cluster::registry::store(&self.cluster)?;
         let earlier = RangeOptions { revision: write.revision - 1, ..RangeOptions::default() };
         let stored = store.range(&KeyRange::single(&write.key.clone().into()), earlier).ok()?.kvs.pop()?;
         let object = Object::from(kube_api::stored::read(&stored.value)?);
@@ -88,7 +88,7 @@ impl World {
 }
 
 /// Whether the cluster creates an object again after you have deleted it.
-pub(crate) fn comes_back(object: &Object) -> bool {
+pub fn comes_back(object: &Object) -> bool {
     let kind = object.kind();
     object.controller().is_some() || RENEWED_KINDS.contains(&kind) || RENEWED_OBJECTS.contains(&(kind, object.name()))
 }

@@ -1,7 +1,6 @@
 //! What "Why?" observes: the ways of requests between applications, and the failed calls of components.
 
-use super::traffic;
-use crate::World;
+use crate::{World, traffic};
 use kube_api::{Reason, Request, Status};
 use kube_runtime::Msg;
 use sim::{EventId, Kind, NodeId};

@@ -1,7 +1,13 @@
 //! The requests between applications, put together from the journals of the nodes that they have passed.
 
-use super::{objects::object, registry};
-use crate::{World, cluster::Cluster, story::list};
+pub(crate) mod failures;
+pub mod outages;
+pub(crate) mod visitors;
+
+use crate::World;
+use crate::cluster::Cluster;
+use crate::cluster::registry::{self, object};
+use crate::words::list;
 use calendar::micros::SECOND;
 use json::Value;
 use kube_api::Object;
@@ -24,7 +30,7 @@ pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, ra
     let to = address_of(&world.cluster, namespace, service).filter(|_| rate.is_some());
     let now = world.now();
     let was_on = loads(&world.cluster).iter().any(|load| load.namespace == namespace && load.service == service);
-    if let Some(history) = &mut world.history {
+    if let Some(history) = world.history_mut() {
         let switches = history.traffic.entry((namespace.into(), service.into())).or_insert_with(|| vec![(0, was_on)]);
         switches.push((now, to.is_some()));
     }
@@ -33,7 +39,7 @@ pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, ra
 }
 
 /// The [`address`] of the Service with this name. Without etcd, it still works, and the nodes' rules still have it.
-pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> Option<SocketAddrV4> {
+pub fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> Option<SocketAddrV4> {
     if registry::store(cluster).is_none() {
         let rules = cluster.sim.actor(load_sender(cluster)?)?.component()?.rules()?;
         let port = rules.services().find(|it| (it.namespace, it.name, it.protocol) == (namespace, service, "tcp"))?;
@@ -46,7 +52,7 @@ pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> O
 }
 
 /// The machine that sends the loads: the first with power that can reach a Service, or else the first with power.
-pub(super) fn load_sender(cluster: &Cluster) -> Option<NodeId> {
+pub fn load_sender(cluster: &Cluster) -> Option<NodeId> {
     let nodes = cluster.setup().nodes;
     let is_sending = |host: &NodeId| !loads_of(cluster, *host).is_empty();
     let current = cluster.components().iter().map(|component| component.node).find(is_sending);
@@ -90,7 +96,7 @@ pub(crate) fn keep_traffic(world: &mut World, switch: &dyn Fn(&mut World)) {
 }
 
 /// The cluster IP of a Service with its first TCP port.
-pub(super) fn address(service: &Object) -> Option<SocketAddrV4> {
+pub fn address(service: &Object) -> Option<SocketAddrV4> {
     let port = service.list("/spec/ports").iter().find(|port| port["protocol"] == "TCP")?;
     Some(SocketAddrV4::new(service.text("/spec/clusterIP").parse().ok()?, port["port"].as_u64()?.try_into().ok()?))
 }
@@ -101,9 +107,9 @@ pub(super) fn loads(cluster: &Cluster) -> Vec<&Load> {
 }
 
 /// The same, without those that were switched off at the moment that the page looks at.
-pub(super) fn shown_loads(world: &World) -> Vec<&Load> {
+pub fn shown_loads(world: &World) -> Vec<&Load> {
     let mut loads = loads(&world.cluster);
-    if let Some((moment, history)) = world.cluster.past.as_ref().zip(world.history.as_ref()) {
+    if let Some((moment, history)) = world.cluster.past.as_ref().zip(world.history()) {
         loads.retain(|load| match history.traffic.get(&(load.namespace.clone(), load.service.clone())) {
             Some(switches) => switches.iter().rfind(|(at, _)| *at <= moment.at).is_some_and(|(_, is_on)| *is_on),
             // The visitors of a lab have always been there.
@@ -119,20 +125,20 @@ fn loads_of(cluster: &Cluster, host: NodeId) -> Vec<&Load> {
 }
 
 /// The time before which a node may have forgotten requests.
-pub(super) fn forgotten_before(cluster: &Cluster) -> Option<u64> {
+pub fn forgotten_before(cluster: &Cluster) -> Option<u64> {
     let of = |node: NodeId| cluster.sim.actor(node)?.component()?.traffic()?.0.forgotten_before();
     cluster.components().iter().filter_map(|component| of(component.node)).max().map(sim::Time::as_micros)
 }
 
 /// A request on one node.
 #[derive(Clone, Copy)]
-pub(super) struct Hop<'a> {
+pub struct Hop<'a> {
     pub node: &'a str,
     pub passage: &'a Passage,
 }
 
 /// A request with its path.
-pub(super) struct Request<'a> {
+pub struct Request<'a> {
     /// On the client's node.
     pub first: Hop<'a>,
     /// Where the rules of kube-proxy have applied to it, if they have.
@@ -141,7 +147,7 @@ pub(super) struct Request<'a> {
 }
 
 /// The requests since a time that the nodes still remember, oldest first.
-pub(super) fn requests(cluster: &Cluster, since: u64) -> Vec<Request<'_>> {
+pub fn requests(cluster: &Cluster, since: u64) -> Vec<Request<'_>> {
     // Of earlier requests, only the timeline's counts are kept.
     if cluster.past.is_some() {
         return Vec::new();

@@ -1,13 +1,20 @@
 //! Finds the Services that have failed their customers since a step began.
 
-use super::{objects::object, registry, traffic};
-use crate::World;
-use crate::comparison::Origin;
+use crate::cluster::registry::{self, object};
+use crate::{World, traffic};
 use etcd::rpc::KeyValue;
 use protocol::comparison::ServiceOutage;
 use std::collections::BTreeSet;
 
 const ENDPOINTS: &str = "/registry/services/endpoints/";
+
+/// From where on the outages of Services count.
+pub struct Origin {
+    pub at: u64,
+    pub revision: i64,
+    /// The failed requests of a lesson's visitors until then.
+    pub failed: u64,
+}
 
 /// Those that had a ready pod at the beginning, and have since lost all pods or failed the visitors of the lesson.
 pub(super) fn since(world: &World, beginning: &World, origin: &Origin) -> Vec<ServiceOutage> {
@@ -59,4 +66,11 @@ fn failed_requests(world: &World, key: &str, since: u64) -> u64 {
 fn stored_object(world: &World, key: &str) -> Option<kube_api::Object> {
     let found = world.stored(key).into_iter().find(|pair| pair.key.as_slice() == key.as_bytes())?;
     object(&found.value)
+}
+
+impl World {
+    /// The Services that have failed their customers since `beginning`, which is a fork from the time of `origin`.
+    pub fn outages(&self, beginning: &World, origin: &Origin) -> Vec<ServiceOutage> {
+        self.supervision.map(|supervision| (supervision.visiting.outages)(self, beginning, origin)).unwrap_or_default()
+    }
 }

@@ -1,8 +1,9 @@
 //! The visitors of a lab: requests to a Service that go on for the whole lab, and are all counted. The journals of the
 //! nodes only remember the latest ones.
 
-use super::traffic;
-use crate::{World, cluster::Cluster, comparison::Origin};
+use super::outages::Origin;
+use crate::cluster::Cluster;
+use crate::{World, traffic};
 use calendar::micros::SECOND;
 use kube_runtime::journal::{Load, Sender};
 use protocol::{Debrief, comparison::ServiceOutage};
@@ -96,5 +97,12 @@ impl Visitors {
             }
         }
         tally
+    }
+}
+
+impl World {
+    /// The number of failed requests of a lab's visitors so far; `None` without visitors.
+    pub fn failed_visits(&self) -> Option<u64> {
+        (self.supervision?.visiting.failed)(self)
     }
 }

@@ -1,82 +1,53 @@
 //! The world: the cluster and the learner's machine with its terminals, on one clock.
 
+mod handover;
+mod orders;
+mod supervision;
 mod terminals;
 
-use crate::{
-    cluster::Cluster, hosted::Links, inside::MessageFault, kubernetes::Kubernetes, messages, preparation::Preparation,
-    setup::WorldSetup, supervised::Supervision, view, wire,
-};
+use crate::cluster::{Cluster, messages, view};
+use crate::disks::KeyPages;
+use crate::explanations::inquest::Questions;
+use crate::members::MemberData;
+use crate::network::message_faults::MessageFault;
+use crate::notices::AwaitedWrites;
+use crate::preparation::Preparation;
+use crate::processes::hosted::OwnPrograms;
+use crate::records::Records;
+use crate::traffic::visitors::Visitors;
+use crate::{Kubernetes, Outbound, WorldSetup};
 use calendar::micros::SECOND;
 use etcd::rpc::KeyValue;
+use handover::Handover;
 use kube_runtime::Msg;
-use machine_api::{Job, Machine, MachineRequest, Maker, Network, SessionId};
-use protocol::{Details, Input as Typed, LabSetup, MemberView, Nodes, TerminalId, WireMessage};
+use machine_api::{Job, Machine, Maker, SessionId};
+use protocol::files::FileNews;
+use protocol::{Input as Typed, LabSetup, MemberView, Nodes, TerminalId};
 use sim::{Cause, Input, NodeId};
-use std::sync::Arc;
+use std::cell::RefCell;
+use supervision::Supervision;
 
-/// Polls of the learner's programs between two budget checks.
-const POLLS: u32 = 256;
 /// Events of the simulation between two budget checks.
 const EVENTS: u32 = 128;
-/// The most commands of which the world remembers that they have sent a message.
-const SENDERS_MAX: usize = 1_000;
 
 /// A cluster and a learner's machine with a common clock.
 pub struct World {
     pub(crate) cluster: Cluster,
     pub(crate) machine: Box<dyn Machine>,
-    /// Programs on the machine that have a member in the cluster.
-    pub(crate) links: Links,
-    /// The units that run in the shells, each with its node. The one that has changed last is at the end.
-    pub(crate) units: Vec<(String, machine_api::by_hand::OwnUnit)>,
-    pub(crate) open_files: crate::data_dirs::OpenFiles,
-    /// Podman's containers, as the machine last reported them.
-    pub(crate) podman_containers: Vec<protocol::ContainerView>,
-    /// The images from whose descriptions containers have started, named as in their pods.
-    pub(crate) described_images: sorted::SortedSet<String>,
-    /// When the machine's next timer expires.
-    next_timer: Option<u64>,
-    /// Whether time is stopped because the code of a program on the learner's machine is loading.
-    pub(crate) fetching: bool,
-    /// Tasks from the nodes' container runtimes for the machine, each with the command that has caused it.
-    tasks: Vec<(NodeId, Arc<[u8]>, u64)>,
-    cause: Cause,
+    pub(crate) handover: Handover,
+    pub(crate) programs: OwnPrograms,
+    pub(crate) members: MemberData,
+    pub(crate) records: Records,
+    pub(crate) questions: Questions,
+    pub(crate) awaited: AwaitedWrites,
     /// The supervisor of the nodes of a Kubernetes cluster.
     pub(crate) supervision: Option<Supervision>,
-    /// The calls of programs that store an object and wait for the response.
-    pub(crate) writes: Vec<u64>,
-    /// When a program has last created an object whose controller creates pods.
-    pub(crate) workload_created: Option<u64>,
-    /// What was done to the world, for "Why?".
-    pub(crate) journal: why::Journal,
-    /// The questions of `why` that have no answer yet, each with its program. Meanwhile, no time passes.
-    pub(crate) investigations: Vec<(u64, crate::inquest::Pending)>,
-    /// The line that has last run `why`, and the slug of the note on its answer, until a driver has offered that note.
-    pub(crate) note_of_answer: Option<(machine_api::tips::TypedLine, String)>,
-    pub(crate) is_fork: bool,
-    /// What the learner's programs have asked of etcd, for the picture of its store.
-    pub(crate) etcd_calls: crate::inside::EtcdCalls,
-    /// Every write to etcd, with its author and its cause. A fork records none.
-    pub(crate) write_log: crate::writes::WriteLog,
-    pub(crate) open_calls: crate::effects::OpenCalls,
-    /// What the etcd members in static pods were started with.
-    pub(crate) etcd_pods: sorted::SortedMap<sim::NodeId, std::sync::Arc<kube_runtime::Invocation>>,
-    /// The members that have started from a restored or an empty directory.
-    pub(crate) data_changes: sorted::SortedMap<sim::NodeId, crate::restores::DataChange>,
-    /// The members that the machine knows to be stopped, and the number of those whose ports it knows to be taken.
-    known_members: (Vec<NodeId>, usize),
-    /// The data directories of members that ran when the disks were stored, until a volume is found for them. Earlier
-    /// releases let a static pod use any directory of its node.
-    pub(crate) unmounted_data: Vec<String>,
     /// Messages for real clients; `None` if nobody takes them.
-    pub(crate) outbound: Option<Vec<crate::Outbound>>,
+    pub(crate) outbound: Option<Vec<Outbound>>,
     /// The requests that go on for the whole of a lab.
-    pub(crate) visitors: Option<crate::kubernetes::Visitors>,
-    /// The record for the timeline; `None` unless a driver has begun one.
-    pub(crate) history: Option<crate::history::History>,
-    /// The latest commands that have sent a message, in ascending order.
-    senders: Vec<u64>,
-    pub(crate) key_pages: std::cell::RefCell<crate::disks::KeyPages>,
+    pub(crate) visitors: Option<Visitors>,
+    pub(crate) key_pages: RefCell<KeyPages>,
+    pub(crate) is_fork: bool,
     now: u64,
 }
 
@@ -85,43 +56,30 @@ impl World {
     /// `machines` creates the learner's machine.
     pub fn new(seed: u64, setup: &WorldSetup, machines: &Maker) -> Self {
         let machine = machines(&setup.machine(seed));
-        let cluster = Cluster::new(seed, setup);
-        let mut world = Self {
-            cluster,
-            machine,
-            links: Links::new(),
-            podman_containers: Vec::new(),
-            described_images: Default::default(),
-            next_timer: None,
-            fetching: false,
-            tasks: Vec::new(),
-            cause: Cause::default(),
-            supervision: None,
-            writes: Vec::new(),
-            workload_created: None,
-            open_files: Vec::new(),
-            units: Vec::new(),
-            journal: why::Journal::default(),
-            investigations: Vec::new(),
-            note_of_answer: None,
-            is_fork: false,
-            open_calls: Default::default(),
-            etcd_calls: Default::default(),
-            write_log: Default::default(),
-            etcd_pods: Default::default(),
-            data_changes: Default::default(),
-            known_members: Default::default(),
-            unmounted_data: Vec::new(),
-            outbound: None,
-            visitors: None,
-            history: None,
-            senders: Vec::new(),
-            key_pages: Default::default(),
-            now: 0,
-        };
+        let mut world = Self::of_parts(Cluster::new(seed, setup), machine);
         world.create_data_dirs();
         world.refresh_network();
         world
+    }
+
+    /// A world at the beginning of its time, in which nothing has happened.
+    fn of_parts(cluster: Cluster, machine: Box<dyn Machine>) -> Self {
+        Self {
+            cluster,
+            machine,
+            handover: Handover::default(),
+            programs: OwnPrograms::default(),
+            members: MemberData::default(),
+            records: Records::default(),
+            questions: Questions::default(),
+            awaited: AwaitedWrites::default(),
+            supervision: None,
+            outbound: None,
+            visitors: None,
+            key_pages: RefCell::default(),
+            is_fork: false,
+            now: 0,
+        }
     }
 
     /// Creates the prepared world of a lab.
@@ -179,46 +137,6 @@ impl World {
         self.cluster.members().iter().map(|member| member.node).collect()
     }
 
-    /// Updates the listeners known to the learner's machine after servers were started or stopped.
-    pub(crate) fn refresh_network(&mut self) {
-        let network = self.network();
-        self.known_members = (network.stopped.clone(), network.held.len());
-        self.machine.connect(network);
-        self.cluster.connect_cash_register();
-    }
-
-    /// Frees the ports and the directory of a member that has ended by itself, and that no program or kubelet attends.
-    /// The simulated network goes on refusing its clients, so that stored sessions keep their course.
-    fn free_ports(&mut self) {
-        let running = self.cluster.all_members().filter(|member| self.cluster.is_running(member.node)).count();
-        if running < self.known_members.1 {
-            self.known_members.1 = running;
-            self.machine.connect(Network { stopped: self.known_members.0.clone(), ..self.network() });
-            self.cluster.connect_cash_register();
-        }
-    }
-
-    pub(crate) fn network(&self) -> Network {
-        let mut network = Network { names: self.cluster.names(), ..Network::default() };
-        network.tls.extend(self.cluster.tls());
-        for member in self.cluster.all_members() {
-            if self.cluster.is_running(member.node) {
-                member.listen(&mut network.taken);
-                network.held.push(member.data_dir.clone());
-                let local = member.clients.iter().filter(|(_, port)| member.local_ports.contains(port));
-                network.local_only.extend(local.cloned());
-            } else {
-                network.stopped.push(member.node);
-            }
-
-            let config = self.cluster.server(member.node).map(|server| server.config());
-            if config.is_some_and(|config| !config.has(etcd_api::Feature::ClientsOnPeerPort)) {
-                network.without_clients_on_peer_port.push(member.node);
-            }
-        }
-        network
-    }
-
     /// The world time in microseconds.
     pub fn now(&self) -> u64 {
         self.now
@@ -239,7 +157,7 @@ impl World {
     pub fn advance(&mut self, until: u64, in_time: &mut dyn FnMut() -> bool) -> bool {
         let mut events = 0;
         loop {
-            if !self.investigations.is_empty() && !self.finish_investigations(in_time) {
+            if !self.questions.are_answered() && !self.finish_investigations(in_time) {
                 return false;
             }
             let Some(requests) = self.run_machine(in_time) else { return false };
@@ -248,13 +166,15 @@ impl World {
                 continue;
             }
             let event = self.cluster.next_event();
-            let Some(next) = [event, self.next_timer].into_iter().flatten().min().filter(|next| *next <= until) else {
+            let Some(next) =
+                [event, self.handover.next_timer].into_iter().flatten().min().filter(|next| *next <= until)
+            else {
                 self.move_to(until);
                 self.cluster.run_until(self.now);
                 return true;
             };
             if next > self.now {
-                self.cause = Cause::default();
+                self.handover.cause = Cause::default();
             }
             self.move_to(next);
             if event.is_some_and(|event| event <= self.now) {
@@ -273,49 +193,11 @@ impl World {
     /// Sets the clock forward to a time before which nothing happens.
     fn move_to(&mut self, time: u64) {
         self.review_data_dirs(time);
-        if let Some(history) = self.history.as_ref().filter(|history| history.due < time)
-            && let Some(recorder) = &history.recorder
-        {
-            recorder.borrow_mut().sample(self, history.due);
-        }
-        if let Some(history) = self.history.as_mut().filter(|history| history.due < time) {
-            history.sample(&self.cluster, time);
-        }
-
+        self.sample_history(time);
         if time / SECOND > self.now / SECOND {
             self.review_ports();
         }
         self.now = self.now.max(time);
-    }
-
-    /// Runs the programs of the learner's machine until all of them wait, and sends their messages. Returns their
-    /// requests to the world, or `None` if `in_time` interrupted them or code has to load first.
-    fn run_machine(&mut self, in_time: &mut dyn FnMut() -> bool) -> Option<Vec<MachineRequest>> {
-        if !self.forward_tasks() {
-            return None;
-        }
-        let mut turn = self.machine.run(self.now, POLLS);
-        while turn.more {
-            self.fetching = turn.fetching;
-            if turn.fetching || !in_time() {
-                return None;
-            }
-            turn = self.machine.run(self.now, POLLS);
-        }
-        self.fetching = false;
-        self.next_timer = turn.next_timer;
-        if let Some(containers) = turn.podman_containers {
-            self.podman_containers = containers;
-        }
-        self.described_images.extend(turn.described_images);
-        self.send(turn.sendings);
-        if !turn.container_events.is_empty() {
-            self.cluster.run_until(self.now);
-            for (node, events) in turn.container_events {
-                self.cluster.sim.inject(kube_runtime::addresses::SHIMS, node, Msg::Shim(events.into()), self.cause);
-            }
-        }
-        Some(turn.requests)
     }
 
     /// Simulates the next event of the cluster, and delivers its messages to the learner's machine.
@@ -327,8 +209,7 @@ impl World {
         }
         for mail in self.cluster.take_messages() {
             if let Input::Message { from, msg: Msg::Shim(task) } = &mail.input {
-                (self.cause, self.fetching) = (mail.cause, false);
-                self.tasks.push((*from, task.clone(), mail.cause.root));
+                self.handover.add_task(*from, task.clone(), mail.cause);
                 continue;
             }
             match messages::machine_request(&mail) {
@@ -349,7 +230,7 @@ impl World {
                     }
                     self.note_etcd_response(&arrival);
                     self.note_effects(sender, &arrival);
-                    self.etcd_calls.receive(&self.cluster, &arrival);
+                    self.note_etcd_arrival(&arrival);
                     self.review_refusal(&arrival);
                     self.deliver(arrival);
                 }
@@ -366,31 +247,10 @@ impl World {
         }
     }
 
-    /// Passes the tasks from the nodes' container runtimes to the machine; `false` if the machine is still loading.
-    /// Time is stopped until it has loaded.
-    fn forward_tasks(&mut self) -> bool {
-        if self.tasks.is_empty() {
-            return true;
-        }
-        if !self.machine.is_here() {
-            self.fetching = true;
-            return false;
-        }
-        for (node, task, command) in std::mem::take(&mut self.tasks) {
-            self.machine.perform_task(node, &task, command);
-        }
-        true
-    }
-
     /// Lets time pass until `until`, regardless of how long that takes. Returns earlier only if the code of a program
     /// has to load.
     pub fn run_until(&mut self, until: u64) {
-        while !self.advance(until, &mut || true) && !self.fetching {}
-    }
-
-    /// Whether time is stopped because the code of a program on the learner's machine is loading.
-    pub fn is_fetching(&self) -> bool {
-        self.fetching
+        while !self.advance(until, &mut || true) && !self.handover.fetching {}
     }
 
     /// Lets time pass while `waiting` returns true, but at most until `limit`. Checks after every instant with an
@@ -406,8 +266,8 @@ impl World {
     }
 
     /// The time of the next event, as far as it is known.
-    pub(crate) fn next_event(&mut self) -> Option<u64> {
-        [self.cluster.next_event(), self.next_timer].into_iter().flatten().min()
+    pub fn next_event(&mut self) -> Option<u64> {
+        [self.cluster.next_event(), self.handover.next_timer].into_iter().flatten().min()
     }
 
     /// Lets time pass until the running members agree on a leader and have applied everything it committed; `false` if
@@ -431,10 +291,7 @@ impl World {
         self.cluster.run_until(self.now);
         self.review_etcd_release();
         for sending in sendings {
-            if let Err(at) = self.senders.binary_search(&sending.command) {
-                self.senders.insert(at, sending.command);
-                self.senders.drain(..self.senders.len().saturating_sub(SENDERS_MAX));
-            }
+            self.records.add_sender(sending.command);
             self.note_write(&sending.message);
             self.review_log_request(&sending.message);
             self.review_metrics_request(&sending.message);
@@ -449,9 +306,7 @@ impl World {
 
     /// Applies an input of the learner.
     pub fn apply(&mut self, input: &Typed) {
-        if let Some(history) = &mut self.history {
-            history.note(&self.cluster, self.now, input);
-        }
+        self.note_input(input);
         match input {
             Typed::Fault { component, fault } => self.press(component, *fault),
             Typed::Drop { .. } | Typed::Delay { .. } => {
@@ -467,6 +322,17 @@ impl World {
             Typed::Outside(message) => self.receive_from_outside(message),
             at_terminal => self.machine.input(at_terminal),
         }
+    }
+
+    /// Applies an input with files, in a program that has all of its code.
+    ///
+    /// # Errors
+    /// Why the machine has refused it.
+    pub fn receive(&mut self, input: &Typed) -> Result<(), String> {
+        self.apply(input);
+        self.run_until(self.now());
+        let refusal = |news| if let FileNews::Stored { refusal } = news { refusal } else { None };
+        self.machine.take_file_news().into_iter().find_map(refusal).map_or(Ok(()), Err)
     }
 
     fn send_traffic(&mut self, namespace: &str, service: &str, rate: Option<u64>) {
@@ -506,42 +372,32 @@ impl World {
         &*self.machine
     }
 
+    pub fn machine_mut(&mut self) -> &mut dyn Machine {
+        &mut *self.machine
+    }
+
+    /// The simulated processes and their network.
+    pub fn cluster(&self) -> &Cluster {
+        &self.cluster
+    }
+
+    pub fn cluster_mut(&mut self) -> &mut Cluster {
+        &mut self.cluster
+    }
+
     /// Forks the cluster and the files at the current time, without open terminals. Changes in the fork do not affect
     /// this world.
     pub fn fork(&self) -> Self {
-        let machine = self.machine.fork();
         Self {
-            cluster: self.cluster.clone(),
-            machine,
-            links: Links::new(),
-            podman_containers: Vec::new(),
-            described_images: self.described_images.clone(),
-            next_timer: None,
-            fetching: false,
-            tasks: self.tasks.clone(),
-            cause: Cause::default(),
+            handover: self.handover.fork(),
+            programs: self.programs.fork(),
+            members: self.members.clone(),
+            records: self.records.fork(),
             supervision: self.supervision,
-            writes: Vec::new(),
-            workload_created: None,
-            open_files: self.open_files.clone(),
-            units: self.units.clone(),
-            journal: self.journal.clone(),
-            investigations: Vec::new(),
-            note_of_answer: None,
-            is_fork: true,
-            open_calls: Default::default(),
-            etcd_calls: Default::default(),
-            write_log: Default::default(),
-            etcd_pods: self.etcd_pods.clone(),
-            data_changes: self.data_changes.clone(),
-            known_members: self.known_members.clone(),
-            unmounted_data: self.unmounted_data.clone(),
-            outbound: None,
             visitors: self.visitors.clone(),
-            history: None,
-            senders: Vec::new(),
-            key_pages: Default::default(),
+            is_fork: true,
             now: self.now,
+            ..Self::of_parts(self.cluster.clone(), self.machine.fork())
         }
     }
 
@@ -553,26 +409,26 @@ impl World {
     /// The keys and values with a prefix in the cluster's etcd, read from the memory of the most advanced member. This
     /// is for observers only and does not affect the world.
     pub fn stored(&self, folder: &str) -> Vec<KeyValue> {
-        crate::kubernetes::stored(&self.cluster, folder)
+        crate::cluster::registry::stored(&self.cluster, folder)
     }
 
     /// The revision of the store that [`World::stored`] reads; 0 while no member runs.
     pub fn stored_revision(&self) -> i64 {
-        crate::kubernetes::stored_revision(&self.cluster)
+        crate::cluster::registry::stored_revision(&self.cluster)
+    }
+
+    /// The path of a node's file on the learner's machine.
+    pub fn on_node(&self, node: &str, path: &str) -> String {
+        if node == self.cluster.setup().nodes.name(0) { path.to_owned() } else { format!("{node}:{path}") }
+    }
+
+    /// The process with this name, if it runs.
+    pub(crate) fn running(&self, name: &str) -> Option<NodeId> {
+        self.cluster.node(name).filter(|process| self.cluster.is_running(*process))
     }
 
     /// Whether a process with this name exists, running or not.
     pub fn has_process(&self, name: &str) -> bool {
         self.cluster.node(name).is_some()
-    }
-
-    /// The panel of a component; `None` if the simulation has no such component.
-    pub fn details(&self, component: &str) -> Option<Details> {
-        view::details(self, component)
-    }
-
-    /// The latest `limit` messages sent after the record `cursor`, and the number of further ones. Advances the cursor.
-    pub fn wire_since(&self, cursor: &mut u64, limit: usize) -> (Vec<WireMessage>, u64) {
-        wire::since(&self.cluster, cursor, limit)
     }
 }

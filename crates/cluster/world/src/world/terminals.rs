@@ -1,6 +1,7 @@
 //! What the terminals of a world show.
 
-use super::World;
+use crate::World;
+use machine_api::tips::TypedLine;
 use protocol::{Candidate, CommandView, ConsoleChunk, PromptView, TerminalId};
 
 impl World {
@@ -17,8 +18,13 @@ impl World {
     /// The latest commands of all terminals.
     pub fn commands(&self) -> Vec<CommandView> {
         let mut commands = self.machine.commands();
-        commands.iter_mut().for_each(|it| it.has_messages |= self.senders.binary_search(&it.id).is_ok());
+        commands.iter_mut().for_each(|it| it.has_messages |= self.records.has_sent(it.id));
         commands
+    }
+
+    /// The latest command lines with an id above `after`, the oldest first.
+    pub fn typed_lines(&self, after: u64) -> Vec<TypedLine> {
+        self.machine.typed_lines(after)
     }
 
     /// Completes a line at the cursor: returns where the replaced part begins, and the candidates.

@@ -2,9 +2,9 @@
 
 use crate::stored::Page;
 use calendar::micros::SECOND;
+use driver::{Driver, KubernetesSupport};
 use protocol::{FromWorld, Nodes, Session, Setup};
 use sim::Drift;
-use world::{Driver, Kubernetes};
 
 fn fresh(nodes: Nodes) -> Session {
     Session::fresh(5, Setup::AtWork(nodes))
@@ -39,7 +39,7 @@ fn a_prepared_cluster_can_have_three_control_plane_nodes() {
 /// checks.
 fn hash_at_first(looks: u32) -> (u64, u64) {
     let mut out = Vec::new();
-    let mut driver = Driver::open(fresh(Nodes::FEW), &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    let mut driver = Driver::open(fresh(Nodes::FEW), &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut out);
     while !out.contains(&FromWorld::Ready) {
         out.clear();
         let mut left = looks;

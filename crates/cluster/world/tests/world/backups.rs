@@ -102,7 +102,7 @@ impl Exercise {
 
     /// What the check says about the first goal; empty if that is reached.
     fn objection(&self, world: &World) -> String {
-        let verdict = world.check(&self.check);
+        let verdict = driver::check(world, &self.check);
         if self.check.contains("hand_over") {
             return verdict.says.lines().find_map(|line| line.strip_prefix("1 ")).unwrap_or_default().to_owned();
         }
@@ -194,7 +194,7 @@ fn keys_that_are_written_again_count_only_where_the_goal_says_so() {
 
     let quorum_lost = Exercise::lab(&content, "quorum-lost");
     let typed = "switch; for n in $(seq 5); do etcdctl put /customers/$n \"name $n\"; done";
-    let verdict = quorum_lost.after(&format!("name=etcd-0\n{start}\n{typed}")).check(&quorum_lost.check);
+    let verdict = driver::check(&quorum_lost.after(&format!("name=etcd-0\n{start}\n{typed}")), &quorum_lost.check);
     assert!(verdict.says.starts_with("The key /customers/1 was written again"), "{verdict:?}");
 }
 

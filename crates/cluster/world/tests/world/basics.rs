@@ -1,10 +1,10 @@
 //! A world as the page sees it: typed commands run, and their effects can be followed and replayed.
 
 use calendar::micros::SECOND;
+use driver::Driver;
 use protocol::{
     CommandState, Fault, Frame, FromWorld, Input, Logged, Power, PromptState, Role, Session, Setup, TerminalId, ToWorld,
 };
-use world::Driver;
 
 /// A page that keeps what it received.
 struct Page {

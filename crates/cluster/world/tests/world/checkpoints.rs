@@ -2,8 +2,8 @@
 
 use crate::stored::Page;
 use calendar::micros::SECOND;
+use driver::{Checkpoint, Driver};
 use protocol::{FromWorld, Nodes, Session, Setup, ToWorld};
-use world::{Checkpoint, Driver};
 
 /// Pumps a driver until it has shown everything, and returns its output.
 fn output(driver: &mut Driver) -> String {
@@ -31,7 +31,7 @@ fn a_resumed_driver_equals_a_replayed_one() {
     assert_eq!(Checkpoint::of_label(&checkpoint.label()), Some(checkpoint));
 
     let mut resumed = early.driver.resume(whole.session.clone());
-    let kubernetes = Some(world::Kubernetes::kubeadm());
+    let kubernetes = Some(driver::KubernetesSupport::kubeadm());
     let mut replayed = Driver::open(whole.session, &machine::maker(), kubernetes, &mut Vec::new());
     let shown = output(&mut resumed);
     assert!(shown.contains("deployment.apps/web scaled") && shown.contains("RESTARTS"), "{shown}");

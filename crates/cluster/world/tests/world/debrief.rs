@@ -28,7 +28,7 @@ fn failed_requests_and_needless_changes_are_traced_to_their_commands() {
     let lab = LabSetup { name: "web".into(), members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() };
     let mut world = World::of_lab(7, &lab, &machine::maker(), Some(Kubernetes::kubeadm())).unwrap();
     world.open_terminal(TERMINAL);
-    let failed = |world: &World| world.check("echo $FAILED_REQUESTS").says.parse::<u64>().unwrap();
+    let failed = |world: &World| driver::check(world, "echo $FAILED_REQUESTS").says.parse::<u64>().unwrap();
     let [label, delete, down, up] = [
         "kubectl label deployment web tier=front",
         "kubectl delete configmap prices",
@@ -95,7 +95,7 @@ kubectl create rolebinding reader --role=reader --user=anna";
         assert_eq!(effects.len(), expected.iter().len(), "{command}: {effects:?}");
         for (effect, (words, is_reckless)) in effects.iter().zip(expected) {
             assert!(effect.finding.text.contains(words) && effect.finding.command.is_some(), "{effect:?}");
-            assert_eq!(world.check("echo $RECKLESS").says == effect.finding.text, is_reckless, "{effect:?}");
+            assert_eq!(driver::check(&world, "echo $RECKLESS").says == effect.finding.text, is_reckless, "{effect:?}");
         }
     }
     let causes = world.debrief("").incident.open().unwrap().causes;

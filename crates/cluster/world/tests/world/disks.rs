@@ -1,6 +1,7 @@
 //! A world starts from its disks alone, with the same work (`docs/internals/disks.md`).
 
 use calendar::micros::SECOND;
+use driver::{Driver, KubernetesSupport};
 use machine_api::Maker;
 use program::{Package, Tool, package};
 use protocol::disks::{Archive, Capture, Disks, DisksError, Hash, Table, hash};
@@ -8,7 +9,6 @@ use protocol::files::Bytes;
 use protocol::{Fault, FromWorld, Input, Nodes, PromptState, Revision, Session, Setup, TerminalId, ToWorld};
 use sim::Drift;
 use std::collections::BTreeSet;
-use world::{Driver, Kubernetes};
 
 const CLUSTER: Setup = Setup::Serving(Nodes::FEW);
 const FRAME: u64 = SECOND / 4;
@@ -31,7 +31,8 @@ impl Tab {
 
     fn open_in(session: Session, machines: &Maker, drift: Drift) -> Self {
         let mut out = Vec::new();
-        let mut driver = Driver::open_drifting(session.clone(), machines, Some(Kubernetes::kubeadm()), drift, &mut out);
+        let mut driver =
+            Driver::open_drifting(session.clone(), machines, Some(KubernetesSupport::kubeadm()), drift, &mut out);
         assert_eq!(out, []);
 
         while !driver.is_ready() {

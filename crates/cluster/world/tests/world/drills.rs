@@ -67,7 +67,7 @@ impl Drill {
     }
 
     fn lines(&self, name: &str) -> String {
-        self.0.details(name).map(|details| details.lines.join("\n")).unwrap_or_default()
+        reports::members::panel::details(&self.0, name).map(|details| details.lines.join("\n")).unwrap_or_default()
     }
 }
 

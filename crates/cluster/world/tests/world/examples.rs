@@ -7,7 +7,8 @@ use protocol::writes::{Author, Headline};
 use protocol::{Fault, Input, Nodes, Session, Setup};
 
 fn examples(page: &Page) -> Vec<(&'static str, Example)> {
-    let example = |(component, name)| Some((name, *page.driver.world().inside(&Target::new(component)).example?));
+    let example =
+        |(component, name)| Some((name, *reports::inside(page.driver.world(), &Target::new(component)).example?));
     COMPONENTS.into_iter().filter_map(example).collect()
 }
 

@@ -1,11 +1,11 @@
 //! The driver sends tips after the prompt, once, and only on request. It explains a line word by word.
 
 use calendar::micros::SECOND;
+use driver::{Driver, KubernetesSupport};
 use protocol::help::{Answer, LineTips, Request, Role, Word};
 use protocol::objects::Packed;
 use protocol::trial::{Line, Trial};
 use protocol::{FromWorld, Input, LabSetup, Logged, Nodes, Preparation, Session, Setup, TerminalId, ToWorld};
-use world::{Driver, Kubernetes};
 
 const TYPO: &str = "etcdctl get a --prefx";
 const CORRECTION: &str = "etcdctl get a --prefix";
@@ -14,7 +14,7 @@ struct Console(Driver);
 
 impl Console {
     fn open(session: Session) -> Self {
-        Self(Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut Vec::new()))
+        Self(Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut Vec::new()))
     }
 
     fn of_etcd() -> Self {

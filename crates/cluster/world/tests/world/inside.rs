@@ -2,11 +2,11 @@
 //! that are dropped or delayed by hand.
 
 use calendar::micros::SECOND;
+use driver::Driver;
 use protocol::{
     ClockControl, Fault, FromWorld, Input, Inside, KeysQuery, KeysView, Logged, RaftView, Session, Setup, Subscription,
     TerminalId, ToWorld, WatchView, WireKind, WireMessage,
 };
-use world::Driver;
 
 /// A page that keeps what it last received.
 struct Page {

@@ -71,7 +71,7 @@ fn a_request_records_its_role_its_mutations_its_revision_and_its_watchers() {
 fn etcd_keeps_your_write_however_many_follow_it() {
     let key = "/registry/deployments/default/cafe";
     let own_keys = |page: &Page| {
-        let store = page.driver.world().still_store(&KeysQuery::default()).view;
+        let store = reports::still_store(page.driver.world(), &KeysQuery::default()).view;
         store.object_writes.into_iter().map(|write| write.key).collect::<Vec<_>>()
     };
     let mut page = cluster();

@@ -1,11 +1,12 @@
 //! A world with Kubernetes, controlled through the protocol like the page does.
 
 use calendar::micros::SECOND;
+use driver::{Driver, KubernetesSupport};
 use protocol::{
     Fault, FromWorld, Input, KubernetesNews, LabSetup, Logged, NodeView, Nodes, Part, Power, Preparation, Session,
     Setup, TerminalId, ToWorld,
 };
-use world::{Driver, Kubernetes, World};
+use world::{Kubernetes, World};
 
 /// A driver and its reports on Kubernetes.
 struct Page {
@@ -17,7 +18,7 @@ struct Page {
 impl Page {
     fn open(session: Session) -> Self {
         let mut said = Vec::new();
-        let driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut said);
+        let driver = Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut said);
         Self { driver, said, log: Vec::new() }
     }
 
@@ -397,7 +398,7 @@ fn a_check_does_not_affect_the_cluster() {
     page.pass(5 * SECOND, 100_000);
     let mut other = Page::open(fresh());
     other.pass(5 * SECOND, 100_000);
-    let verdict = other.driver.world().check("sleep 5");
+    let verdict = driver::check(other.driver.world(), "sleep 5");
     assert!(verdict.reached, "{verdict:?}");
     for page in [&mut page, &mut other] {
         page.pass(5 * SECOND, 100_000);
@@ -423,8 +424,10 @@ fn scripts_in_containers_continue_in_a_check() {
     }
     page.pass(15 * SECOND, 100_000);
     let before = scripts.map(|(name, _)| output(&mut page, &format!("kubectl logs {name}")));
-    let verdict =
-        page.driver.world().check("sleep 9; for pod in loop words jobs pipe; do kubectl logs $pod | tr '\\n' ,; done");
+    let verdict = driver::check(
+        page.driver.world(),
+        "sleep 9; for pod in loop words jobs pipe; do kubectl logs $pod | tr '\\n' ,; done",
+    );
     let here = page.driver.world().trace_hash();
     page.pass(9 * SECOND, 100_000);
     let after = scripts.map(|(name, _)| output(&mut page, &format!("kubectl logs {name} | tr '\\n' ,")));
@@ -457,7 +460,7 @@ fn a_lab_can_start_with_a_stopped_kubelet() {
 
     let world = World::of_lab(7, &lab, &machine::maker(), Some(Kubernetes::kubeadm())).expect("it is prepared");
     let check = "kubectl get node worker1; kubectl wait --for=condition=Ready node/worker2 --timeout=1s >/dev/null";
-    let verdict = world.check(check);
+    let verdict = driver::check(&world, check);
     assert!(verdict.reached && verdict.says.contains("NotReady"), "{verdict:?}");
     assert!(world.has_process("kubelet worker1") && !world.has_process("kubelet worker9"));
 }
@@ -481,8 +484,8 @@ fn a_cluster_that_is_switched_off_runs_nothing_and_needs_no_controller_for_a_pod
     for seed in sample::seeds(3) {
         let world = World::of_lab(seed, &lab, &machine::maker(), Some(Kubernetes::kubeadm())).expect("it is prepared");
 
-        assert_eq!(world.check(look).says, nothing, "seed {seed}");
-        assert_eq!(world.check(start).says, "pod/web condition met", "seed {seed}");
+        assert_eq!(driver::check(&world, look).says, nothing, "seed {seed}");
+        assert_eq!(driver::check(&world, start).says, "pod/web condition met", "seed {seed}");
     }
 }
 

@@ -1,8 +1,9 @@
 //! A lab as the page sees it: its world is prepared, a check changes nothing, and going back replays a shorter log.
 
 use calendar::micros::SECOND;
+use driver::Driver;
 use protocol::{FromWorld, Input, LabSetup, Logged, Preparation, Session, TerminalId, ToWorld, Verdict};
-use world::{Driver, World};
+use world::World;
 
 const CHECK: &str = "test \"$(etcdctl get /a --print-value-only)\" = 2 || { echo not two; exit 1; }";
 

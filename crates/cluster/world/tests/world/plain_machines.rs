@@ -1,8 +1,8 @@
 //! Plain machines as the page sees them. The transcripts in `machines/` and the track "From scratch" cover the console.
 
 use crate::stored::Page;
+use driver::{Driver, KubernetesSupport};
 use protocol::{Fault, FromWorld, Input, Nodes, Power, Program, Session, Setup};
-use world::{Driver, Kubernetes};
 
 #[test]
 fn buttons_act_on_the_unit_and_a_stored_session_shows_what_has_run() {
@@ -20,7 +20,7 @@ fn buttons_act_on_the_unit_and_a_stored_session_shows_what_has_run() {
 
     let stored = protocol::encode(&page.session).and_then(|bytes| Session::read(&bytes)).expect("it can be stored");
     let mut out = Vec::new();
-    let mut driver = Driver::open(stored, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    let mut driver = Driver::open(stored, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut out);
     (0..5).for_each(|_| driver.pump(100_000, &mut || true, &mut out));
     let views = |message| if let FromWorld::Kubernetes(news) = message { news.components } else { Vec::new() };
     let shown: Vec<_> = out.into_iter().flat_map(views).map(|view| (view.part, view.power)).collect();

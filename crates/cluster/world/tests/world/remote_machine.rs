@@ -2,6 +2,7 @@
 //! finishes loading.
 
 use calendar::micros::SECOND;
+use driver::Driver;
 use machine_api::{Channel, MachineClient, MachineServer, Maker};
 use program::{Lazy, Package, package};
 use protocol::{
@@ -11,7 +12,6 @@ use std::{
     cell::{Cell, RefCell},
     rc::Rc,
 };
-use world::Driver;
 
 const FRAME: u64 = 16_000;
 

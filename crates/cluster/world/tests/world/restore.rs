@@ -149,7 +149,7 @@ fn the_lab_is_solved_exactly_if_the_mounts_lead_to_the_restored_data() {
         attempt.carry_out(&mut world, &[Nodes::FIRST.to_owned()]);
         problems.extend(attempt.problem(&mut world));
 
-        let verdict = world.check(&lab.check);
+        let verdict = driver::check(&world, &lab.check);
         if verdict.reached != (attempt.expected().0 == Data::Restored) {
             problems.push(format!("{attempt:?}: {verdict:?}"));
         }

@@ -2,8 +2,8 @@
 //! the same way or differently.
 
 use calendar::micros::SECOND;
+use driver::Driver;
 use protocol::{ClockControl, Fault, FromWorld, Input, Logged, Session, Setup, TerminalId, ToWorld};
-use world::Driver;
 
 const FRAME: u64 = 20_000;
 

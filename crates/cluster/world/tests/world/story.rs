@@ -149,7 +149,10 @@ fn a_command_whose_writes_are_gone_has_no_story() {
     let first = story(&mut page, "kubectl scale deployment web --replicas=4").expect("it has written");
 
     page.run("for n in $(seq 15); do kubectl create configmap a --from-file=large; kubectl delete configmap a; done");
-    assert!(page.driver.world().waterfall(first.command).is_some(), "the trace could still tell of its requests");
+    assert!(
+        reports::waterfall(page.driver.world(), first.command).is_some(),
+        "the trace could still tell of its requests"
+    );
     assert_eq!(story_of(&mut page, first.command), None);
 }
 

@@ -18,7 +18,8 @@ fn cluster() -> Page {
 }
 
 fn table(page: &Page) -> WriteTable {
-    let Some(Decisions::Etcd(store)) = page.driver.world().inside(&Target::new(Component::Etcd)).decisions else {
+    let Some(Decisions::Etcd(store)) = reports::inside(page.driver.world(), &Target::new(Component::Etcd)).decisions
+    else {
         panic!("etcd has an inside")
     };
     store.table
@@ -152,7 +153,7 @@ fn a_watch_has_a_row_for_each_event_that_it_prints() {
     page.run("kubectl scale deployment web --replicas=4");
     page.wait(5 * SECOND);
 
-    let watched = page.driver.world().still_store(&KeysQuery::default()).view.watched.expect("it runs").table;
+    let watched = reports::still_store(page.driver.world(), &KeysQuery::default()).view.watched.expect("it runs").table;
     assert_eq!(watched.others.len(), page.printed[1].matches("PUT\n/registry/pods/").count());
     let authors: Vec<String> = watched.others.iter().take(3).map(|row| name(&row.author)).collect();
     assert_eq!(authors, ["ReplicaSet controller", "kube-scheduler", "kubelet"]);
@@ -180,7 +181,7 @@ fn a_binary_value_can_be_read_as_it_was_at_its_revision() {
     }
 
     page.run("kubectl scale deployment web --replicas=7");
-    let yaml = page.driver.world().decode(tip.binaries[0].clone()).yaml;
+    let yaml = reports::decode(page.driver.world(), tip.binaries[0].clone()).yaml;
     assert!(yaml.as_ref().is_ok_and(|yaml| yaml.contains("\n  replicas: 3\n")), "{yaml:?}");
 
     page.run(&format!("{ETCDCTL} put /registry/secrets/other/a k8s:enc:aescbc:v1:key1:abc"));
@@ -199,7 +200,9 @@ fn each_binary_value_can_be_read_while_tips_are_off() {
         let [tip] = &tips_of(&mut page, &line)[..] else { panic!("no tip follows {line}") };
         assert!(tip.binaries.len() >= least, "{tip:?}");
         for version in &tip.binaries {
-            assert!(page.driver.world().decode(version.clone()).yaml.is_ok_and(|yaml| yaml.contains("kind: Pod")));
+            assert!(
+                reports::decode(page.driver.world(), version.clone()).yaml.is_ok_and(|yaml| yaml.contains("kind: Pod"))
+            );
         }
     }
 }
@@ -228,7 +231,7 @@ fn the_list_of_messages_has_neither_transport_nor_logs() {
     page.run("kubectl scale deployment web --replicas=4");
     page.wait(5 * SECOND);
 
-    let spans = page.driver.world().waterfall(1).expect("the trace has it").spans;
+    let spans = reports::waterfall(page.driver.world(), 1).expect("the trace has it").spans;
     let has_receiver = |program| spans.iter().filter(move |it| it.to.as_ref().and_then(Part::program) == Some(program));
     assert!(has_receiver(Program::Kubelet).all(|span| span.component.program() != Some(Program::ControllerManager)));
     assert!(spans.iter().all(|span| span.to.is_none() || span.kind.is_some()));

@@ -2,10 +2,11 @@
 //! a check must not disturb its world, and every cluster must keep its invariants.
 
 use crate::false_tips::FalseTips;
+use driver::Bench;
 use lesson::proof::{Action, Claim, Failure, Prover, Report};
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
-use world::{Bench, Kubernetes, World};
+use world::{Kubernetes, World};
 
 /// A bench with all programs and with Kubernetes.
 pub fn bench() -> Bench {

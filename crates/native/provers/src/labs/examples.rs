@@ -1,11 +1,11 @@
 //! Records the model answers of drills with their output, for the cheat sheets.
 
 use super::bench::{act, bench, finish};
+use driver::Bench;
 use lesson::drill::{Deck, Drill, Drills, Example, Question};
 use lesson::proof::Action;
 use protocol::Stream;
 use protocol::trial::{End, Trial};
-use world::Bench;
 
 /// With one seed for all drills, the names stay the same throughout a sheet.
 const SEED: u64 = 1;

@@ -2,11 +2,12 @@
 
 use super::{act_on_targets, open, place, tasks_before};
 use crate::labs::bench::{act, bench, finish};
+use driver::Bench;
 use lesson::Note;
 use lesson::proof::{Action, Answered, Prover, SEEDS};
 use lesson::step::Task;
 use protocol::{LabSetup, TerminalId};
-use world::{Bench, World};
+use world::World;
 
 /// A fork has the files of its world, but a new shell. This file carries the variables, functions and directory over.
 const SHELL_STATE: &str = "/tmp/.shell-state";

@@ -1,9 +1,9 @@
 //! What the Web Worker is to the site: a real [`Driver`] behind the protocol.
 
 use border::Module;
+use driver::{Driver, KubernetesSupport};
 use protocol::{FromWorld, Input, PromptState, Session, Setup, TerminalId, ToWorld};
 use std::rc::Rc;
-use world::{Driver, Kubernetes};
 
 /// The wall time of one pump, in microseconds.
 const TICK: u64 = 50_000;
@@ -28,7 +28,7 @@ impl Worker {
     pub fn open_with(session: Session, module: Option<Rc<Module>>) -> Self {
         let machines = module.as_ref().map_or_else(machine::maker, Module::maker);
         let mut unread = Vec::new();
-        let mut driver = Driver::open(session, &machines, Some(Kubernetes::kubeadm()), &mut unread);
+        let mut driver = Driver::open(session, &machines, Some(KubernetesSupport::kubeadm()), &mut unread);
         driver.stop_hashing();
         Self { driver, unread, module }
     }

@@ -17,7 +17,7 @@ const HEAD_START: u64 = SECOND;
 const PATIENCE: (u64, u64) = (10 * SECOND, 300 * SECOND);
 /// What to say about hidden setup that stays.
 pub const ENDLESS: &str = "The setup has not ended after 300 seconds of cluster time.";
-/// A frame with this much output may be followed by more, even if the command has ended (`world::CONSOLE_MAX`).
+/// A frame with this much output may be followed by more, even if the command has ended (`driver::CONSOLE_MAX`).
 const FULL_FRAME: usize = 60 << 10;
 /// The most output of a block in which generated names are looked for, in bytes.
 const PRINTED_MAX: usize = 32 << 10;

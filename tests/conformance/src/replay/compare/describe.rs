@@ -3,8 +3,9 @@
 
 use std::num::NonZeroUsize;
 
+use driver::{Driver, KubernetesSupport};
 use protocol::{ClockControl, ToWorld};
-use world::{Driver, Kubernetes, World};
+use world::World;
 
 use super::generated::Tool;
 use super::{Options, mask};
@@ -65,7 +66,7 @@ fn sort_limits(text: &str) -> String {
 fn replayed(session: &str) -> Result<World> {
     let mut sent = Vec::new();
     let session = page::session::from_text(session)?;
-    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut sent);
+    let mut driver = Driver::open(session, &machine::maker(), Some(KubernetesSupport::kubeadm()), &mut sent);
 
     driver.handle(ToWorld::Clock(ClockControl::Pause), &mut sent);
     while !driver.is_ready() {

@@ -4,12 +4,13 @@
 use std::path::Path;
 
 use calendar::micros::SECOND;
+use driver::Trials;
 use lesson::drill::{Deck, Drill, Drills, Staging};
 use protocol::Verdict;
 use protocol::trial::{ERRORS, End, OUTPUT, Outcome, Trial};
 use serde::{Deserialize, Serialize};
 use shell::{Reader, Session};
-use world::{HOME, Kubernetes, Trials, World};
+use world::{HOME, Kubernetes, World};
 
 use super::Options;
 use crate::replay::console::{CLIENTS, Console, Stage};

@@ -1,12 +1,13 @@
 //! Reads a thing of a world as a set of facts, and says how two versions of it differ.
 
-use crate::{World, effects::comes_back};
 use etcd::Bytes;
 use fnv1a::Fnv64;
 use json::Value;
 use kube_api::Object;
 use protocol::comparison::{Difference, Fate, Sort, Thing};
 use std::collections::BTreeSet;
+use world::World;
+use world::records::effects::comes_back;
 
 /// The fields that tools and servers fill in, at any depth of an object.
 const FILLED_FIELDS: [&str; 3] = ["annotations", "creationTimestamp", "nodeName"];
@@ -81,7 +82,7 @@ impl Content {
                 return Some(Described { is_in_use, ..Described::default() });
             }
             Self::File { size, modified, .. } if *size > READ_MAX => [format!("{size} bytes at {modified}")].into(),
-            Self::File { path, .. } => facts_of_file(&world.machine.read(path)?),
+            Self::File { path, .. } => facts_of_file(&world.machine().read(path)?),
         };
         Some(Described { facts, ..Described::default() })
     }

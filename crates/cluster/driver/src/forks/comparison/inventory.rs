@@ -1,7 +1,6 @@
 //! Lists what a world has, and finds the differences between two such lists.
 
 use super::description::{Content, Described, difference, short};
-use crate::World;
 use etcd::Bytes;
 use etcd::server::Server;
 use etcd::store::{KeyRange, RangeOptions};
@@ -9,6 +8,7 @@ use machine_api::node::{ActiveState, Request, Response, Service};
 use machine_api::{UNIT_STATES, WAL_FILE};
 use protocol::comparison::{Difference, Failure, Sort, Thing};
 use std::collections::BTreeMap;
+use world::World;
 
 /// Where settings and data are.
 const KEPT_FOLDERS: [&str; 7] = ["/etc", "/home", "/mnt", "/opt", "/root", "/srv", "/var/lib"];
@@ -38,7 +38,7 @@ struct Store {
 
 /// The names of the nodes, beginning with that of the console; none in a world without Kubernetes.
 pub(super) fn nodes(world: &World) -> Vec<String> {
-    let setup = world.cluster.setup();
+    let setup = world.cluster().setup();
     let count = if setup.kubernetes { setup.nodes.count() } else { 0 };
     (0..count).map(|index| setup.nodes.name(index)).collect()
 }
@@ -47,7 +47,7 @@ impl Inventory {
     /// That of a fork. Looking at the files of a node creates its machine, which the learner's world must not notice.
     pub fn of(fork: &mut World) -> Self {
         let mut inventory = Things::default();
-        for container in &fork.podman_containers {
+        for container in fork.podman_containers() {
             inventory.add(Sort::Container, &container.name, "", Described::default());
         }
 
@@ -146,7 +146,7 @@ impl Things {
     fn add_machine(&mut self, fork: &World, machine: &str, prefix: &str) {
         let mut folders = Vec::from(KEPT_FOLDERS.map(str::to_owned));
         while let Some(folder) = folders.pop() {
-            for entry in fork.machine.list(&format!("{prefix}{folder}")).into_iter().filter(|entry| !entry.is_link) {
+            for entry in fork.machine().list(&format!("{prefix}{folder}")).into_iter().filter(|entry| !entry.is_link) {
                 let name = format!("{folder}/{}", entry.name);
                 if entry.is_folder {
                     folders.extend((!BOOKKEEPING.iter().any(|end| name.ends_with(end))).then_some(name));
@@ -158,9 +158,9 @@ impl Things {
             }
         }
 
-        for unit in fork.machine.list(&format!("{prefix}{UNIT_STATES}")) {
+        for unit in fork.machine().list(&format!("{prefix}{UNIT_STATES}")) {
             // The state is `active` or `activating`.
-            let state = fork.machine.read(&format!("{prefix}{UNIT_STATES}/{}", unit.name));
+            let state = fork.machine().read(&format!("{prefix}{UNIT_STATES}/{}", unit.name));
             if state.is_some_and(|state| state.starts_with(b"activ")) {
                 self.add_service(&unit.name, machine);
             }
@@ -195,8 +195,8 @@ impl Things {
 /// What each cluster of etcd has, according to its running member with the highest revision.
 fn stores(world: &World) -> Vec<Store> {
     let mut clusters: BTreeMap<u64, Vec<(String, &Server)>> = BTreeMap::new();
-    for member in world.cluster.all_members() {
-        let Some(server) = world.cluster.server(member.node).filter(|server| server.inside().is_some()) else {
+    for member in world.cluster().all_members() {
+        let Some(server) = world.cluster().server(member.node).filter(|server| server.inside().is_some()) else {
             continue;
         };
         if let Some(cluster_id) = server.cluster_id() {
@@ -209,7 +209,7 @@ fn stores(world: &World) -> Vec<Store> {
         let servers = members.iter().map(|(_, server)| *server);
         let mut things = Things::default();
         if let Some(server) = servers.max_by_key(|server| server.inside().map(|inside| inside.store.revision())) {
-            things.add_etcd(server, world.cluster.setup().kubernetes);
+            things.add_etcd(server, world.cluster().setup().kubernetes);
         }
         stores.push(Store { cluster_id, addresses: members.into_iter().map(|(address, _)| address).collect(), things });
     }

@@ -7,12 +7,13 @@ mod description;
 mod inventory;
 mod run;
 
-use crate::World;
 use calendar::micros::SECOND;
 use inventory::Inventory;
 use protocol::comparison::{Changes, Failure, Request, Response, Solution, Solved};
 use protocol::proof::Action;
 use run::{Run, Work};
+use world::World;
+use world::traffic::outages::Origin;
 
 /// The time in which the members that run as units start again, elect a leader, and count as healthy.
 const RESTART: u64 = 8 * SECOND;
@@ -21,16 +22,8 @@ const RESTART: u64 = 8 * SECOND;
 pub(crate) struct Beginning {
     state: State,
     origin: Origin,
-    /// The members that units of systemd run. A fork has those members, but not the programs that supervise them.
+    /// The members that units of systemd run.
     unit_members: Vec<String>,
-}
-
-/// From where on the outages of Services count.
-pub(crate) struct Origin {
-    pub at: u64,
-    pub revision: i64,
-    /// The failed requests of a lesson's visitors until then.
-    pub failed: u64,
 }
 
 enum State {
@@ -52,19 +45,15 @@ pub(crate) struct Comparison {
 impl Beginning {
     #[inline(never)] // It stays out of the first download.
     pub fn of(world: &World) -> Self {
-        let has_etcd_units = world.units.iter().any(|(_, unit)| unit.program == "etcd");
-        let is_linked = |node| has_etcd_units && world.links.values().any(|link| link.node == node);
-        let linked = world.cluster.members().iter().filter(|member| is_linked(member.node));
-
-        let failed = world.supervision.and_then(|supervision| (supervision.visiting.failed)(world));
+        let failed = world.failed_visits();
         let origin = Origin { at: world.now(), revision: world.stored_revision(), failed: failed.unwrap_or(0) };
 
-        let nodes = inventory::nodes(world).into_iter().skip(1).filter(|node| world.cluster.has_power(node));
+        let nodes = inventory::nodes(world).into_iter().skip(1).filter(|node| world.cluster().has_power(node));
         let visits = nodes.map(|node| Work::Type(format!("ssh {node} true")));
         Self {
             state: State::Visiting(Run::new(world.fork(), visits.chain([Work::Pass(0)]))),
             origin,
-            unit_members: linked.map(|member| member.name.clone()).collect(),
+            unit_members: world.unit_members(),
         }
     }
 
@@ -84,9 +73,9 @@ impl Beginning {
     fn changes(&self, fork: &mut World) -> Result<Changes, Failure> {
         let State::Ready { world, inventory } = &self.state else { return Err(Failure::NoBeginning) };
         let differences = Inventory::of(fork).since(fork, inventory, world)?;
-        let outages = fork.supervision.map(|supervision| (supervision.visiting.outages)(fork, world, &self.origin));
-        let has_kubernetes = fork.cluster.setup().kubernetes;
-        Ok(Changes { differences, outages: outages.unwrap_or_default(), has_kubernetes })
+        let outages = fork.outages(world, &self.origin);
+        let has_kubernetes = fork.cluster().setup().kubernetes;
+        Ok(Changes { differences, outages, has_kubernetes })
     }
 
     fn solve(&self, solution: &Solution) -> Result<Box<Run>, Failure> {

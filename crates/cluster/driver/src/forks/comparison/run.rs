@@ -1,7 +1,7 @@
 //! Types commands, presses buttons and runs checks in a fork, within limits of time and work.
 
-use crate::bench::{PRESS_PAUSE, STRIDE, TERMINAL, TYPE_LIMIT, until_prompt};
-use crate::{Operation, World, check::Check};
+use crate::forks::bench::{PRESS_PAUSE, STRIDE, TERMINAL, TYPE_LIMIT, until_prompt};
+use crate::forks::check::Check;
 use calendar::micros::SECOND;
 use machine_api::disks::RestoreStep;
 use protocol::comparison::Failure;
@@ -9,6 +9,7 @@ use protocol::objects::Packed;
 use protocol::record::LineRecord;
 use protocol::{Fault, Input, Verdict, press_targets};
 use std::collections::VecDeque;
+use world::{Operation, World};
 
 /// The budget of a whole run, in turns. Each piece of work takes one, and so does each look at the budget, also within a
 /// check. Waiting for code takes none, so a slow line changes no result.
@@ -153,7 +154,7 @@ impl Run {
                 Wait::Goal { check: running, again: (pause > 0).then_some(again) }
             }
             Work::LeaveShell => {
-                self.lines = world.machine.line_records(&[]);
+                self.lines = world.machine().line_records(&[]);
                 *world = world.fork();
                 Wait::Nothing
             }
@@ -167,7 +168,7 @@ impl Run {
             Wait::Nothing => {}
             Wait::Units => {
                 let start = Packed::of(&RestoreStep::Start { has_kubelet: false });
-                self.world.machine.restore_disks(start).then_some(())?;
+                self.world.machine_mut().restore_disks(start).then_some(())?;
             }
             Wait::Time(time) => self.world.advance(*time, in_time).then_some(())?,
             Wait::Lasting { until, turns } => {
@@ -202,7 +203,7 @@ impl Run {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::WorldSetup;
+    use world::WorldSetup;
 
     #[test]
     fn each_kind_of_wait_uses_up_the_budget() {

@@ -1,15 +1,15 @@
 //! Who uses a store: leases, watches, locks and elections.
 
-use super::values::{after, range, span_of};
-use crate::World;
-use crate::cluster::{Cluster, Member};
-use crate::inside::raft::world_time;
+use crate::members::raft::world_time;
 use etcd::Bytes;
 use etcd::lease::Lessor;
 use etcd::rpc::KeyValue;
 use etcd::store::{RangeOptions, Store};
 use machine_api::LEARNER;
 use protocol::store::{Client, KeysView, LeaseView, Queue, RowContent, Watcher};
+use world::World;
+use world::cluster::{Cluster, Member};
+use world::records::calls::values::{after, queue_name, range, span_of};
 
 /// The most leases besides those of the rows.
 const LEASES_MAX: usize = 50;
@@ -54,12 +54,12 @@ pub(super) fn leases(
 
 /// The open watches at these members, those of the learner's machine first.
 pub(super) fn watchers(world: &World, members: &[&Member]) -> Vec<Watcher> {
-    let cluster = &world.cluster;
+    let cluster = world.cluster();
     let all = || members.iter().filter_map(|member| cluster.server(member.node)).flat_map(|server| server.watches());
 
     // A member only notices that a client has gone when a message arrives, which it may not if the link is cut.
     let own = all().filter(|watch| watch.client == LEARNER).filter_map(|watch| {
-        let (client, latest_revision) = world.etcd_calls.reader_of(watch.call)?;
+        let (client, latest_revision) = world.etcd_calls().reader_of(watch.call)?;
         Some(Watcher { client, span: span_of(watch.range), latest_revision })
     });
     let others = all().filter(|watch| watch.client != LEARNER).map(|watch| Watcher {
@@ -83,11 +83,6 @@ pub(super) fn queues(world: &World, store: &Store, lessor: &Lessor, leases: &[Le
     names.into_iter().map(|name| queue(world, store, name)).collect()
 }
 
-/// etcd's clients call their key after the lock and their lease.
-pub(super) fn queue_name(key: &[u8], lease: i64) -> Option<&[u8]> {
-    key.strip_suffix(format!("/{lease:x}").as_bytes()).filter(|_| lease != 0)
-}
-
 fn queue(world: &World, store: &Store, name: &[u8]) -> Queue {
     let prefix = [name, b"/"].concat();
     let found = store.range(&range(&prefix, &after(&prefix)), RangeOptions::default());
@@ -98,7 +93,7 @@ fn queue(world: &World, store: &Store, name: &[u8]) -> Queue {
     let claim = |pair: &KeyValue| {
         // Without a record of the claim, a value is the sign of an election: it is the candidate's proposal.
         let unknown = (Client::Other, !pair.value.is_empty());
-        queue_name(&pair.key, pair.lease).map(|_| world.etcd_calls.claimant_of(&pair.key).unwrap_or(unknown))
+        queue_name(&pair.key, pair.lease).map(|_| world.etcd_calls().claimant_of(&pair.key).unwrap_or(unknown))
     };
     Queue {
         name: name.to_vec(),

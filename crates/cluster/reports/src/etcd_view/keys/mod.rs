@@ -1,22 +1,10 @@
 //! Shows a member's store, who uses it, and the learner's last command. Reads that member's own memory, so a lagging
 //! member shows its own state.
 
-mod accounts;
-mod actions;
-mod calls;
 mod clients;
 mod objects;
-mod operations;
 mod rows;
-mod values;
 
-pub(super) use actions::listed;
-pub(crate) use calls::EtcdCalls;
-pub(crate) use values::beginning;
-pub(super) use values::span_of;
-
-use crate::World;
-use crate::cluster::{Cluster, Member};
 use etcd::server::Server;
 use etcd::store::Store;
 use protocol::store::{
@@ -24,6 +12,10 @@ use protocol::store::{
     StillStore, Version,
 };
 use sim::{NodeId, Power};
+use world::World;
+use world::cluster::{Cluster, Member};
+use world::records::calls::actions::{self, listed};
+use world::records::calls::{accounts, values};
 
 /// How far to look back for a write that is not routine, in revisions. Most searches end with the first step.
 const LOOK_BACK: [i64; 3] = [0, 64, 4_096];
@@ -54,8 +46,8 @@ struct Source {
 impl KeysCache {
     /// The content of a member's store, now or at the world time at which the page looks back.
     pub fn view(&mut self, world: &World, query: &KeysQuery, looked_at: Option<u64>) -> KeysView {
-        let cluster = &world.cluster;
-        let (mut command, asked) = world.etcd_calls.last_command(world, looked_at).unzip();
+        let cluster = world.cluster();
+        let (mut command, asked) = world.etcd_calls().last_command(world, looked_at).unzip();
         let asked = asked.flatten();
 
         let chosen = match query.member.as_str() {
@@ -69,9 +61,9 @@ impl KeysCache {
         }
         let mut view = KeysView { member: member.name.clone(), command, ..KeysView::default() };
         if cluster.past.is_none() {
-            view.has_lost_data = crate::view::has_lost_data(cluster, member);
+            view.has_lost_data = world::cluster::view::has_lost_data(cluster, member);
             view.is_command_current =
-                view.command.as_ref().is_some_and(|command| world.etcd_calls.is_current(cluster, command.terminal));
+                view.command.as_ref().is_some_and(|command| world.etcd_calls().is_current(cluster, command.terminal));
         }
 
         let server = cluster.server(member.node);
@@ -86,7 +78,7 @@ impl KeysCache {
         }
         if view.command.is_none() {
             let until = looked_at.unwrap_or(world.now());
-            view.object_writes = objects::latest_object_writes(cluster, world.history.as_ref(), store, until);
+            view.object_writes = objects::latest_object_writes(cluster, world.history(), store, until);
         }
         self.read_store(store, member.node, query, &mut view);
 
@@ -100,7 +92,7 @@ impl KeysCache {
             (view.leases, view.leases_skipped) =
                 clients::leases(cluster, inside.lessor, leader(cluster, &peers), &view);
             view.watchers = clients::watchers(world, &peers);
-            view.watched = crate::decisions::watched(world).map(Box::new);
+            view.watched = crate::insides::watched(world).map(Box::new);
             view.queues = clients::queues(world, store, inside.lessor, &view.leases);
         }
         view
@@ -142,11 +134,9 @@ impl KeysCache {
     }
 }
 
-impl World {
-    /// The store as the page would show it now.
-    pub fn still_store(&self, query: &KeysQuery) -> StillStore {
-        StillStore { view: KeysCache::default().view(self, query, None), now: self.now() }
-    }
+/// The store as the page would show it now.
+pub fn still_store(world: &World, query: &KeysQuery) -> StillStore {
+    StillStore { view: KeysCache::default().view(world, query, None), now: world.now() }
 }
 
 /// Servers that were founded with the same flags have the same IDs, which no two members of one cluster have.
@@ -220,7 +210,7 @@ fn latest_changes(store: &Store) -> Option<Changes> {
 
 /// Whether a key is written all the time, so that its changes are no news.
 fn is_routine_key(key: &[u8]) -> bool {
-    kube_runtime::decisions::is_routine_key(key) || key == crate::cash_register::KEY.as_bytes()
+    kube_runtime::decisions::is_routine_key(key) || key == world::cluster::cash_register::KEY.as_bytes()
 }
 
 fn key_span(version: &Version) -> Span {

@@ -1,9 +1,9 @@
 //! What the learner has written through the API servers.
 
-use crate::cluster::Cluster;
-use crate::history::History;
 use etcd::store::Store;
 use protocol::store::{ObjectWrite, WriteVerb};
+use world::cluster::Cluster;
+use world::records::history::History;
 
 /// The writes of the last command that has stored anything by a world time, oldest first.
 pub(super) fn latest_object_writes(

@@ -1,9 +1,9 @@
 //! The table of keys. A large store is folded at its slashes, and shortened around the keys that matter now.
 
-use super::values::{after, excerpt, range, recorded};
 use etcd::rpc::KeyValue;
 use etcd::store::{RangeOptions, Store};
 use protocol::store::{KeysQuery, REGISTRY, Row, RowContent, Span};
+use world::records::calls::values::{after, excerpt, range, recorded};
 
 /// The most keys of a store that is shown without folders.
 const SMALL_STORE: u64 = 30;

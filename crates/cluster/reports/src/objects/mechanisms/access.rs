@@ -1,7 +1,7 @@
 //! Chooses the identities for the drawing of who may do what, and asks an API server about them.
 
 use super::{Reader, one_of_each};
-use crate::kubernetes::objects::workload;
+use crate::stored::objects::workload;
 use kube_runtime::decisions::AccessInquiry;
 use protocol::Subject;
 use protocol::mechanisms::{Access, Credential, Facts, Permission};
@@ -9,7 +9,7 @@ use protocol::mechanisms::{Access, Credential, Facts, Permission};
 const IDENTITIES_MAX: usize = 3;
 
 pub(super) fn of(reader: &Reader, requests: &[Permission]) -> Option<Facts> {
-    let cluster = &reader.world.cluster;
+    let cluster = reader.world.cluster();
     let bindings = ["RoleBinding", "ClusterRoleBinding"].into_iter().flat_map(|kind| reader.named(kind));
     let bindings: Vec<Subject> = bindings.map(|binding| binding.subject.clone()).collect();
     let ask = |identity: Option<&Subject>| {

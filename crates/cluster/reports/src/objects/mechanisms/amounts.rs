@@ -1,7 +1,7 @@
 //! The memory and CPU of containers according to their nodes, and the requests on each node.
 
 use super::{Reader, Stored, node_of, one_of_each};
-use crate::kubernetes::objects::workload;
+use crate::stored::objects::workload;
 use calendar::micros::SECOND;
 use kube_api::quantity;
 use kube_runtime::client::pods::is_done;

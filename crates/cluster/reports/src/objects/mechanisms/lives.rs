@@ -2,8 +2,8 @@
 
 use super::settings::{self, PROBES};
 use super::{Reader, Stored, missing, name_of, node_of, selects};
-use crate::kubernetes::objects::{own_address, pod_state, summary, workload};
-use crate::kubernetes::{routing::Rules, traffic};
+use crate::stored::objects::{own_address, pod_state, summary, workload};
+use crate::stored::routing::Rules;
 use calendar::micros::SECOND;
 use json::Value;
 use kube_api::selector;
@@ -15,6 +15,7 @@ use protocol::decisions::{Decisions, ProbeResults};
 use protocol::mechanisms::{Facts, Front, Life, Lives, Outcome, ServedRequest};
 use std::collections::{BTreeSet, VecDeque};
 use std::net::Ipv4Addr;
+use world::traffic;
 
 const PODS_MAX: usize = 8;
 const ADDRESSES_MAX: usize = 512;
@@ -108,7 +109,7 @@ impl Traffic {
     }
 
     fn front(&mut self, reader: &Reader, service: &Stored, pod: Option<&Stored>) -> Front {
-        let cluster = &reader.world.cluster;
+        let cluster = reader.world.cluster();
         self.rules.refresh(cluster, None);
 
         let rules = traffic::load_sender(cluster).and_then(|host| cluster.sim.actor(host)?.component()?.rules());
@@ -126,7 +127,7 @@ impl Traffic {
     }
 
     fn add_requests(&mut self, reader: &Reader, service: &Stored, requests: &mut Vec<ServedRequest>) {
-        let recent = traffic::requests(&reader.world.cluster, reader.now.saturating_sub(OPEN));
+        let recent = traffic::requests(reader.world.cluster(), reader.now.saturating_sub(OPEN));
         let mut decided = BTreeSet::new();
 
         for request in recent.iter().filter(|request| request.is_for(&service.object)) {

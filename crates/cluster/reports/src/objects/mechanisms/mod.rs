@@ -10,20 +10,22 @@ mod reach;
 mod settings;
 
 use super::stock::{Stock, Stored};
-use crate::decisions::{ask, state_holder};
-use crate::kubernetes::{objects::workload, registry::store};
-use crate::{World, history::Recorder};
+use crate::stored::objects::workload;
 use protocol::decisions::{Component, ContainerState, Decisions, ObjectName};
 use protocol::mechanisms::{Facts, Mechanism, Query, Report};
 use protocol::objects::Packed;
 use protocol::selection::{Objects, is_system};
 use protocol::{Inside, Program};
+use world::World;
+use world::cluster::decisions::{ask, state_holder};
+use world::cluster::registry::store;
+use world::records::history::Recorder;
 
 /// The shortest interval between two reports, in microseconds of wall time.
 const INTERVAL: u64 = 190_000;
 
 /// What has been found since the last report.
-pub(in crate::kubernetes) struct Record {
+pub(crate) struct Record {
     news: Report,
     stock: Stock,
     latest: Option<Facts>,
@@ -54,7 +56,7 @@ impl Record {
     }
 
     fn look(&mut self, world: &World, now: u64) {
-        let last_known = store(&world.cluster).or_else(|| world.history.as_ref()?.last_store());
+        let last_known = store(world.cluster()).or_else(|| world.history()?.last_store());
         let has_changed = last_known.is_some_and(|store| self.stock.refresh(store));
 
         let reader = Reader { world, stock: &self.stock, query: &self.news.query, now };
@@ -147,7 +149,7 @@ impl<'a> Reader<'a> {
 
     /// The state of a program on the node of a pod.
     fn ask_node(&self, pod: &Stored, program: Program) -> Option<Decisions> {
-        let (cluster, node) = (&self.world.cluster, node_of(pod));
+        let (cluster, node) = (self.world.cluster(), node_of(pod));
         let actor = state_holder(cluster, program, node).filter(|_| cluster.has_power(node))?;
         ask(cluster, actor, Component::Program(program), self.now)
     }

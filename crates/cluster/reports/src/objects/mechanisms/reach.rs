@@ -1,7 +1,7 @@
 //! Chooses the pods for the drawing of who can reach whom.
 
 use super::{Reader, Stored, one_of_each, selects};
-use crate::kubernetes::objects::{own_address, workload};
+use crate::stored::objects::{own_address, workload};
 use kube_runtime::network_policy::isolates;
 use protocol::mechanisms::Facts;
 

@@ -4,14 +4,14 @@
 //! to the same object. A write that would need a second step with the same component and action begins another round, as
 //! with the second pod of a rollout. It belongs to the *rest*, with all that follows from it.
 
-use super::super::objects::object;
 use super::words::{self, Action, ObjectChange};
 use super::writes::EtcdWrite;
-use crate::cluster::{Cluster, LEARNER_NAME};
 use etcd::Bytes;
 use protocol::naming::Naming;
 use protocol::{Program, WRITE_STEPS_MAX};
 use sorted::SortedMap;
+use world::cluster::registry::object;
+use world::cluster::{Cluster, LEARNER_NAME};
 
 /// The most groups. Your first request takes two steps, and kube-proxy and the summary take one each.
 const DRAFTS_MAX: usize = WRITE_STEPS_MAX - 3;

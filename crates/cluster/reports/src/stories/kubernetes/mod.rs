@@ -10,16 +10,12 @@ mod summary;
 mod words;
 mod writes;
 
-use super::deletions::SHOWN_MAX;
-use super::graph::{self, Stock};
-use super::registry::{FOLDERS, Registry, StoredObjects, store, stored_objects};
-use super::routing::Rules;
-use crate::{
-    World,
-    cluster::{Cluster, LEARNER_NAME},
-    story::{Step, finish, is_learner, number, program, sentence},
-    writes::{ClusterWrites, Trigger, Write, difference},
-};
+use super::{Step, finish, is_learner, program};
+use crate::diagram::deletions::SHOWN_MAX;
+use crate::objects::{self, Stock};
+use crate::stored::registry::{FOLDERS, Registry, StoredObjects, stored_objects};
+use crate::stored::routing::Rules;
+use crate::words::{number, sentence};
 use etcd::{rpc::KeyValue, store::Store};
 use grouping::{Grouping, StepDraft};
 use kube_api::EventKind;
@@ -27,24 +23,31 @@ use protocol::naming::Naming;
 use protocol::store::WriteVerb;
 use protocol::{CommandView, KubernetesNews, Part, PodView, ServiceView, StepChange, StepEvent, Story, Subject};
 use words::{Action, ObjectChange};
+use world::World;
+use world::cluster::registry::store;
+use world::cluster::{Cluster, LEARNER_NAME};
+use world::records::writes::{ClusterWrites, Trigger, Write, difference};
 use writes::{Course, EtcdWrite};
 
 /// The most objects that a step names.
 const SUBJECTS_MAX: usize = 12;
 
 /// The story of a command; `None` if it reached no component, or its details are gone.
-pub(super) fn of(world: &World, command: &CommandView) -> Option<Story> {
-    let cluster = &world.cluster;
-    let Some(record) = world.write_log.of_kubernetes() else { return without_writes(world, command) };
+pub fn of(world: &World, command: &CommandView) -> Option<Story> {
+    let cluster = world.cluster();
+    let Some(record) = world.write_log().of_kubernetes() else { return without_writes(world, command) };
     // What is left of its writes would tell another story.
     if record.lacks_until >= Some(command.started_at) {
         return None;
     }
     let course = Course::of(record, command, world.now());
     let Some(first) = course.writes.first() else { return without_writes(world, command) };
-    let present = store(cluster).or_else(|| world.history.as_ref()?.last_store())?;
+    let present = store(cluster).or_else(|| world.history()?.last_store())?;
     let store = &writes::store_before(present, record, first.recorded.revision);
-    let naming = super::naming(store, course.writes.iter().filter_map(|it| Some(it.object.as_ref()?.namespace())));
+    let naming = crate::stored::naming::naming(
+        store,
+        course.writes.iter().filter_map(|it| Some(it.object.as_ref()?.namespace())),
+    );
 
     let grouping = Grouping::of(cluster, &course.writes, naming);
     if grouping.drafts.is_empty() {
@@ -52,22 +55,22 @@ pub(super) fn of(world: &World, command: &CommandView) -> Option<Story> {
     }
     let story = of_writes(world, command, record, store, &course, &grouping, naming)?;
     // In a lab, finding out which component does not act is your task.
-    let is_lab = world.history.as_ref().is_some_and(|history| history.is_lab);
+    let is_lab = world.history().is_some_and(|history| history.is_lab);
     let awaits = course.awaits().map(|words| if is_lab { writes::REACTION } else { words });
     Some(Story { awaits: awaits.map(str::to_owned), is_final: course.is_final, ..story })
 }
 
 /// The story of a command that reads objects, calls an application, or calls etcd itself.
 fn without_writes(world: &World, command: &CommandView) -> Option<Story> {
-    let cluster = &world.cluster;
+    let cluster = world.cluster();
     let steps = requests::complete(cluster, command, reads::steps(cluster, command));
     if steps.is_empty() {
-        return crate::story::of(world, command);
+        return super::of(world, command);
     }
     let (store, rules) = (store(cluster)?, Rules::of(cluster));
-    let now = update(&mut Registry::new(world.described_images.clone()), stored_objects(store, 0), store, &rules);
+    let now = update(&mut Registry::new(world.described_images().clone()), stored_objects(store, 0), store, &rules);
     let news = steps.iter().map(|_| KubernetesNews::default()).collect();
-    let objects = graph::still(&stock_of(world, store), &rules);
+    let objects = objects::still(&stock_of(world, store), &rules);
     finish(cluster, command, steps, now, news).map(|story| Story { objects, ..story })
 }
 
@@ -81,14 +84,14 @@ fn of_writes(
     Grouping { drafts, rest }: &Grouping,
     naming: Naming,
 ) -> Option<Story> {
-    let (cluster, writes) = (&world.cluster, &course.writes);
-    let mut registry = Registry::new(world.described_images.clone());
+    let (cluster, writes) = (world.cluster(), &course.writes);
+    let mut registry = Registry::new(world.described_images().clone());
     let mut stored = stored_objects(store, 0);
     // The trace does not have the rules. Those of a working kube-proxy have followed the endpoints.
     let rules = Some(Rules::of(cluster)).filter(|rules| rules.are_frozen(cluster)).unwrap_or_default();
     let before = update(&mut registry, stored.clone(), store, &rules);
     let mut stock = stock_of(world, store);
-    let objects = graph::still(&stock, &rules);
+    let objects = objects::still(&stock, &rules);
 
     // Gives a step the objects as some writes have left them, and returns the changes for the diagram.
     let mut apply = |step: &mut Step, registry: &mut Registry, indexes: &mut dyn Iterator<Item = usize>| {
@@ -97,7 +100,7 @@ fn of_writes(
             // What the story creates is newer than all that the copy of the store has.
             stock.put(&write.key, write.after.as_ref(), store.revision() + write.revision);
         }
-        step.objects = graph::still(&stock, &rules);
+        step.objects = objects::still(&stock, &rules);
         update(registry, stored.clone(), store, &rules)
     };
 
@@ -202,7 +205,7 @@ fn event_of(write: &Write, watcher: Part, kind: Option<EventKind>) -> StepEvent 
 /// The objects in a store, for the pictures of a story.
 fn stock_of(world: &World, store: &Store) -> Stock {
     let mut stock = Stock::at(store, 0);
-    stock.described_images.clone_from(&world.described_images);
+    stock.described_images.clone_from(world.described_images());
     stock
 }
 

@@ -1,7 +1,7 @@
 //! Says of one object whether it has reached the state that was asked for. The rules for workloads are those of
 //! `kubectl rollout status` (`k8s.io/kubectl/pkg/polymorphichelpers/rollout_status.go`).
 
-use super::super::objects::{pod_state, pod_status, summary};
+use crate::stored::objects::{pod_state, pod_status, summary};
 use calendar::micros::SECOND;
 use json::Value;
 use kube_api::Object;

@@ -1,15 +1,14 @@
 //! The story of a command that only reads: the request, the components that forward it, and the answer.
 
 use super::words::component;
-use crate::{
-    cluster::{Cluster, LEARNER_NAME},
-    story::{Step, is_learner, program, sentence},
-};
+use crate::stories::{Step, is_learner, program};
+use crate::words::sentence;
 use kube_api::{Verb, built_in, find};
 use kube_runtime::Msg;
 use net::{HttpRequest, Message, Request, Response};
 use protocol::{CommandView, STEPS_MAX};
 use sim::{EventId, Kind};
+use world::cluster::{Cluster, LEARNER_NAME};
 
 /// The steps of the last request from the learner's machine to the API server.
 pub(super) fn steps(cluster: &Cluster, command: &CommandView) -> Vec<Step> {

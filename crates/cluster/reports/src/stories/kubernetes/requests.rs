@@ -1,14 +1,10 @@
 //! The story of a request to an application: from the console, or from a pod in which the command runs a program.
 
-use super::super::graph::{route_rules, serves};
-use super::super::objects::{object, own_address};
-use super::super::registry::stored;
-use super::super::services::endpoints;
-use super::super::traffic::{Request, requests};
-use crate::{
-    cluster::Cluster,
-    story::{Step, program, sentence},
-};
+use crate::objects::{route_rules, serves};
+use crate::stored::objects::own_address;
+use crate::stored::services::endpoints;
+use crate::stories::{Step, program};
+use crate::words::sentence;
 use kube_api::Object;
 use kube_runtime::Msg;
 use kube_runtime::host::{Container, Exec, HostMsg};
@@ -16,6 +12,9 @@ use kube_runtime::journal::{End, Fate, Question};
 use protocol::facts::RouteRule;
 use protocol::{CommandState, CommandView, Leg, LegKind, Part, Program, STEPS_MAX, Subject};
 use sim::{EventId, Kind};
+use world::cluster::Cluster;
+use world::cluster::registry::{object, stored};
+use world::traffic::{Request, requests};
 
 /// The most proxies that the story follows a request through.
 const PROXIES_MAX: usize = 2;

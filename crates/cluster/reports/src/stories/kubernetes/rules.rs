@@ -1,13 +1,15 @@
 //! The step of kube-proxy, which follows the Services and their endpoints, and writes nothing to etcd.
 
 use super::writes::EtcdWrite;
-use super::{super::objects::object, event_of, words};
-use crate::cluster::Cluster;
-use crate::story::{Step, number};
+use super::{event_of, words};
+use crate::stories::Step;
+use crate::words::number;
 use kube_api::Object;
 use protocol::naming::Naming;
 use protocol::{Part, Subject};
 use sorted::SortedSet;
+use world::cluster::Cluster;
+use world::cluster::registry::object;
 
 /// The step in which the nodes get new rules; `None` if none has.
 pub(super) fn step(cluster: &Cluster, writes: &[&EtcdWrite], naming: Naming) -> Option<Step> {

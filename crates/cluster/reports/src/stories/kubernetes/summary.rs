@@ -1,13 +1,14 @@
 //! The last step of a story whose other steps do not show how the command's work has ended.
 
-use super::super::objects::pod_status;
 use super::progress::{PodCounts, Progress, WORKLOADS, condition};
 use super::words::noun;
 use super::writes::{Course, EtcdWrite, Touched};
-use crate::story::{list, number, sentence};
+use crate::stored::objects::pod_status;
+use crate::words::{number, sentence};
 use kube_api::Object;
 use protocol::naming::Naming;
 use protocol::{Summary, WorkState};
+use world::words::list;
 
 /// The most workloads that a summary names.
 const NAMED_MAX: usize = 2;

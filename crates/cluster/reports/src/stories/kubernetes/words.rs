@@ -1,13 +1,14 @@
 //! Describes a write by comparing the object before and after it.
 
-use super::super::objects;
 use super::progress::condition;
-use crate::story::{list, number};
-use crate::writes::controller_title;
+use crate::stored::objects;
+use crate::words::number;
 use kube_api::Object;
 use protocol::PodState;
 use protocol::naming::Naming;
 use sorted::SortedSet;
+use world::records::writes::controller_title;
+use world::words::list;
 
 /// The kind of change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,14 +1,15 @@
 //! The recorded writes that belong to the story of a command, and whether more are to come.
 
-use super::super::objects::{object, summary};
 use super::progress::Progress;
-use crate::writes::{ClusterWrites, Origin, RuleUpdate, Trigger, Write};
+use crate::stored::objects::summary;
 use calendar::micros::SECOND;
 use etcd::{Bytes, store::Store};
 use kube_api::Object;
 use protocol::decisions::ObjectName;
 use protocol::{CommandState, CommandView, StepWrite, WorkState};
 use sorted::{SortedMap, SortedSet};
+use world::cluster::registry::object;
+use world::records::writes::{ClusterWrites, Origin, RuleUpdate, Trigger, Write};
 
 /// A story ends after this long without a write, unless an object still waits for something. kube-proxy can take a second.
 const QUIET: u64 = 3 * SECOND / 2;

@@ -9,7 +9,7 @@ use protocol::store::{Access, Accounts, Permission, UserAction};
 /// The most users, roles, and permissions of a role.
 const ACCOUNTS_MAX: usize = 50;
 
-pub(super) fn list(auth: &Auth) -> Accounts {
+pub fn list(auth: &Auth) -> Accounts {
     let user = |name: String| {
         let roles = auth.user_roles(&name).unwrap_or_default();
         (name, roles)

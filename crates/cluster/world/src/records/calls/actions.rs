@@ -163,12 +163,12 @@ pub(super) fn refusal(request: &Request, status: &Status, server: &Server, user:
     Progress::Refused(refusal, status.message.clone())
 }
 
-pub(crate) fn listed(member: &rpc::Member) -> ListedMember {
+pub fn listed(member: &rpc::Member) -> ListedMember {
     let rpc::Member { id, name, peer_urls, client_urls, is_learner } = member.clone();
     ListedMember { id, name, peer_urls, client_urls, is_learner }
 }
 
-pub(super) fn alarms(alarms: &[AlarmMember], members: &[rpc::Member]) -> Vec<Alarm> {
+pub fn alarms(alarms: &[AlarmMember], members: &[rpc::Member]) -> Vec<Alarm> {
     let describe = |alarm: &AlarmMember| {
         let known = members.iter().find(|member| member.id == alarm.member_id && !member.name.is_empty());
         Alarm {

@@ -1,9 +1,13 @@
 //! The record of what the learner's programs have asked of etcd. In the world, only `why` depends on it.
 
-use super::actions;
+pub mod accounts;
+pub mod actions;
+mod operations;
+pub mod values;
+
 use crate::World;
+use crate::cluster::condition::Condition;
 use crate::cluster::{Cluster, Member};
-use crate::condition::Condition;
 use etcd::rpc::{self, Code, Request, Response, Status};
 use machine_api::tips::{LineState, TypedLine};
 use machine_api::{Arrival, Machine, Message, Outside, Sending};
@@ -33,7 +37,7 @@ const EVENTS_MAX: usize = 60;
 const ETCD_PODS: &str = "/namespaces/kube-system/pods/etcd-";
 
 #[derive(Default)]
-pub(crate) struct EtcdCalls {
+pub struct EtcdCalls {
     /// The one that has sent something last is at the end.
     commands: VecDeque<Command>,
     /// By the id of the call.
@@ -49,7 +53,7 @@ pub(crate) struct EtcdCalls {
 }
 
 /// A value in a response that is an object of Kubernetes in a binary form.
-pub(crate) struct BinaryRead {
+pub struct BinaryRead {
     /// Counts from 1.
     pub number: u64,
     pub command: u64,
@@ -58,7 +62,7 @@ pub(crate) struct BinaryRead {
 }
 
 /// A watch on keys of Kubernetes that runs in a terminal.
-pub(crate) struct RunningWatch<'a> {
+pub struct RunningWatch<'a> {
     pub member: NodeId,
     pub span: Span,
     /// The latest events, and the number of all.
@@ -129,17 +133,22 @@ struct OpenCall {
 }
 
 impl World {
+    /// Notes a message that has arrived for a program.
+    pub(crate) fn note_etcd_arrival(&mut self, arrival: &Arrival) {
+        self.records.etcd_calls.receive(&self.cluster, arrival);
+    }
+
     /// Notes a message of a program.
     pub(crate) fn note_etcd_call(&mut self, sending: &Sending) {
         match &sending.message {
             Message::Call { id, token, request } => {
                 let now = self.now();
-                let command = self.etcd_calls.command_behind(&self.cluster, sending, *id, request);
-                self.open_calls.add(*id, command, now);
-                self.etcd_calls.move_to_end(command, || terminal_of(&*self.machine, command));
-                self.etcd_calls.open_call(&self.cluster, now, (sending.to, *id), token.as_deref(), request);
+                let command = self.records.etcd_calls.command_behind(&self.cluster, sending, *id, request);
+                self.records.open_calls.add(*id, command, now);
+                self.records.etcd_calls.move_to_end(command, || terminal_of(&*self.machine, command));
+                self.records.etcd_calls.open_call(&self.cluster, now, (sending.to, *id), token.as_deref(), request);
             }
-            Message::Cancel { id } => self.etcd_calls.close(*id),
+            Message::Cancel { id } => self.records.etcd_calls.close(*id),
             _ => {}
         }
     }
@@ -317,7 +326,7 @@ impl EtcdCalls {
     }
 
     /// Whether the members are as they were at the latest request of a terminal.
-    pub(super) fn is_current(&self, cluster: &Cluster, terminal: TerminalId) -> bool {
+    pub fn is_current(&self, cluster: &Cluster, terminal: TerminalId) -> bool {
         let own = self.commands.iter().filter(|command| command.terminal == Some(terminal) && command.asked.is_some());
         own.max_by_key(|command| command.id).is_some_and(|latest| latest.standings == standings(cluster))
     }
@@ -341,7 +350,7 @@ impl EtcdCalls {
             let is_on_registry = watch.key.starts_with(&REGISTRY[..REGISTRY.len() - 1]);
             is_on_registry.then(|| RunningWatch {
                 member: call.to,
-                span: super::values::span(&watch.key, &watch.range_end),
+                span: values::span(&watch.key, &watch.range_end),
                 events: &call.events,
                 count: call.event_count,
             })
@@ -360,12 +369,12 @@ impl EtcdCalls {
     }
 
     /// Who reads a stream, and the revision of its latest event; `None` if the program has closed it.
-    pub(super) fn reader_of(&self, call: u64) -> Option<(Client, i64)> {
+    pub fn reader_of(&self, call: u64) -> Option<(Client, i64)> {
         self.open.get(&call).map(|call| (call.terminal.map_or(Client::Other, Client::Terminal), call.latest_revision))
     }
 
     /// Who has created the key of a lock or an election, and whether it is an election.
-    pub(super) fn claimant_of(&self, key: &[u8]) -> Option<(Client, bool)> {
+    pub fn claimant_of(&self, key: &[u8]) -> Option<(Client, bool)> {
         let (_, client, is_election) = self.claims.iter().rfind(|(claimed, ..)| claimed == key)?;
         Some((client.clone(), *is_election))
     }
@@ -374,7 +383,7 @@ impl EtcdCalls {
     /// changed the store in another way, such as `kubectl create`.
     ///
     /// At a `past` world time, the line has to have ended by then, and to concern only what a moment keeps.
-    pub(super) fn last_command(&self, world: &World, past: Option<u64>) -> Option<(LastCommand, Option<NodeId>)> {
+    pub fn last_command(&self, world: &World, past: Option<u64>) -> Option<(LastCommand, Option<NodeId>)> {
         let command_of = |line: &TypedLine| self.commands.iter().find(|command| command.id == line.command);
         let is_during = |line: &TypedLine, at: Option<u64>| at.is_some_and(|at| at >= line.started_at);
         let has_asked = |line: &TypedLine| {
@@ -417,7 +426,7 @@ fn binary_pairs(response: &Response) -> Vec<&rpc::KeyValue> {
         Response::Watch(news) => news.events.iter().flat_map(|event| event.prev_kv.iter().chain([&event.kv])).collect(),
         _ => Vec::new(),
     };
-    pairs.retain(|pair| crate::writes::encoding(&pair.value) != Encoding::Plain);
+    pairs.retain(|pair| super::writes::encoding(&pair.value) != Encoding::Plain);
     pairs
 }
 

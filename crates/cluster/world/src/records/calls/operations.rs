@@ -1,7 +1,6 @@
 //! Describes requests on keys. The store's history tells what a write has replaced, and what a comparison has found.
 
-use super::clients::queue_name;
-use super::values::{LISTED_MAX, excerpt, range, span, version};
+use super::values::{LISTED_MAX, excerpt, queue_name, range, span, version};
 use etcd::rpc::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest, RangeResponse,
     RequestOp, ResponseOp, SortOrder, SortTarget, TxnRequest, TxnResponse,

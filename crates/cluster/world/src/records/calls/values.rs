@@ -29,7 +29,7 @@ const TELLING_FIELDS: [&str; 7] = [
 
 /// The first key after all keys that begin with `prefix`, computed like the end of a prefix in etcd's clients. If there
 /// is none, a single zero byte, which stands for no end.
-pub(super) fn after(prefix: &[u8]) -> Vec<u8> {
+pub fn after(prefix: &[u8]) -> Vec<u8> {
     let mut end = prefix.to_vec();
     while let Some(last) = end.pop() {
         if last < u8::MAX {
@@ -41,7 +41,7 @@ pub(super) fn after(prefix: &[u8]) -> Vec<u8> {
 }
 
 /// The range of `key` and `range_end` in a request.
-pub(super) fn range(key: &[u8], range_end: &[u8]) -> KeyRange {
+pub fn range(key: &[u8], range_end: &[u8]) -> KeyRange {
     KeyRange::new(&Bytes::from(key), &Bytes::from(range_end))
 }
 
@@ -50,7 +50,7 @@ pub(super) fn span(key: &[u8], range_end: &[u8]) -> Span {
 }
 
 /// Recognizes a prefix in a range.
-pub(crate) fn span_of(range: &KeyRange) -> Span {
+pub fn span_of(range: &KeyRange) -> Span {
     let start = range.start().to_vec();
     match range.bounds().1 {
         _ if range.is_single() => Span::Key(start),
@@ -62,7 +62,7 @@ pub(crate) fn span_of(range: &KeyRange) -> Span {
 }
 
 /// The beginning of a value, the gist of an object of Kubernetes, or the size of binary data.
-pub(super) fn excerpt(key: &[u8], value: &[u8]) -> String {
+pub fn excerpt(key: &[u8], value: &[u8]) -> String {
     let gist = key.starts_with(REGISTRY).then(|| gist(value)).flatten();
     beginning(gist.as_ref().map_or(value, String::as_bytes), EXCERPT_MAX)
 }
@@ -108,12 +108,12 @@ pub(super) fn deletion(pair: &KeyValue) -> Version {
     Version { key: pair.key.to_vec(), revision: pair.mod_revision, value: None }
 }
 
-pub(super) fn recorded(record: &Record) -> Version {
+pub fn recorded(record: &Record) -> Version {
     if record.tombstone { deletion(&record.kv) } else { version(&record.kv) }
 }
 
 /// What a revision has changed; `None` if the store has nothing of it.
-pub(super) fn changes(store: &Store, revision: i64) -> Option<Changes> {
+pub fn changes(store: &Store, revision: i64) -> Option<Changes> {
     let records = || store.records_since(revision).take_while(|record| record.kv.mod_revision == revision);
     let mut changes = Changes { revision, written: Vec::new(), deleted: Vec::new(), count: records().count() as u64 };
 
@@ -127,7 +127,7 @@ pub(super) fn changes(store: &Store, revision: i64) -> Option<Changes> {
 }
 
 /// The latest versions of a key, after `more` requests for older ones.
-pub(super) fn history(store: &Store, key: &[u8], more: u32) -> History {
+pub fn history(store: &Store, key: &[u8], more: u32) -> History {
     let limit = VERSIONS_STEP.saturating_mul((more as usize).saturating_add(1)).min(VERSIONS_MAX);
     let (records, mut older) = store.history(key, limit);
 
@@ -157,6 +157,11 @@ fn full_version(record: &Record) -> VersionView {
         value: (!record.tombstone).then(|| String::from_utf8_lossy(shown).into_owned()),
         bytes: kv.value.len() as u64,
     }
+}
+
+/// etcd's clients call their key after the lock and their lease.
+pub fn queue_name(key: &[u8], lease: i64) -> Option<&[u8]> {
+    key.strip_suffix(format!("/{lease:x}").as_bytes()).filter(|_| lease != 0)
 }
 
 #[cfg(test)]

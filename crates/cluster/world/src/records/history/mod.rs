@@ -1,23 +1,21 @@
 //! The record behind the timeline. The world is sampled at fixed times of its own clock, so a replay finds the same marks
 //! however it is pumped. Nothing in the world depends on the record.
 
-mod moment;
 mod nodes;
 
-pub(crate) use moment::Moment;
-
-use crate::cluster::{Cluster, MIRROR};
-use crate::{World, view};
+use crate::World;
+use crate::cluster::moment::Moment;
+use crate::cluster::{Cluster, MIRROR, view};
 use calendar::micros::SECOND;
 use etcd::server::Server;
 use protocol::timeline::{Event, Mark, Requests};
-use protocol::{Fault, Input, Power, Role};
+use protocol::{Fault, Input, Power, RaftView, Role};
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The time between two samples, in microseconds.
-pub(crate) const SAMPLE: u64 = 250_000;
+pub const SAMPLE: u64 = 250_000;
 /// Pods of a workload that change alike within this time share a mark.
 const TOGETHER: u64 = 3 * SECOND;
 const MARKS_MAX: usize = 200;
@@ -26,7 +24,7 @@ const MOMENTS_MAX: usize = 240;
 const OUTDATED_MAX: i64 = 48 << 20;
 
 /// Finds the consequences in Kubernetes. Worlds with only etcd are linked without it.
-pub(crate) trait Witness {
+pub trait Witness {
     /// Adds the events since the last call. Returns whether anything but a Lease has been stored.
     fn events(&mut self, cluster: &Cluster, events: &mut Vec<Event>) -> bool;
 
@@ -43,8 +41,11 @@ pub(crate) trait Witness {
     );
 }
 
+/// Creates a witness that has not seen anything yet.
+pub type NewWitness = fn() -> Box<dyn Witness>;
+
 /// Collects the facts for the drawing of a mechanism. Worlds with only etcd are linked without it.
-pub(crate) trait Recorder {
+pub trait Recorder {
     /// Whether it reports on the moment that the page looks at, so that the page needs no record of it.
     fn reads_past(&self) -> bool;
 
@@ -56,7 +57,7 @@ pub(crate) trait Recorder {
 }
 
 /// What has happened since the preparation of a world.
-pub(crate) struct History {
+pub struct History {
     /// All marks but those of commands, which the terminals remember.
     pub marks: VecDeque<Mark>,
     pub requests: VecDeque<Requests>,
@@ -84,6 +85,8 @@ pub(crate) struct History {
     pub recorder: Option<RefCell<Box<dyn Recorder>>>,
     /// Whether the world is a lab's, whose faults you are meant to find yourself.
     pub is_lab: bool,
+    /// What a moment keeps of the Raft view.
+    still_raft: fn(&Cluster) -> RaftView,
     pulse: Vec<Pulse>,
     leader: Option<String>,
     /// The time of the last input, and whether it came after the last sample.
@@ -97,11 +100,16 @@ type Pulse = (Power, Option<(u64, i64)>);
 
 impl History {
     /// Begins with the current state, which gets no marks.
-    pub fn begin(world: &World, mut witness: Option<Box<dyn Witness>>, is_lab: bool) -> Self {
+    fn begin(
+        world: &World,
+        mut witness: Option<Box<dyn Witness>>,
+        still_raft: fn(&Cluster) -> RaftView,
+        is_lab: bool,
+    ) -> Self {
         if let Some(witness) = &mut witness {
             witness.events(&world.cluster, &mut Vec::new());
         }
-        let first = Moment::of(&world.cluster, world.now(), None);
+        let first = Moment::of(&world.cluster, world.now(), still_raft(&world.cluster), None);
         Self {
             marks: VecDeque::new(),
             requests: VecDeque::new(),
@@ -120,6 +128,7 @@ impl History {
             witness,
             recorder: None,
             is_lab,
+            still_raft,
             pulse: Vec::new(),
             input_at: 0,
             has_input: false,
@@ -152,7 +161,7 @@ impl History {
     }
 
     /// Takes the sample that is due. Nothing happens in the world from then until `next`.
-    pub fn sample(&mut self, cluster: &Cluster, next: u64) {
+    fn sample(&mut self, cluster: &Cluster, next: u64) {
         let at = std::mem::replace(&mut self.due, next.next_multiple_of(SAMPLE));
         let mut events = Vec::new();
         let mut has_changed = std::mem::take(&mut self.has_input);
@@ -184,7 +193,7 @@ impl History {
     }
 
     /// Notes an input that is about to take effect.
-    pub fn note(&mut self, cluster: &Cluster, at: u64, input: &Input) {
+    fn note(&mut self, cluster: &Cluster, at: u64, input: &Input) {
         let event = match input {
             Input::Submit { .. } => None,
             Input::Link { .. } => {
@@ -253,13 +262,12 @@ impl History {
     }
 
     /// Keeps the present state as the moment at a time, with the timers of etcd and its messages in flight.
-    pub fn keep_exactly(&mut self, cluster: &Cluster, at: u64) {
-        let moment = Moment::of(cluster, at, self.moments.back().map(Arc::as_ref));
-        self.add_moment(Moment { raft: crate::inside::held_raft(cluster), ..moment });
+    fn keep_exactly(&mut self, cluster: &Cluster, at: u64, raft: RaftView) {
+        self.add_moment(Moment::of(cluster, at, raft, self.moments.back().map(Arc::as_ref)));
     }
 
     fn keep(&mut self, cluster: &Cluster, at: u64) {
-        self.add_moment(Moment::of(cluster, at, self.moments.back().map(Arc::as_ref)));
+        self.keep_exactly(cluster, at, (self.still_raft)(cluster));
     }
 
     /// Whether a process has run between the end of the preparation and a world time.
@@ -296,4 +304,41 @@ fn leader(moment: &Moment) -> Option<String> {
     let running = moment.members.iter().filter(|member| member.power == Power::Running && member.name != MIRROR);
     let leader = running.filter(|member| member.role == Role::Leader).max_by_key(|member| member.term);
     leader.map(|member| member.name.clone())
+}
+
+impl World {
+    /// Begins the record for the timeline, unless it has begun.
+    pub fn begin_history(&mut self, witness: Option<NewWitness>, still_raft: fn(&Cluster) -> RaftView, is_lab: bool) {
+        if self.records.history.is_none() {
+            self.records.history = Some(History::begin(self, witness.map(|new| new()), still_raft, is_lab));
+        }
+    }
+
+    /// Keeps the present state as a moment, with this Raft view.
+    pub fn keep_moment(&mut self, raft: RaftView) {
+        let now = self.now();
+        if let Some(history) = &mut self.records.history {
+            history.keep_exactly(&self.cluster, now, raft);
+        }
+    }
+
+    /// Notes an input that is about to take effect.
+    pub(crate) fn note_input(&mut self, input: &Input) {
+        let now = self.now();
+        if let Some(history) = &mut self.records.history {
+            history.note(&self.cluster, now, input);
+        }
+    }
+
+    /// Takes the sample that is due before a time until which nothing happens.
+    pub(crate) fn sample_history(&mut self, time: u64) {
+        if let Some(history) = self.history().filter(|history| history.due < time)
+            && let Some(recorder) = &history.recorder
+        {
+            recorder.borrow_mut().sample(self, history.due);
+        }
+        if let Some(history) = self.records.history.as_mut().filter(|history| history.due < time) {
+            history.sample(&self.cluster, time);
+        }
+    }
 }

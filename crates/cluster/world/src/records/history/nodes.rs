@@ -1,7 +1,7 @@
 //! The past of the kubelets, the container runtimes and the rules of kube-proxy, which only know their present state.
 
 use crate::cluster::Cluster;
-use crate::decisions::{ask, state_holder};
+use crate::cluster::decisions::{ask, state_holder};
 use calendar::micros::SECOND;
 use protocol::decisions::{Component, Decisions, RECORDED_PODS_MAX};
 use protocol::{Input, Power, Program};
@@ -26,7 +26,7 @@ struct Snapshot {
 /// Snapshots, oldest first. Until the record begins, nothing has changed on the nodes, so the first one is also valid for
 /// all earlier times.
 #[derive(Default)]
-pub(crate) struct NodeRecord {
+pub struct NodeRecord {
     snapshots: VecDeque<Snapshot>,
     follow_up: Option<u64>,
     paused_until: u64,
@@ -97,7 +97,7 @@ impl Snapshot {
         for node in (0..nodes.count()).map(|index| nodes.name(index)) {
             for program in Program::ON_EVERY_NODE {
                 let Some(actor) = state_holder(cluster, program, &node) else { continue };
-                if program == Program::Kubelet && crate::view::power(cluster, actor) == Power::Stopped {
+                if program == Program::Kubelet && crate::cluster::view::power(cluster, actor) == Power::Stopped {
                     continue;
                 }
 

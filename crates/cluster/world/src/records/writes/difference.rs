@@ -1,7 +1,7 @@
 //! Describes a write by comparing the values before and after it.
 
 use super::fields::{self, Fields, cut};
-use crate::inside::beginning;
+use crate::records::calls::values::beginning;
 use json::Value;
 use kube_api::Object;
 use protocol::Subject;
@@ -18,7 +18,7 @@ const ACCOMPANYING: [&str; 5] = ["Event", "Lease", "Endpoints", "ControllerRevis
 const STARTING: [&str; 2] = ["ContainerCreating", "PodInitializing"];
 
 /// A difference, and how much it matters.
-pub(crate) struct Description {
+pub struct Description {
     pub difference: Difference,
     /// Whether it tells a part of what has happened. The counts in a status, for example, only follow other writes.
     pub is_telling: bool,
@@ -86,12 +86,12 @@ impl Description {
 }
 
 /// The difference between two values of a key, which need not follow each other.
-pub(crate) fn difference(key: &[u8], before: Option<&[u8]>, after: Option<&[u8]>) -> Difference {
+pub fn difference(key: &[u8], before: Option<&[u8]>, after: Option<&[u8]>) -> Difference {
     Description::of(key, before, after).difference
 }
 
 /// The form in which a client gets a value.
-pub(crate) fn encoding(value: &[u8]) -> Encoding {
+pub fn encoding(value: &[u8]) -> Encoding {
     if value.starts_with(b"k8s:enc:") {
         Encoding::Encrypted
     } else if value.starts_with(b"k8s\0") || kube_api::stored::deferred(value).is_some() {

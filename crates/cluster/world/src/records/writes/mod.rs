@@ -3,25 +3,18 @@
 //! The world adds to it after each event, from the new part of the trace. Only views read it, so it never changes what
 //! happens, and it keeps what etcd has compacted.
 
-mod chain;
-mod decode;
-mod difference;
+pub mod difference;
 mod fields;
 mod kubelet;
 mod origin;
 mod received;
-mod table;
-#[cfg(test)]
-mod tests;
 
-pub(crate) use decode::binary_tip;
-pub(crate) use difference::{difference, encoding};
-pub(crate) use origin::{Origin, Trigger, controller_title};
-pub(crate) use table::{Sheet, last_change};
+pub use difference::{difference, encoding};
+pub use origin::{Origin, Trigger, controller_title};
 
 use crate::World;
 use crate::cluster::Cluster;
-use crate::contained::is_contained;
+use crate::cluster::contained::is_contained;
 use difference::Description;
 use etcd::Bytes;
 use etcd::rpc::{Request, Response, ResponseOp};
@@ -49,7 +42,7 @@ const ROUTED_MAX: usize = 16;
 const ROUTED: [&[u8]; 2] = [b"/registry/endpointslices/", b"/registry/services/specs/"];
 
 /// One version of a key.
-pub(crate) struct Write {
+pub struct Write {
     /// Counts the writes to its cluster, also those that the record has dropped.
     pub number: u64,
     pub revision: i64,
@@ -74,7 +67,7 @@ pub(crate) struct Write {
 }
 
 /// A change of the rules on a node.
-pub(crate) struct RuleUpdate {
+pub struct RuleUpdate {
     pub proxy: NodeId,
     pub at: u64,
     /// The watch event that has woken kube-proxy.
@@ -82,7 +75,7 @@ pub(crate) struct RuleUpdate {
 }
 
 /// The writes to one etcd cluster, by revision.
-pub(crate) struct ClusterWrites {
+pub struct ClusterWrites {
     cluster_id: u64,
     /// Another history of the same cluster, as after a restore, has another serial.
     serial: u64,
@@ -115,7 +108,7 @@ struct OpenRequest {
 
 /// The writes to all etcd clusters of a world.
 #[derive(Default)]
-pub(crate) struct WriteLog {
+pub struct WriteLog {
     /// The last record of the trace that it has read.
     cursor: EventId,
     /// The one that has begun last is at the end.
@@ -170,9 +163,9 @@ impl Write {
 }
 
 fn is_heartbeat_key(key: &[u8]) -> bool {
-    crate::quiet::RENEWED.iter().any(|prefix| key.starts_with(prefix))
+    crate::cluster::quiet::RENEWED.iter().any(|prefix| key.starts_with(prefix))
         || key == b"compact_rev_key"
-        || key == crate::cash_register::KEY.as_bytes()
+        || key == crate::cluster::cash_register::KEY.as_bytes()
 }
 
 impl ClusterWrites {
@@ -203,7 +196,7 @@ impl ClusterWrites {
     }
 
     /// The writes that a write has caused, oldest first.
-    fn reactions_to<'a>(&'a self, write: &'a Write) -> impl Iterator<Item = &'a Write> {
+    pub fn reactions_to<'a>(&'a self, write: &'a Write) -> impl Iterator<Item = &'a Write> {
         let later = self.since(write.revision + 1).take_while(|later| later.revision <= write.last_reaction);
         later.filter(|later| later.cause() == Some(write.revision) && !later.is_routine())
     }
@@ -283,7 +276,7 @@ impl World {
     /// Adds the writes of the latest event to the record.
     pub(crate) fn record_writes(&mut self) {
         if !self.is_fork {
-            self.write_log.read(&self.cluster);
+            self.records.write_log.read(&self.cluster);
         }
     }
 }

@@ -27,7 +27,7 @@ const QUEUEING_MAX: Micros = Micros::secs(1);
 
 /// The request behind a write.
 #[derive(Clone, Debug)]
-pub(crate) struct Origin {
+pub struct Origin {
     /// The process that has asked for it.
     pub sender: NodeId,
     /// The controller in that process, or the user agent of an HTTP client; otherwise empty.
@@ -53,7 +53,7 @@ pub(crate) struct Origin {
 
 /// What has made a sender ask.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Trigger {
+pub enum Trigger {
     Command,
     /// It has heard of a write. `event` is `None` if a controller in its process has got the response to that write
     /// before the watch event, because they share a cache.
@@ -319,7 +319,7 @@ impl Write {
 }
 
 /// `ReplicaSet controller`, `node lifecycle controller`, `garbage collector`
-pub(crate) fn controller_title(name: &str) -> String {
+pub fn controller_title(name: &str) -> String {
     // A table of writes asks for thousands of titles.
     static RESOURCES: std::sync::LazyLock<Vec<kube_api::Resource>> = std::sync::LazyLock::new(built_in);
 

@@ -1,13 +1,13 @@
 //! Stored sessions as files: the session written by a release, and its output.
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use driver::{Driver, KubernetesSupport};
 use json::Value;
 use protocol::{
     CommandView, FromWorld, Input, Inside, Logged, Part, PodView, ServiceView, Session, TerminalId, ToWorld,
 };
 use sim::Drift;
 use std::collections::BTreeMap;
-use world::{Driver, Kubernetes};
 
 /// The time between two frames of the page, in microseconds.
 const FRAME: u64 = 20_000;
@@ -63,7 +63,7 @@ impl Page {
 
     pub fn open_drifting(session: Session, drift: Drift) -> Self {
         let mut out = Vec::new();
-        let kubernetes = Some(Kubernetes::kubeadm());
+        let kubernetes = Some(KubernetesSupport::kubeadm());
         let driver = Driver::open_drifting(session.clone(), &machine::maker(), kubernetes, drift, &mut out);
         let mut page = Self {
             driver,

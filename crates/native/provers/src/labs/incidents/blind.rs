@@ -51,7 +51,7 @@ pub(super) fn repairs(incident: &Incident) -> Result<Vec<bool>, String> {
         world.open_terminal(terminal);
         world.apply(&Input::Submit { terminal, text: incident.fill(&command.commands) });
         world.run_until(world.now() + PATIENCE);
-        Ok(world.check(&check).reached)
+        Ok(driver::check(&world, &check).reached)
     };
     incident.system.blind.iter().map(attempt).collect()
 }

@@ -2,9 +2,10 @@
 
 use super::played::CONTENT;
 use calendar::micros::SECOND;
+use driver::Bench;
 use lesson::incident::{Fault, Incident};
 use lesson::{Lab, goals, proof::Action};
-use world::{Bench, Kubernetes};
+use world::Kubernetes;
 
 /// Selects `count` neighbors among the candidates, unless the environment asks for others.
 fn choose<T>(mut candidates: Vec<&T>, count: usize, slug: fn(&T) -> &str) -> Vec<&T> {
@@ -27,7 +28,7 @@ fn act(bench: &mut Bench, action: Action) -> Result<(), String> {
 fn reaches(bench: &mut Bench, check: &str, items: &[usize], pauses: &[u64]) -> Result<bool, String> {
     for pause in pauses {
         act(bench, Action::Pass(pause * SECOND))?;
-        let verdict = bench.world().expect("a world is open").check(check);
+        let verdict = driver::check(bench.world().expect("a world is open"), check);
         if goals::is_dead_end(&verdict) {
             return Err(verdict.says);
         }

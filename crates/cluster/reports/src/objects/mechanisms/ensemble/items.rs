@@ -1,12 +1,13 @@
 //! What the picture says about one object: its state, and the details that the author has asked for.
 
-use super::super::contents::containers;
 use super::{Reader, Stored, is_named, is_workload, node_of, owners, pod_spec, slices_of, variables};
-use crate::kubernetes::graph::cards::{self, count, first, plain};
-use crate::kubernetes::graph::facts::{is_chosen, pairs, requirements};
-use crate::kubernetes::graph::{space, workloads::revision_of};
-use crate::kubernetes::objects::node_view;
-use crate::kubernetes::services::endpoints;
+use crate::objects::cards::{self, count, first, plain};
+use crate::objects::facts::{is_chosen, pairs, requirements};
+use crate::objects::mechanisms::contents::containers;
+use crate::objects::space;
+use crate::objects::workloads::revision_of;
+use crate::stored::objects::node_view;
+use crate::stored::services::endpoints;
 use json::Value;
 use protocol::facts::{Endpoint, Facts, RouteRule, ServiceAddress, ServiceFacts};
 use protocol::mechanisms::{Detail, Item, ItemContainer};

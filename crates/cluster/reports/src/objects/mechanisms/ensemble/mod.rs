@@ -7,12 +7,13 @@ mod traces;
 mod trips;
 mod variables;
 
-use super::super::space::is_standard;
 use super::{Reader, Stored, node_of, selects};
-use crate::kubernetes::{objects::own_address, registry::store};
+use crate::objects::space::is_standard;
+use crate::stored::objects::own_address;
 use protocol::mechanisms::{Detail, Ensemble, Facts, Item};
 use protocol::selection::{Objects, is_system};
 use std::net::Ipv4Addr;
+use world::cluster::registry::store;
 
 /// The most objects of a kind. The picture folds far fewer.
 const OF_KIND_MAX: usize = 60;
@@ -31,12 +32,12 @@ pub(super) struct Memory {
 }
 
 pub(super) fn of(reader: &Reader, details: &[Detail], memory: &mut Memory, has_changed: bool) -> Facts {
-    let is_present = reader.world.cluster.past.is_none();
+    let is_present = reader.world.cluster().past.is_none();
     if has_changed {
         memory.objects = None;
     }
     let mut ensemble = memory.objects.get_or_insert_with(|| objects(reader, details)).clone();
-    ensemble.is_stale = store(&reader.world.cluster).is_none();
+    ensemble.is_stale = store(reader.world.cluster()).is_none();
     let writes = traces::latest_writes(reader);
     ensemble.changed_at = writes.iter().map(|write| write.at).min();
 
@@ -49,7 +50,7 @@ pub(super) fn of(reader: &Reader, details: &[Detail], memory: &mut Memory, has_c
     }
     memory.trips.add_to(reader, &mut ensemble);
 
-    if let Some(history) = reader.world.history.as_ref().filter(|_| is_present) {
+    if let Some(history) = reader.world.history().filter(|_| is_present) {
         let asked = requests::of_latest_command(reader, history.prepared_at.max(memory.trips.visited_at));
         ensemble.refusal = requests::refusal(&asked, &writes);
         if details.contains(&Detail::Labels) {

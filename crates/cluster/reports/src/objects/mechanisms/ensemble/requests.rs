@@ -1,7 +1,7 @@
 //! What your latest command has asked of the API servers: the selector of a list, or a request that was refused.
 
 use super::Reader;
-use crate::kubernetes::decisions::your_requests;
+use crate::insides::decisions::your_requests;
 use kube_api::selector::Selector;
 use protocol::Subject;
 use protocol::decisions::{ApiOutcome, ApiRequest};
@@ -10,7 +10,7 @@ use protocol::store::ObjectWrite;
 
 /// Its requests for resources from a time on, oldest first.
 pub(super) fn of_latest_command(reader: &Reader, since: u64) -> Vec<ApiRequest> {
-    let mut requests: Vec<ApiRequest> = your_requests(&reader.world.cluster, reader.now).collect();
+    let mut requests: Vec<ApiRequest> = your_requests(reader.world.cluster(), reader.now).collect();
     requests.retain(|request| request.at >= since && !request.resource.is_empty());
     requests.sort_by_key(|request| request.at);
 

@@ -1,8 +1,8 @@
 //! The lines between the objects of a picture: the ways of requests, and references.
 
 use super::{Reader, Stored, find, index_of, is_workload, owners, pod_at, pod_spec, slices_of};
-use crate::kubernetes::graph::{cards, routes, uses};
-use crate::kubernetes::services::endpoints;
+use crate::objects::{cards, routes, uses};
+use crate::stored::services::endpoints;
 use json::Value;
 use kube_api::selector;
 use protocol::mechanisms::{Ensemble, Item, Tie};

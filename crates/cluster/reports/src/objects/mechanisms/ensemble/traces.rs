@@ -95,10 +95,11 @@ pub(super) fn add_unseen(reader: &Reader, writes: &[&ObjectWrite], items: &mut V
 /// The writes of your latest command that has written anything.
 pub(super) fn latest_writes<'a>(reader: &Reader<'a>) -> Vec<&'a ObjectWrite> {
     let world = reader.world;
-    let components = world.cluster.components().iter().filter_map(|it| world.cluster.sim.actor(it.node)?.component());
+    let components =
+        world.cluster().components().iter().filter_map(|it| world.cluster().sim.actor(it.node)?.component());
     let mut writes: Vec<&ObjectWrite> = components.flat_map(|component| component.object_writes()).collect();
 
-    let since = world.history.as_ref().map_or(0, |history| history.prepared_at);
+    let since = world.history().map_or(0, |history| history.prepared_at);
     let latest = writes.iter().max_by_key(|write| write.at).map(|write| write.command);
     writes.retain(|write| Some(write.command) == latest && write.at >= since);
     writes

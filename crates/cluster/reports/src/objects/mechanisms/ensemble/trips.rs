@@ -1,14 +1,14 @@
 //! The way of the latest requests through the objects of a picture, according to the journals of the nodes.
 
 use super::{Reader, Stored, index_of, pod_at, selects};
-use crate::kubernetes::graph::{name_server, route_rules, routes, serves};
-use crate::kubernetes::traffic::{self, Request};
+use crate::objects::{name_server, route_rules, routes, serves};
 use calendar::micros::SECOND;
 use kube_runtime::journal::{End, Fate, Question};
 use protocol::facts::{Lookup, LookupResult};
 use protocol::mechanisms::{Answer, Ensemble, Item, Trip, Way};
 use protocol::{CommandState, CommandView, Subject};
 use std::collections::BTreeMap;
+use world::traffic::{self, Request};
 
 /// The kinds that decide where a request goes. Once one of them changes, earlier requests prove nothing.
 const WIRING: [&str; 7] = ["Service", "EndpointSlice", "NetworkPolicy", "Ingress", "Gateway", "HTTPRoute", "DaemonSet"];
@@ -44,9 +44,9 @@ impl Trips {
         }
 
         let commands = &reader.world.commands();
-        let mut requests = traffic::requests(&reader.world.cluster, self.since);
+        let mut requests = traffic::requests(reader.world.cluster(), self.since);
         // The address that an application calls in vain can be the answer to a lab.
-        if reader.world.history.as_ref().is_some_and(|history| history.is_lab) {
+        if reader.world.history().is_some_and(|history| history.is_lab) {
             requests.retain(|it| it.client().is_none() || it.is_routed() || is_from_bare_pod(it, items));
         }
         if let Some(visit) = requests.iter().rfind(|request| command(request, commands) != 0 && is_visit(request)) {

@@ -1,8 +1,8 @@
 //! Passes on what the lines of the terminals have run, whenever that changes.
 
-use crate::World;
 use protocol::objects::Packed;
 use protocol::record::{LineRecord, LineVersion};
+use world::World;
 
 /// More than the shell remembers lines.
 const VERSIONS_MAX: usize = 64;
@@ -18,7 +18,7 @@ pub(crate) struct SentRecords {
 impl SentRecords {
     /// The lines that are new or have come further.
     pub fn news(&mut self, world: &World) -> Packed<Vec<LineRecord>> {
-        let records = world.machine.line_records(&[&self.looks[..], &self.changes].concat());
+        let records = world.machine().line_records(&[&self.looks[..], &self.changes].concat());
         if records.is_empty() {
             return Packed::default();
         }

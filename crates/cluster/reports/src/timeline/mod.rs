@@ -1,0 +1,4 @@
+//! What the timeline shows of Kubernetes.
+
+pub mod survey;
+pub mod witness;
