@@ -5,12 +5,34 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{read, short_path, sources};
 use anyhow::Result;
 
-/// Each crate's folder, and the modules in it whose children must form no cycle. The empty name is its root.
-const CRATES: [(&str, &[&str]); 2] =
-    [("src/", &["", "base", "link", "views", "pages"]), ("crates/cluster/kube-apiserver/src/", &["", "server"])];
+/// A crate whose modules must form no cycle.
+struct Crate {
+    folder: &'static str,
+    /// The modules whose children are checked. The empty name is the root.
+    parents: &'static [&'static str],
+    shared_type: Option<SharedType>,
+}
 
-/// Many modules of the API server add methods to this type. Calling one needs no import, so it could hide a cycle.
-const SHARED_IMPL: &str = "impl Server {";
+/// A type to which many modules add methods. Calling one needs no import, so it could hide a cycle.
+#[derive(Clone, Copy)]
+struct SharedType {
+    name: &'static str,
+    /// What a variable of the type is called.
+    variable: &'static str,
+    /// A module that calls all others, and whose own methods all others may call.
+    hub: Option<&'static str>,
+}
+
+const SERVER: SharedType = SharedType { name: "Server", variable: "server", hub: None };
+const WORLD: SharedType = SharedType { name: "World", variable: "world", hub: Some("world") };
+
+const CRATES: [Crate; 5] = [
+    Crate { folder: "src/", parents: &["", "base", "link", "views", "pages"], shared_type: None },
+    Crate { folder: "crates/cluster/kube-apiserver/src/", parents: &["", "server"], shared_type: Some(SERVER) },
+    Crate { folder: "crates/cluster/world/src/", parents: &[""], shared_type: Some(WORLD) },
+    Crate { folder: "crates/cluster/reports/src/", parents: &[""], shared_type: None },
+    Crate { folder: "crates/cluster/driver/src/", parents: &[""], shared_type: None },
+];
 
 /// For each module, the siblings that it uses.
 type Graph<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
@@ -24,17 +46,17 @@ struct Module {
 
 pub fn no_cycles() -> Result<Vec<String>> {
     let mut found = Vec::new();
-    for (root, parents) in CRATES {
+    for Crate { folder, parents, shared_type } in CRATES {
         let mut modules = Vec::new();
         for path in sources(&["rs"])?.iter().filter(|path| !path.ends_with("tests.rs")) {
-            if let Some(file) = short_path(path).replace('\\', "/").strip_prefix(root) {
+            if let Some(file) = short_path(path).replace('\\', "/").strip_prefix(folder) {
                 modules.push(Module::new(file, &read(path)?));
             }
         }
 
         for parent in parents {
-            if let Some(cycle) = cycle_in(parent, &modules) {
-                found.push(format!("{root}{parent}: {cycle}: move what they share into a module of its own"));
+            if let Some(cycle) = cycle_in(parent, &modules, shared_type) {
+                found.push(format!("{folder}{parent}: {cycle}: move what they share into a module of its own"));
             }
         }
     }
@@ -49,22 +71,36 @@ impl Module {
     }
 
     /// The paths of what it uses, from the crate's root.
-    fn uses(&self, modules: &[Module]) -> Vec<Vec<String>> {
+    fn uses(&self, modules: &[Module], shared_type: Option<SharedType>) -> Vec<Vec<String>> {
         let code = self.code.replace('\n', " ");
         let starts = code.match_indices("crate::").chain(code.match_indices("super::"));
         let named = starts.filter(|(at, _)| !code[..*at].ends_with("::")).flat_map(|(at, _)| paths(&code[at..]));
         let mut used: Vec<_> = named.map(|path| self.resolve(&path)).collect();
 
-        let code = code.replace(' ', "");
-        let receivers: &[&str] =
-            if self.code.contains(SHARED_IMPL) { &["server.", "self.", "Self::"] } else { &["server."] };
-        let is_called = |method| receivers.iter().any(|receiver| code.contains(&format!("{receiver}{method}(")));
-        for module in modules {
-            if module.shared_methods().any(is_called) {
-                used.push(module.path.clone());
-            }
+        if let Some(shared_type) = shared_type {
+            used.extend(self.callees(modules, shared_type));
         }
         used
+    }
+
+    /// The paths of the modules whose methods of the shared type it calls.
+    fn callees(&self, modules: &[Module], shared_type: SharedType) -> Vec<Vec<String>> {
+        let code = self.code.replace(['\n', ' '], "");
+        let own_methods = self.impl_blocks(shared_type).concat().replace(['\n', ' '], "");
+        let is_called = |method: &str| {
+            code.contains(&format!("{}.{method}(", shared_type.variable))
+                || ["self.", "Self::"].iter().any(|receiver| own_methods.contains(&format!("{receiver}{method}(")))
+        };
+
+        let mut callees = Vec::new();
+        for module in modules.iter().filter(|module| module.path.first().map(String::as_str) != shared_type.hub) {
+            let signatures = module.impl_blocks(shared_type).into_iter().flat_map(|block| block.split(" pub").skip(1));
+            let mut methods = signatures.filter_map(|rest| rest.split_once(" fn ")?.1.split(['(', '<']).next());
+            if methods.any(is_called) {
+                callees.push(module.path.clone());
+            }
+        }
+        callees
     }
 
     fn resolve(&self, path: &str) -> Vec<String> {
@@ -79,15 +115,20 @@ impl Module {
         resolved
     }
 
-    fn shared_methods(&self) -> impl Iterator<Item = &str> {
-        let blocks = self.code.split(SHARED_IMPL).skip(1).filter_map(|rest| rest.split("\n}").next());
-        blocks.flat_map(|block| block.split(" fn ").skip(1)).filter_map(|rest| rest.split(['(', '<']).next())
+    /// The bodies of its `impl` blocks for the shared type, with or without a trait.
+    fn impl_blocks(&self, shared_type: SharedType) -> Vec<&str> {
+        let mut blocks = Vec::new();
+        for keyword in ["impl", "for"] {
+            let head = format!("{keyword} {} {{", shared_type.name);
+            blocks.extend(self.code.split(&head).skip(1).filter_map(|rest| rest.split("\n}").next()));
+        }
+        blocks
     }
 }
 
 /// A cycle between the children of a module, such as "a uses b uses a".
-fn cycle_in(parent: &str, modules: &[Module]) -> Option<String> {
-    let uses: Vec<_> = modules.iter().map(|module| (&module.path, module.uses(modules))).collect();
+fn cycle_in(parent: &str, modules: &[Module], shared_type: Option<SharedType>) -> Option<String> {
+    let uses: Vec<_> = modules.iter().map(|module| (&module.path, module.uses(modules, shared_type))).collect();
 
     let mut graph = Graph::new();
     for (user, used) in &uses {
@@ -163,7 +204,27 @@ mod tests {
                 Module::new("server/feed/mod.rs", "use super::reply;\nimpl Server {\n    pub fn feed() {}\n}"),
                 Module::new("server/reply/body.rs", source),
             ];
-            assert_eq!(cycle_in(parent, &modules).as_deref(), expected, "{source}");
+            assert_eq!(cycle_in(parent, &modules, Some(SERVER)).as_deref(), expected, "{source}");
+        }
+    }
+
+    #[test]
+    fn only_the_methods_of_the_hub_are_open_to_all() {
+        for (source, expected) in [
+            ("impl World { pub fn save(&self) { self.now() } }", None),
+            ("impl World { pub fn save(&self) {}\n}\nimpl Disk { fn a(&self) { self.boot() } }", None),
+            ("impl World { pub fn save(&self) { self.boot() } }", Some("disks uses nodes uses disks")),
+            (
+                "use crate::world::Handover; impl World { pub fn save() {} }",
+                Some("disks uses world uses nodes uses disks"),
+            ),
+        ] {
+            let modules = [
+                Module::new("world/mod.rs", "impl World { pub fn now(&self) { self.boot() } }"),
+                Module::new("nodes/mod.rs", "impl World { pub fn boot(&self) { self.save() } }"),
+                Module::new("disks/mod.rs", source),
+            ];
+            assert_eq!(cycle_in("", &modules, Some(WORLD)).as_deref(), expected, "{source}");
         }
     }
 }
