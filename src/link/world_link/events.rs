@@ -69,11 +69,11 @@ impl WorldLink {
     }
 
     pub fn submit(self, text: String) {
-        self.act(|core| core.submit(text));
+        self.act(|core| core.admit(core.line(text)));
     }
 
     pub fn enter(self, line: String, is_answer: bool) {
-        self.act(|core| core.enter(line, is_answer));
+        self.act(|core| core.queue_or_admit(line, is_answer));
     }
 
     pub fn type_ahead(self, line: String) {

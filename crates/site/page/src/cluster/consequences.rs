@@ -71,7 +71,7 @@ impl<B: Browser> Cluster<'_, B> {
     /// Takes any message that a view has for the world.
     pub fn request(&mut self, message: ToWorld) {
         match message {
-            ToWorld::Input(input) => self.input(input),
+            ToWorld::Input(input) => self.admit(input),
             ToWorld::Clock(control) => self.control_clock(control),
             // Follow has its own moment, and would hide the one that you ask for.
             ToWorld::Timeline(TimelineRequest::LookAt(_) | TimelineRequest::Skip(_)) => {

@@ -103,7 +103,7 @@ impl<B: Browser> Cluster<'_, B> {
         for held in std::mem::take(&mut self.held) {
             match held {
                 _ if self.is_catching_up() => self.held.push(held),
-                Held::Input(input) => self.give(input),
+                Held::Input(input) => self.give_as_learner(input),
                 Held::Move(input) => self.make_move(input),
                 Held::GoBack { input, at } => self.go_back(input, at),
                 Held::TakeBack(deed) => self.take_back(&deed),

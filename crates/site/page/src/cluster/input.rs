@@ -1,4 +1,11 @@
 //! What the learner gives to the world: inputs, controls of its clock, and checks.
+//!
+//! An input takes one way to the worker, and each step on it decides one thing:
+//!
+//! 1. [`Cluster::queue_or_admit`]: whether a typed line has to wait.
+//! 2. [`Cluster::admit`]: whether the input is meant for the open cluster.
+//! 3. [`Cluster::give_as_learner`]: what it means for the clock, a story and Follow. A story's own inputs skip this step.
+//! 4. [`Cluster::send_or_hold`]: whether this tab and its worker can take it yet.
 
 use super::Cluster;
 use super::handover::{Held, is_automatic};
@@ -18,26 +25,26 @@ pub enum ClockMode {
 }
 
 impl<B: Browser> Cluster<'_, B> {
-    /// Enters one or several lines at the visible terminal.
-    pub fn submit(&mut self, text: String) {
-        self.input(Input::Submit { terminal: self.state.terminals.active, text });
+    /// The input that enters one or several lines at the visible terminal.
+    pub fn line(&self, text: String) -> Input {
+        Input::Submit { terminal: self.state.terminals.active, text }
     }
 
     /// Gives any input. Text and files only reach the cluster that the page is about.
-    pub fn input(&mut self, input: Input) {
+    pub fn admit(&mut self, input: Input) {
         if self.has_prompt() || !matches!(input, Input::Submit { .. } | Input::Keys { .. } | Input::Files(_)) {
-            self.give(input);
+            self.give_as_learner(input);
         }
     }
 
     /// Starts or ends the visitors that a page has by itself. Nobody has pressed anything, so Follow and the clock stay
     /// as they are.
     pub fn set_visitors(&mut self, is_on: bool) {
-        self.pass_on(Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on });
+        self.send_or_hold(Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on });
     }
 
-    /// Sends an input as soon as this tab is the writer of the session.
-    pub(super) fn give(&mut self, input: Input) {
+    /// Gives an input as your own: it makes room in the clock and in a story, and Follow waits for its command.
+    pub(super) fn give_as_learner(&mut self, input: Input) {
         self.make_room_for(&input);
         self.join_story(&input);
         if matches!(input, Input::Submit { .. } | Input::Interrupt { .. } | Input::EndOfInput { .. })
@@ -45,11 +52,11 @@ impl<B: Browser> Cluster<'_, B> {
         {
             self.state.awaited_input = Some(self.state.awaited_input.map_or(0, |count| count + 1));
         }
-        self.pass_on(input);
+        self.send_or_hold(input);
     }
 
-    /// The part of [`Self::give`] that a story's inputs share. Its copy needs no writer.
-    pub(super) fn pass_on(&mut self, input: Input) {
+    /// Sends an input as soon as this tab is the writer of the session. The copy of a story needs no writer.
+    pub(super) fn send_or_hold(&mut self, input: Input) {
         if !is_automatic(&input) && !self.keeper.may_write() && !self.is_watching() {
             self.hold(Held::Input(input));
         } else if self.send(ToWorld::Input(input.clone())) {
@@ -63,7 +70,7 @@ impl<B: Browser> Cluster<'_, B> {
     /// Ctrl-C: interrupts the running program, and discards what waits for it.
     pub fn interrupt(&mut self) {
         self.queue.retain(super::queue::Queued::outlasts_interrupt);
-        self.give(Input::Interrupt { terminal: self.state.terminals.active });
+        self.give_as_learner(Input::Interrupt { terminal: self.state.terminals.active });
         self.watch_interrupt();
     }
 

@@ -87,9 +87,9 @@ impl<B: Browser> Cluster<'_, B> {
         match input {
             Input::Submit { text, .. } => {
                 self.guard_files();
-                self.submit(text);
+                self.admit(self.line(text));
             }
-            _ => self.input(input),
+            _ => self.admit(input),
         }
     }
 

@@ -69,7 +69,7 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Takes a line from the prompt. It waits for your earlier lines and presses, and for the command of a story, unless
     /// it `is_answer` to a question of the running program.
-    pub fn enter(&mut self, line: String, is_answer: bool) {
+    pub fn queue_or_admit(&mut self, line: String, is_answer: bool) {
         self.state.notice.take_if(|notice| notice.is_news() && !line.is_empty());
 
         let is_behind_others = self.queue.iter().any(|queued| queued.is_typed() || queued.is_pressed());
@@ -81,7 +81,7 @@ impl<B: Browser> Cluster<'_, B> {
         if (has_to_wait || self.holds_lines) && !is_answer && !line.is_empty() {
             self.type_ahead(line);
         } else if !self.is_story_unseen() {
-            self.submit(line);
+            self.admit(self.line(line));
         }
     }
 
@@ -111,7 +111,7 @@ impl<B: Browser> Cluster<'_, B> {
 
         // A story that holds the clock halfway through its command keeps it, or you would miss the rest.
         if !self.runs_story_command() {
-            self.make_room_for(&Input::Submit { terminal: self.state.terminals.active, text: text.clone() });
+            self.make_room_for(&self.line(text.clone()));
         }
         if self.queue.len() < LIMIT {
             self.queue.push_back(Queued { text, source, check: namespace::Check::Due });
@@ -197,7 +197,7 @@ impl<B: Browser> Cluster<'_, B> {
             if source == Source::Block {
                 self.run.latest_block = Some(input.clone());
             }
-            self.give(input);
+            self.give_as_learner(input);
         }
     }
 

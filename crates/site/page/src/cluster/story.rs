@@ -125,7 +125,7 @@ impl<B: Browser> Cluster<'_, B> {
             self.make_room_for(&input);
         }
         self.run.moves.push(input.clone());
-        self.pass_on(input);
+        self.send_or_hold(input);
     }
 
     /// Makes a request of a story, which goes on behind a command that you follow.

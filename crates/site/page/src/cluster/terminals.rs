@@ -180,7 +180,7 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Opens another terminal, if there is room for one, and makes it visible.
     pub fn open_terminal(&mut self) {
-        self.open_terminal_with(Self::give);
+        self.open_terminal_with(Self::give_as_learner);
     }
 
     pub(super) fn open_terminal_with(&mut self, give: fn(&mut Self, Input)) {
@@ -197,7 +197,7 @@ impl<B: Browser> Cluster<'_, B> {
         let Some(position) = open.iter().position(|other| *other == terminal).filter(|_| open.len() > 1) else {
             return;
         };
-        self.give(Input::CloseTerminal { terminal });
+        self.give_as_learner(Input::CloseTerminal { terminal });
 
         let terminals = &mut self.state.terminals;
         terminals.prompts.retain(|prompt| prompt.terminal != terminal);

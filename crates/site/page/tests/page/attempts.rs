@@ -33,7 +33,7 @@ fn after_steps(steps: usize) -> (&'static Browser, Window) {
 }
 
 fn enter(window: &mut Window, line: &str) -> String {
-    window.tab.act(|core| core.submit(line.to_owned()));
+    window.tab.act(|core| core.admit(core.line(line.to_owned())));
     window.rest(REST)
 }
 

@@ -354,7 +354,7 @@ fn reload_at_random(seed: u64) {
         for step in 0..random.below(20 << visit.min(4)) {
             let is_ready = tab.phase() == Phase::Ready;
             match random.below(40) {
-                0 if is_ready => tab.act(|core| core.submit(format!("touch file-{visit}-{step}"))),
+                0 if is_ready => tab.act(|core| core.admit(core.line(format!("touch file-{visit}-{step}")))),
                 1 if is_ready && scenario == 4 && !has_failed && tab.lines().len() > 1 => {
                     has_failed = true;
                     tab.act(|core| core.worker_died(PANIC));

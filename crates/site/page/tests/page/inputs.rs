@@ -29,7 +29,7 @@ fn a_fault_waits_for_the_worker() {
     tab.finish_saving();
 
     let fault = Input::Fault { component: "etcd-1".into(), fault: Fault::Kill };
-    tab.act(|core| core.input(fault.clone()));
+    tab.act(|core| core.admit(fault.clone()));
     tab.settle();
     tab.idle();
     assert!(tab.core().session().log.iter().any(|logged| logged.input == fault));
@@ -51,7 +51,7 @@ fn a_button_takes_an_idle_terminal_on_the_first_machine_or_opens_one() {
     for occupant in ["kubectl get pods -w", "ssh worker1", "vi file", "echo 'open"] {
         let tab = Browser::start().load(Route::Playground, None);
         tab.settle();
-        tab.act(|core| core.submit(occupant.into()));
+        tab.act(|core| core.admit(core.line(occupant.into())));
 
         for press in 1..=2 {
             tab.act(|core| core.select_terminal(TerminalId(0)));
@@ -74,7 +74,7 @@ fn a_button_leaves_a_running_program_in_sight_until_one_of_the_two_is_closed() {
 
     tab.act(Core::open_terminal);
     assert_eq!(shown(), (second, None), "an idle terminal needs no room");
-    tab.act(|core| core.submit("etcdctl watch color".into()));
+    tab.act(|core| core.admit(core.line("etcdctl watch color".into())));
     tab.act(|core| core.run("echo pressed".into()));
     tab.settle();
     assert_eq!(shown(), (first, Some(second)));
@@ -95,7 +95,7 @@ fn a_button_leaves_a_running_program_in_sight_until_one_of_the_two_is_closed() {
 #[test]
 fn ctrl_c_does_not_discard_the_command_of_a_button() {
     let tab = Browser::start().ready_tab();
-    tab.act(|core| core.submit("sleep 1000".into()));
+    tab.act(|core| core.admit(core.line("sleep 1000".into())));
     tab.act(|core| core.run("echo pressed".into()));
     tab.act(Core::interrupt);
 
@@ -142,7 +142,7 @@ fn the_first_line_that_a_prompt_takes_finds_its_cluster_ready() {
         }
         tab.until(|core| core.state().terminals.prompt.is_some());
 
-        tab.act(|core| core.enter(line.into(), false));
+        tab.act(|core| core.queue_or_admit(line.into(), false));
         tab.settle();
         assert!(tab.output().contains(answer), "{}", tab.output());
     }
@@ -200,7 +200,7 @@ fn a_command_starts_a_paused_clock_unless_you_are_stepping() {
         (&[Catch, Pause], false),
         (&[Step, Play, Pause], true),
     ] {
-        for enter in [Core::submit, Core::run] {
+        for enter in [|core: &mut Core, text| core.admit(core.line(text)), Core::run] {
             controls.iter().for_each(|control| tab.act(|core| core.control_clock(*control)));
             assert!(!tab.is_playing());
             tab.act(|core| enter(core, "true".into()));
@@ -211,8 +211,8 @@ fn a_command_starts_a_paused_clock_unless_you_are_stepping() {
 
     tab.act(|core| {
         core.control_clock(Pause);
-        core.input(Input::Drop { message: 1 });
-        core.submit("true".into());
+        core.admit(Input::Drop { message: 1 });
+        core.admit(core.line("true".into()));
     });
     assert!(!tab.is_playing());
 }
@@ -243,7 +243,7 @@ fn your_line_waits_for_the_command_of_a_story_and_for_your_earlier_lines() {
     assert!(!tab.core().has_typed());
 
     for line in ["cat <<END", "one", "END", "echo two"] {
-        tab.act(|core| core.enter(line.into(), false));
+        tab.act(|core| core.queue_or_admit(line.into(), false));
     }
     assert_eq!(tab.core().typed_ahead().len(), 4);
     assert!(tab.core().waits_for().is_some_and(|sentence| sentence.contains("story")));
@@ -261,7 +261,7 @@ fn the_answer_to_a_program_does_not_wait() {
     tab.act(|core| core.type_ahead("echo Hello, $name".into()));
     tab.until(Core::is_touched);
 
-    tab.act(|core| core.enter("Ada".into(), true));
+    tab.act(|core| core.queue_or_admit("Ada".into(), true));
     tab.settle();
     assert!(tab.output().contains("Hello, Ada"), "{}", tab.output());
 }
@@ -295,7 +295,7 @@ fn each_input_does_the_same_to_follow_the_clock_and_a_look_at_the_past() {
             assert_eq!(tab.core().state().looked_at, Some(0));
             tab.seen.borrow_mut().has_ended_follow = false;
 
-            tab.act(|core| core.input(input.clone()));
+            tab.act(|core| core.admit(input.clone()));
             assert_eq!(tab.seen.borrow().has_ended_follow, ends_follow, "{input:?}");
             assert_eq!(tab.core().state().looked_at, None, "{input:?}");
             assert_eq!(tab.is_playing(), resumes_clock, "{input:?}");
@@ -306,7 +306,7 @@ fn each_input_does_the_same_to_follow_the_clock_and_a_look_at_the_past() {
 #[test]
 fn a_command_that_has_to_wait_returns_to_the_present_at_once() {
     let tab = Browser::start().ready_tab();
-    tab.act(|core| core.submit("sleep 1".into()));
+    tab.act(|core| core.admit(core.line("sleep 1".into())));
     tab.act(|core| core.look_at(Some(0)));
 
     tab.act(|core| core.run("echo pressed".into()));
@@ -336,7 +336,7 @@ fn presses_of_plus_merge_while_they_wait_and_a_later_line_comes_last() {
 
     (4..=23).for_each(|replicas| press("web", replicas));
     press("db", 2);
-    tab.act(|core| core.enter("echo typed".into(), false));
+    tab.act(|core| core.queue_or_admit("echo typed".into(), false));
     press("db", 3);
 
     tab.settle();

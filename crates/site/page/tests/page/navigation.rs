@@ -115,9 +115,9 @@ fn a_lab_has_no_prompt_until_it_is_started() {
     let tab = Browser::start().ready_tab();
     tab.visit(lab_page("one"));
     tab.act(|core| {
-        core.submit("echo typed".into());
+        core.admit(core.line("echo typed".into()));
         core.run("echo block".into());
-        core.input(Input::Keys { terminal: TerminalId(0), keys: "x".into() });
+        core.admit(Input::Keys { terminal: TerminalId(0), keys: "x".into() });
     });
     tab.idle();
     assert!(!tab.core().is_touched());
@@ -174,7 +174,7 @@ fn an_incident_is_remembered_until_it_is_left() {
 #[test]
 fn commands_that_are_under_way_wait_for_the_return_to_their_cluster() {
     let tab = Browser::start().ready_tab();
-    tab.act(|core| core.submit("echo sent".into()));
+    tab.act(|core| core.admit(core.line("echo sent".into())));
     tab.act(|core| core.run("echo queued".into()));
     tab.visit(lab_page("one"));
     tab.start_lab("one");

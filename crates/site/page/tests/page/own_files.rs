@@ -72,9 +72,9 @@ fn undo_says_where_the_unsaved_text_of_an_editor_is() {
     assert!(!undo(&tab).contains("editor"));
 
     tab.enter("touch b");
-    tab.act(|core| core.submit("vi b".to_owned()));
+    tab.act(|core| core.admit(core.line("vi b".to_owned())));
     tab.idle();
-    tab.act(|core| core.input(Input::Keys { terminal: TerminalId(0), keys: "iunsaved".to_owned() }));
+    tab.act(|core| core.admit(Input::Keys { terminal: TerminalId(0), keys: "iunsaved".to_owned() }));
     tab.idle();
     assert!(undo(&tab).contains("the text that you had not saved in the editor"), "{}", tab.notice());
 }

@@ -111,7 +111,7 @@ fn a_worker_is_replaced_only_if_it_had_time_to_take_ctrl_c() {
     assert!(tab.seen.borrow().watches.is_empty());
 
     let line = format!("sleep 1000 # {}", "x".repeat(100));
-    tab.act(|core| core.submit(line.clone()));
+    tab.act(|core| core.admit(core.line(line.clone())));
     tab.act(Core::interrupt);
     tab.step_worker();
     tab.step_worker();
@@ -135,7 +135,7 @@ fn ctrl_c_takes_back_a_command_that_waits_for_its_code() {
     tab.enter("echo kept");
     tab.idle();
 
-    tab.act(|core| core.submit("sleep 1000".into()));
+    tab.act(|core| core.admit(core.line("sleep 1000".into())));
     tab.until(|core| core.session().log.len() == 2);
     tab.act(|core| core.receive(&FromWorld::Fetching(true)));
     tab.act(Core::interrupt);

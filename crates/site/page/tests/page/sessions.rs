@@ -179,7 +179,7 @@ fn a_second_tab_catches_up_before_it_changes_the_session() {
     let (browser, first) = after(&["echo a"]);
     let second = browser.ready_tab();
 
-    second.act(|core| core.input(Input::Resize { terminal: TerminalId(0), rows: 10, columns: 40 }));
+    second.act(|core| core.admit(Input::Resize { terminal: TerminalId(0), rows: 10, columns: 40 }));
     second.act(Core::take_over_if_free);
     second.idle();
     assert!(second.core().state().is_elsewhere);
@@ -219,7 +219,7 @@ fn a_tab_that_is_up_to_date_goes_back_once_it_has_taken_over() {
 fn an_input_that_is_confirmed_after_the_handover_is_kept() {
     let (browser, first) = after(&["echo a"]);
     let second = browser.ready_tab();
-    first.act(|core| core.submit("echo late".into()));
+    first.act(|core| core.admit(core.line("echo late".into())));
     second.enter("echo b");
 
     first.settle();

@@ -28,7 +28,7 @@ pub fn give_files(tab: &Tab, files: &[(&str, &str)]) {
     let parcel =
         Parcel { files: files.iter().map(file).collect(), gzip: Bytes(gzip::gzip(contents.as_bytes()).into()) };
 
-    tab.act(|core| core.input(Input::Files(parcel)));
+    tab.act(|core| core.admit(Input::Files(parcel)));
     tab.idle();
 }
 

@@ -10,7 +10,7 @@ fn watch(tab: &Tab) {
     assert!(tab.act(Core::begin_story));
     tab.act(Core::open_terminal_for_story);
     tab.act(|core| core.submit_for_story(STORY.into()));
-    tab.act(|core| core.input(Input::Resize { terminal: TerminalId(0), rows: 10, columns: 40 }));
+    tab.act(|core| core.admit(Input::Resize { terminal: TerminalId(0), rows: 10, columns: 40 }));
     tab.settle();
     assert!(tab.output().contains("OK"));
     tab.act(Core::note_story_shown);
@@ -53,7 +53,7 @@ fn neither_your_disks_nor_your_keys_have_a_trace_of_a_story() {
 #[test]
 fn a_story_waits_until_your_line_is_in_your_session() {
     let tab = Browser::start().ready_tab();
-    tab.act(|core| core.submit("echo mine".into()));
+    tab.act(|core| core.admit(core.line("echo mine".into())));
     assert!(!tab.act(Core::begin_story));
 
     tab.settle();
@@ -77,7 +77,7 @@ fn any_input_of_yours_keeps_the_copy_and_only_a_change_ends_the_story() {
         watch(&tab);
         assert!(!tab.core().is_story_kept() && !tab.core().is_story_disturbed());
 
-        tab.act(|core| core.input(input.clone()));
+        tab.act(|core| core.admit(input.clone()));
         tab.idle();
         assert!(tab.core().is_story_kept());
         assert_eq!(tab.core().is_story_disturbed(), is_change, "{input:?}");
@@ -141,7 +141,7 @@ fn a_line_before_the_first_caption_runs_in_your_own_cluster() {
     tab.act(|core| core.give_for_story(Input::Fault { component: "etcd-0".into(), fault: Fault::Kill }));
     tab.act(|core| core.request_for_story(TimelineRequest::Hold));
     tab.idle();
-    tab.act(|core| core.enter("etcdctl get mine".into(), false));
+    tab.act(|core| core.queue_or_admit("etcdctl get mine".into(), false));
 
     tab.settle();
     assert!(tab.output().ends_with("mine\na\n"), "{}", tab.output());

@@ -118,7 +118,7 @@ fn tell_after(line: &str, story: Breakage) -> Card {
     tab.act(|core| core.start_fresh(setup));
     tab.settle();
     tab.act(|core| core.request_for_story(TimelineRequest::Watch));
-    tab.act(|core| core.submit(line.to_owned()));
+    tab.act(|core| core.admit(core.line(line.to_owned())));
     (0..3).for_each(|_| tab.idle());
 
     let page = Page {

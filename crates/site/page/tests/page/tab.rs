@@ -342,7 +342,7 @@ impl Tab {
     #[track_caller]
     pub fn enter(&self, line: &str) {
         self.settle();
-        self.act(|core| core.submit(line.to_owned()));
+        self.act(|core| core.admit(core.line(line.to_owned())));
         self.settle();
     }
 

@@ -173,7 +173,7 @@ impl Visitor {
         let is_other_note = matches!(route, Route::Note(_)) && route != *self.tab.route.borrow();
         self.tab.visit(route);
         if is_other_note {
-            self.tab.act(|core| core.submit("echo before-the-note-has-loaded".into()));
+            self.tab.act(|core| core.admit(core.line("echo before-the-note-has-loaded".into())));
         }
         if let Some(need) = need {
             self.tab.act(|core| core.require(need));
@@ -187,8 +187,8 @@ impl Visitor {
             return;
         }
 
-        let enter = if self.random.below(3) == 0 { Core::run } else { Core::submit };
-        self.tab.act(|core| enter(core, line));
+        let is_button = self.random.below(3) == 0;
+        self.tab.act(|core| if is_button { core.run(line) } else { core.admit(core.line(line)) });
     }
 
     /// Starts the page's exercise, starts it over, or starts a new cluster of the same kind.

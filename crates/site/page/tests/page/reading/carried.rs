@@ -133,7 +133,7 @@ fn a_file_goes_on_as_you_saved_it_while_an_editor_or_a_watch_is_still_open() {
         reader.enter(line);
         for keys in keys {
             let input = Input::Keys { terminal: protocol::TerminalId(0), keys: (*keys).to_owned() };
-            reader.tab.act(|core| core.input(input));
+            reader.tab.act(|core| core.admit(input));
             reader.pause(1);
         }
 

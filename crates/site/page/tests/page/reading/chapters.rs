@@ -119,7 +119,7 @@ fn an_early_line_waits_for_the_earlier_steps() {
     let mut reader = reader();
     reader.begin_turn(Some(2));
     reader.until(|reader| matches!(reader.tab.phase(), Phase::Replaying(1..)));
-    reader.tab.act(|core| core.enter("etcdctl put c1 x".into(), false));
+    reader.tab.act(|core| core.queue_or_admit("etcdctl put c1 x".into(), false));
 
     reader.until(|reader| reader.status().current == 5);
     assert_eq!(reader.tab.lines()[3..], ["etcdctl put b2 x", "clear", "etcdctl put c1 x"]);

@@ -28,7 +28,7 @@ impl Reader {
 
         for cure in line.cures {
             self.tab.act(|core| match cure {
-                Cure::Input(input) => core.input(input),
+                Cure::Input(input) => core.admit(input),
                 Cure::Command(command) => core.run(command),
             });
         }
@@ -49,7 +49,7 @@ fn faults_of_etcd_are_named_until_they_are_repaired() {
     reader.press("etcd-1", Fault::CutIncoming);
     reader.repair_fault("You cut off etcd-1.", "Reconnect it");
 
-    reader.tab.act(|core| core.input(Input::Link { one: "etcd-1".into(), other: "etcd-2".into(), is_cut: true }));
+    reader.tab.act(|core| core.admit(Input::Link { one: "etcd-1".into(), other: "etcd-2".into(), is_cut: true }));
     reader.pause(1);
     reader.repair_fault("You cut the link between etcd-1 and etcd-2.", "Repair it");
 }

@@ -76,7 +76,7 @@ fn the_page_takes_back_a_wiped_file_before_it_does_the_step() {
 fn your_lines_wait_while_the_page_does_earlier_steps() {
     let mut reader = Reader::arrive(Browser::with_modules(), &parse(FRUIT));
     reader.click(Request::GoTo(1));
-    reader.tab.act(|core| core.enter("touch mine".to_owned(), false));
+    reader.tab.act(|core| core.queue_or_admit("touch mine".to_owned(), false));
     assert_eq!(reader.tab.core().waits_for().as_deref(), Some("Runs after the earlier steps."));
 
     reader.until(|reader| reader.tab.lines().len() == 2);
@@ -177,7 +177,7 @@ fn no_reply_is_older_than_your_latest_change() {
     let mut reader = answering(steps, "etcdctl put k w");
     assert_eq!(reader.states(), [Current(Progress::Open("The key k does not have the value 'v' yet.".to_owned()))]);
 
-    reader.tab.act(|core| core.submit("etcdctl put k \"v\"".to_owned()));
+    reader.tab.act(|core| core.admit(core.line("etcdctl put k \"v\"".to_owned())));
     reader.until(|reader| reader.tab.core().latest_change().is_some_and(|deed| deed.label.contains('"')));
     reader.until(|reader| {
         let state = reader.states().swap_remove(0);
@@ -255,7 +255,7 @@ fn a_lab_finds_a_removal_but_no_other_change() {
     assert_eq!(loss_after("etcdctl put fig brown"), None);
 
     // The rest of a pasted answer runs while the check is on its way.
-    tab.act(|core| core.submit("etcdctl del plum".to_owned()));
+    tab.act(|core| core.admit(core.line("etcdctl del plum".to_owned())));
     tab.act(|core| core.check_lab(check.into(), model.clone()));
     tab.idle();
     assert_eq!(tab.core().lab_removal().unwrap().sentence, "You deleted the key `plum`, which has to stay.");

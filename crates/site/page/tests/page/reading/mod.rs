@@ -209,12 +209,12 @@ impl Reader {
     }
 
     fn enter(&mut self, line: &str) {
-        self.tab.act(|core| core.submit(line.to_owned()));
+        self.tab.act(|core| core.admit(core.line(line.to_owned())));
         self.pause(1);
     }
 
     fn press(&mut self, component: &str, fault: Fault) {
-        self.tab.act(|core| core.input(Input::Fault { component: component.to_owned(), fault }));
+        self.tab.act(|core| core.admit(Input::Fault { component: component.to_owned(), fault }));
         self.pause(1);
     }
 

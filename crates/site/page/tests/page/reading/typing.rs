@@ -108,7 +108,7 @@ impl Typist<'_> {
 
     fn type_line(&mut self, line: &str) {
         self.tally.lines += 1;
-        self.reader.tab.act(|core| core.submit(line.to_owned()));
+        self.reader.tab.act(|core| core.admit(core.line(line.to_owned())));
         self.watch(line, WAIT_MAX, Reader::takes_line);
         self.watch(line, TYPING_TIME, |_| false);
     }

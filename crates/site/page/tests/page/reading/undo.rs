@@ -113,7 +113,7 @@ fn what_undo_takes_back_can_be_brought_back_and_its_notice_leaves() {
     reader.pause(2);
     assert_eq!(reader.tab.core().state().notice.as_ref().unwrap().offer, Some(page::cluster::Offer::Aside));
 
-    reader.tab.act(|core| core.enter("ls".to_owned(), false));
+    reader.tab.act(|core| core.queue_or_admit("ls".to_owned(), false));
     reader.pause(1);
     assert_eq!(reader.tab.core().state().notice, None);
 

@@ -118,7 +118,7 @@ impl Learner {
 
     fn type_line(&mut self, line: String) {
         self.rest();
-        self.window().tab.act(|core| core.submit(line));
+        self.window().tab.act(|core| core.admit(core.line(line)));
     }
 
     fn open_note(&mut self) {

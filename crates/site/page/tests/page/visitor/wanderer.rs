@@ -124,7 +124,7 @@ impl Wanderer {
         self.model.give(self.page.1, input.clone());
 
         let before = self.tab.core().session().log.len();
-        self.tab.act(|core| core.input(input));
+        self.tab.act(|core| core.admit(input));
         self.tab.until(|core| core.session().log.len() > before);
     }
 
