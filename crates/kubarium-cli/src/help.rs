@@ -17,8 +17,9 @@ usage: kubarium [CLUSTER] [FILES] [--seed N]
   kubarium     opens a console with kubectl, etcdctl and a shell. Tab completes, Ctrl-C stops a program, `exit` ends
                the console and the cluster. When its input is a file or a pipe, it runs that as a script.
                It explains mistakes with tips, unless you set KUBARIUM_TIPS=off.
-  run FILE     runs a script and prints its output; `-` reads standard input. With --json it prints an object for each
-               command, with cmd, stdout, stderr and code, and with tips after a mistake.
+  run FILE     runs a script, prints its output, and ends with the code of its last command; `-` reads standard input.
+               With --json it prints an object for each command, with cmd, stdout, stderr and code, and with tips
+               after a mistake.
   check PAGE   runs the commands of a Markdown page, a lab in steps or a Killercoda folder, and compares their output.
                `kubarium check --help` lists its options.
   replay FILE  replays a session from the site, and continues it in the console. `kubarium replay --help` says more.
@@ -36,7 +37,7 @@ CLUSTER is one of:
   --bare-nodes          nodes without a cluster, which you set up with kubeadm; takes the same two options
   --machines A,B,C      1 to 8 plain Debian machines, where you download and start every component; you are on the first
   --etcd RELEASE        with any of these, the release of etcd: 3.3 to 3.7, or current for that of kubeadm, which is the
-                        only one for nodes. Without it, etcd alone is 3.5
+                        default, and the only one for nodes
 
 FILES are any of:
   --copy PATH           copies a file or a folder into the home directory; repeat it for several
@@ -91,8 +92,7 @@ and a load balancer.
   --update       rewrites the outputs that differ
   --setup FILE   runs this script in the cluster before each page
   --timeout N    the seconds of cluster time after which a block counts as endless (default 300)
-  --strict       also fails if a page has nothing to run, or commands in a block without a language. On nodes, it
-                 implies --etcd current, whose etcdctl has no `snapshot restore`
+  --strict       also fails if a page has nothing to run, or commands in a block without a language
   --verbose      also prints each command with its output
 
 The exit code is 0 if all pages pass, 1 if one fails or none runs a command, and 2 for a mistake in the options.

@@ -89,10 +89,14 @@ impl World {
         };
         let setup = self.machines.map_or(setup, Setup::BareNodes);
 
-        let release = self.etcd.as_deref().map(|name| EtcdRelease::requested(name, setup.has_fixed_etcd()));
-        let release = release.transpose().map_err(|reason| format!("--etcd: {reason}"))?;
+        let release = match &self.etcd {
+            Some(name) => {
+                EtcdRelease::requested(name, setup.has_fixed_etcd()).map_err(|why| format!("--etcd: {why}"))?
+            }
+            None => EtcdRelease::CURRENT,
+        };
 
-        let session = Session::fresh(self.seed.unwrap_or(1), setup).with_etcd_variables().with_etcd(release);
+        let session = Session::fresh(self.seed.unwrap_or(1), setup).with_etcd_variables().with_etcd(Some(release));
         session.check()?;
         Ok(session)
     }

@@ -123,8 +123,8 @@ impl Started {
     }
 }
 
-/// Runs the commands of a script, each as soon as it is read, and prints their output. Returns the code with which
-/// `exit`, `set -e` or `poweroff` has ended it, or else success.
+/// Runs the commands of a script, each as soon as it is read, and prints their output. Returns the code of the last
+/// one, as bash does. JSON reports each code, so there, only `exit`, `set -e` and `poweroff` make the script fail.
 ///
 /// # Errors
 /// If the script or a file to copy cannot be read, or the output cannot be written.
@@ -142,6 +142,7 @@ fn statements(world: &mut World, script: impl BufRead, json: bool) -> Result<Exi
     let text = |line: Vec<u8>| String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(&line)).into_owned();
     let mut background: Vec<Started> = Vec::new();
     let mut told = Told::default();
+    let mut last_code = ExitCode::SUCCESS;
     for line in (Statements { lines: script.split(b'\n').map(|line| line.map(text)) }) {
         let line = line.map_err(|error| format!("standard input: {error}"))?;
         let job = world.exec(&line, login);
@@ -158,14 +159,14 @@ fn statements(world: &mut World, script: impl BufRead, json: bool) -> Result<Exi
             output::complain(&format!("kubarium: the script ends here, because {node} has no power\n"));
             return Ok(ExitCode::from(CONNECTION_LOST));
         }
-        if has_exited {
-            return Ok(ExitCode::from(code.to_le_bytes()[0]));
+        if has_exited || !json {
+            last_code = ExitCode::from(code.to_le_bytes()[0]);
         }
-        if !is_read {
+        if has_exited || !is_read {
             break;
         }
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(last_code)
 }
 
 /// Lets time pass until a command has ended, and returns its exit code.

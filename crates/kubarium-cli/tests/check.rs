@@ -84,10 +84,10 @@ fn etcdctl_in_a_block_without_a_language_is_neither_output_nor_passed_over() {
 }
 
 #[test]
-fn a_failure_has_its_tip_and_a_strict_check_has_the_real_etcdctl() {
+fn a_failure_has_its_tip_and_a_removed_command_fails() {
     let page = "```sh\nk get nodes\n```\n```sh\netcdctl get a\n```\n```sh\netcdctl snapshot restore a.db --data-dir new\n```\n";
     let parts = ["    tip: This etcd only accepts TLS", "    try: etcdctl --cacert", "in `etcdutl`", "failures 2\n"];
-    check(&folder("tips", &[("a.md", page)]), "--kubernetes --strict a.md", 1, &parts);
+    check(&folder("tips", &[("a.md", page)]), "--kubernetes a.md", 1, &parts);
 }
 
 #[test]

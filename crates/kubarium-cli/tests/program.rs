@@ -36,14 +36,16 @@ fn check(program: &str, line: &str, input: &str, expected: (i32, &str, &str)) {
 }
 
 #[test]
-fn a_script_ends_with_exit_or_a_failure_after_set_e() {
+fn a_script_ends_with_the_code_of_its_last_command() {
     let run = |script| {
         let Ended { code, out, .. } = start(PROGRAM, &["run", "-"], script);
         (code, out)
     };
     assert_eq!(run("echo one\nif true; then exit 3; fi\necho two\n"), (Some(3), "one\n".into()));
     assert_eq!(run("(exit 4)\nset -e\nfalse || echo one\nfalse\necho two\n"), (Some(1), "one\n".into()));
-    assert_eq!(run("(sleep 1; echo one) &\nwait\necho two\nfalse\n"), (Some(0), "one\ntwo\n".into()));
+    assert_eq!(run("(sleep 1; echo one) &\nwait\necho two\nfalse\n"), (Some(1), "one\ntwo\n".into()));
+    assert_eq!(run("false\necho one\n"), (Some(0), "one\n".into()));
+    assert_eq!(run("(exit 4)\n\n# the end\n"), (Some(4), String::new()));
 }
 
 #[test]
@@ -71,7 +73,7 @@ fn a_cluster_that_outgrows_its_memory_ends_with_a_message() {
 
 #[test]
 fn notices_are_not_part_of_the_output() {
-    check(PROGRAM, "run -", "trivy 2> /dev/null\n", (0, "", "kubarium: Kubarium has no program trivy"));
+    check(PROGRAM, "run -", "trivy 2> /dev/null\n", (127, "", "kubarium: Kubarium has no program trivy"));
     check(
         PROGRAM,
         "run --json -",
@@ -116,7 +118,8 @@ fn options_start_every_kind_of_cluster() {
     check(PROGRAM, "--control-plane-only", "ls /etc/kubernetes/manifests", (0, "etcd.yaml", ""));
     check(PROGRAM, "--workers 1", "kubectl get nodes --no-headers | wc -l", (0, "2", ""));
     check(PROGRAM, "--bare-nodes --workers 1", "ssh worker1 hostname", (0, "worker1", ""));
-    check(PROGRAM, "--members 1", "etcdctl version", (0, "API version: 3.5", ""));
+    check(PROGRAM, "--members 1", "etcdctl version", (0, "API version: 3.6", ""));
+    check(PROGRAM, "--members 1 --etcd 3.5", "etcdctl version", (0, "API version: 3.5", ""));
     check(PROGRAM, "--members 1 --etcd 3.7", "etcdctl version", (0, "API version: 3.7", ""));
 }
 

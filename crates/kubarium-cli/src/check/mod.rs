@@ -28,7 +28,7 @@ struct Options {
     limit: u64,
     updates: bool,
     is_verbose: bool,
-    /// Whether a page also fails for commands that have not run, or that only work in stored sessions.
+    /// Whether a page also fails for commands that have not run.
     is_strict: bool,
 }
 
@@ -196,11 +196,7 @@ fn report_unmarked(path: &Path, text: &str, is_failure: bool) -> Result<usize, S
 
 fn begin(scenario: &Scenario, options: &Options) -> Result<World, String> {
     let exchange = &options.world.exchange;
-    let mut session = options.world.session()?;
-    // Unless a session names its release, etcdctl on a node still has the commands that the real one has lost.
-    if options.is_strict && session.setup.has_fixed_etcd() && session.etcd_release().is_none() {
-        session = session.with_etcd(Some(protocol::EtcdRelease::CURRENT));
-    }
+    let session = options.world.session()?;
 
     let mut world = match &scenario.world {
         Some(lab) => World::of_lab(session.seed, lab, &exchange.machines(), Some(world::Kubernetes::kubeadm()))?,
