@@ -1,4 +1,4 @@
-// Decides when the browser stores the site for use without a network (service-worker/). That downloads about 14 MB, so it
+// Decides when the browser stores the site for use without a network (service-worker/). That is a large download, so it
 // waits until somebody asks for it, finishes a chapter or a lab, or works with the site on a second day.
 
 /** How long the answer to a request stays on the page, in milliseconds. */
