@@ -86,10 +86,15 @@ impl<A> Node<A> {
         self
     }
 
+    /// Whether its children are the segments of one [path](Self::path).
+    pub fn is_segmented(&self) -> bool {
+        self.attributes.iter().any(|(name, _)| *name == SEGMENTED)
+    }
+
     /// The text of the element and its descendants.
     pub fn words(&self) -> String {
         let kids: Vec<String> = self.kids.iter().map(Self::words).filter(|words| !words.is_empty()).collect();
-        let separator = if self.attributes.iter().any(|(name, _)| *name == SEGMENTED) { "" } else { " " };
+        let separator = if self.is_segmented() { "" } else { " " };
         if self.kids.is_empty() { self.text.clone() } else { kids.join(separator) }
     }
 

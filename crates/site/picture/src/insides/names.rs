@@ -15,6 +15,11 @@ pub fn shorten(picture: &mut Picture) {
 }
 
 fn shorten_texts(node: &mut Node) {
+    // By itself, the last segment of a key looks like a name.
+    if node.is_segmented() && short_name(&node.words()).is_none() {
+        return;
+    }
+
     let short = without_hashes(&node.text);
     if short != node.text {
         node.text = short;
@@ -49,5 +54,21 @@ mod tests {
         for kept in ["web-85d558b9c4", "kube-proxy-6m8dl", "my-second-nginx", "/registry/pods/a/web-85d558b9c4-6m8dl"] {
             assert_eq!(without_hashes(kept), kept);
         }
+    }
+
+    #[test]
+    fn a_key_stays_whole_although_its_line_can_break() {
+        let shown = |path: &str| {
+            let mut node: Node = crate::element::el("span", "").path(path);
+            shorten_texts(&mut node);
+            node.words()
+        };
+
+        let key = "/registry/pods/default/web-85d558b9c4-6m8dl";
+        assert_eq!(shown(key), key);
+        assert_eq!(
+            shown("a-namespace-with-a-long-name/web-85d558b9c4-6m8dl"),
+            "a-namespace-with-a-long-name/web…6m8dl"
+        );
     }
 }
