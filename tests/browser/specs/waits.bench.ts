@@ -23,7 +23,11 @@ const ADDRESSES = [
   'incidents#easy-35',
   'incidents#hard-7',
 ];
-const TRIALS = ['etcd', 'essentials'];
+/** A task of each trial that has a console. */
+const TRIALS = [
+  { trial: 'etcd', task: 'Task 1' },
+  { trial: 'essentials', task: 'Task 7' },
+];
 /** The last chapters with the most to replay, each with a line after which its card offers every way back. */
 const LAST_STEPS = [
   { note: 'run-an-application', harm: 'kubectl delete deployment db' },
@@ -100,11 +104,11 @@ for (const note of books()) {
   });
 }
 
-for (const trial of TRIALS) {
+for (const { trial, task } of TRIALS) {
   test(`trial ${trial}`, async ({ site, page }, info) => {
     await page.goto(`trials/${trial}`);
     await button(page, 'Start the trial').click();
-    await report(`trials/${trial}, task 1`, site, info, () => page.getByRole('link', { name: 'Task 1' }).first().click());
+    await report(`trials/${trial}, ${task}`, site, info, () => page.getByRole('link', { name: task }).first().click());
   });
 }
 
