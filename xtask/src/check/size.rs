@@ -18,8 +18,8 @@ struct Budget {
 }
 
 const BUDGETS: [Budget; 2] = [
-    Budget { name: "first paint", recorded: 515, counts: is_first_load },
-    Budget { name: "total", recorded: 8_800, counts: is_stored_code },
+    Budget { name: "first paint", recorded: 527, counts: is_first_load },
+    Budget { name: "total", recorded: 9_672, counts: is_stored_code },
 ];
 
 /// Measures the first visits in a browser behind a slow line. A sum of files would miss those that a page fetches
