@@ -24,7 +24,7 @@ pub fn read(store: &Store, folder: &str, limit: usize) -> (Vec<KeyValue>, u64) {
     read_at(store, folder, limit, 0)
 }
 
-/// The same at a revision, or now if that is 0 or compacted.
+/// The first keys with a prefix and their number at a revision, or now if that revision is 0 or compacted.
 pub fn read_at(store: &Store, folder: &str, limit: usize, revision: i64) -> (Vec<KeyValue>, u64) {
     let mut end = folder.as_bytes().to_vec();
     match end.last_mut() {

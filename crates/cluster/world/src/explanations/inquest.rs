@@ -38,7 +38,7 @@ pub trait Investigation {
 /// The questions of the program `why`.
 #[derive(Default)]
 pub(crate) struct Questions {
-    /// Those that have no answer yet, each with its program. Meanwhile, no time passes.
+    /// The questions that have no answer yet, each with its program. Meanwhile, no time passes.
     open: Vec<(u64, Pending)>,
     /// The line that has last run `why`, and the slug of the note on its answer, until a driver has offered that note.
     note_of_answer: Option<(TypedLine, String)>,

@@ -24,7 +24,7 @@ pub struct Kubernetes {
     pub(crate) switched_off: &'static SwitchedOff,
     /// Creates the initial workload of a cluster.
     pub(crate) workload: Components,
-    /// The same with a Service.
+    /// Creates the initial workload with a Service.
     pub(crate) exposed_workload: Components,
     /// Whether every node is ready and all containers are running.
     pub(crate) is_ready: fn(&World) -> bool,
