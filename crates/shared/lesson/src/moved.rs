@@ -57,19 +57,24 @@ impl<'a> Row<'a> {
     }
 }
 
-/// The table. Its rows lead from what is gone to what exists, so following it twice changes nothing.
+/// The table, in the order of the old notes. Its rows lead from what is gone to what exists, so following it twice
+/// changes nothing.
 #[derive(Clone, Debug)]
 pub struct Moved<'a>(Vec<Row<'a>>);
 
 impl<'a> Moved<'a> {
     /// Skips the lines that are not rows; reading the content folder reports those.
     pub fn parse(text: &'a str) -> Self {
-        Self(text.lines().filter_map(Row::parse).collect())
+        let mut rows: Vec<Row<'a>> = text.lines().filter_map(Row::parse).collect();
+        rows.sort_by_key(|row| row.old.note);
+        Self(rows)
     }
 
     /// The target of the row for an ID with this prefix.
     fn find(&self, note: &str, prefix: &str, id: &str) -> Option<Spot<'a>> {
-        let row = self.0.iter().find(|row| row.old.note == note && row.old.id.strip_prefix(prefix) == Some(id))?;
+        let first = self.0.partition_point(|row| row.old.note < note);
+        let mut of_note = self.0[first..].iter().take_while(|row| row.old.note == note);
+        let row = of_note.find(|row| row.old.id.strip_prefix(prefix) == Some(id))?;
         Some(row.new)
     }
 
