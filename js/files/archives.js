@@ -1,6 +1,5 @@
 // Reads tar and zip archives, and recognizes files that are not what their names say.
 import { BYTES_MAX, FILES_MAX, TOO_MANY, breathe, expand } from './bytes.js';
-import { gunzip } from './gunzip.js';
 import { CLUTTER, decodeName } from './names.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
@@ -12,6 +11,8 @@ import { CLUTTER, decodeName } from './names.js';
 /** The endings of the archives that are unpacked. */
 export const ARCHIVE = /\.(tar|tar\.gz|tgz|zip)$/i;
 const BLOCK = 512;
+/** Not a literal in the import, because only the build creates this file. */
+const GUNZIP = './gunzip.js';
 const DAMAGED = 'it is damaged or cut short';
 /** The extra fields of a zip entry with its large numbers, and with its name in UTF-8 (APPNOTE.TXT, 4.5.3 and 4.6.9). */
 const [ZIP64, UNICODE_PATH] = [0x0001, 0x7075];
@@ -95,6 +96,20 @@ async function unpackOnce(name, bytes, signal) {
   }
 }
 
+/**
+ * Expands a gzip file, and throws like {@link expand}.
+ * @param {Bytes} bytes
+ * @param {number} limit
+ * @param {AbortSignal} signal
+ */
+async function gunzip(bytes, limit, signal) {
+  /** @type {typeof import('../bundles/gunzip.js')} */
+  const { gunzipStream } = await import(GUNZIP).catch((cause) => {
+    throw new Error('the script that expands it could not be loaded', { cause });
+  });
+  return expand(bytes, gunzipStream(), limit, signal);
+}
+
 /** @param {string} path */
 const isClutter = (path) => CLUTTER.test(path.replaceAll('\\', '/'));
 
@@ -176,7 +191,7 @@ async function unzip(bytes, signal) {
     if (!/[/\\]$/.test(path) && !isClutter(path)) {
       const start = header + 30 + number(header + 26, 2) + number(header + 28, 2);
       const stored = bytes.subarray(start, start + storedSize);
-      const content = method === 8 ? await expand(stored, 'deflate-raw', room, signal) : stored;
+      const content = method === 8 ? await expand(stored, new DecompressionStream('deflate-raw'), room, signal) : stored;
       if ((room -= content.length) < 0) throw new Error('it expands to more than 64 MiB');
       if ((await crc32(content, signal)) !== number(at + 16, 4)) throw new Error(DAMAGED);
       const isLink = (mode & 0o170000) === 0o120000;

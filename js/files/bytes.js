@@ -100,11 +100,11 @@ export function gzip(parts, signal, progress) {
 /**
  * Expands compressed data. Throws a `RangeError` beyond the limit, and a `TypeError` if the data is damaged.
  * @param {Bytes} bytes
- * @param {CompressionFormat} format
+ * @param {ReadableWritablePair<Bytes, Bytes>} expander
  * @param {number} limit
  * @param {AbortSignal} [signal]
  */
-export function expand(bytes, format, limit, signal) {
-  const stream = slices([bytes], 4 << 10, signal).pipeThrough(new DecompressionStream(format));
+export function expand(bytes, expander, limit, signal) {
+  const stream = slices([bytes], 4 << 10, signal).pipeThrough(expander);
   return collect(stream, limit, 'it expands to more than 64 MiB');
 }

@@ -1,4 +1,4 @@
-//! The scripts in `js/files` and `js/editor`, which are fetched when they are first needed.
+//! The scripts in `js/files` and `js/bundles`, which are fetched when they are first needed.
 
 use crate::base::script;
 use js_sys::{Array, Promise, Uint8Array};

@@ -67,3 +67,17 @@ test('a gzip file may have several members and padding', async ({ page }) => {
   }
   await expect(drop(page, 'x.tgz', Buffer.concat(members).subarray(0, -20))).rejects.toThrow('damaged or cut short');
 });
+
+test('a member of a gzip file may end at any byte, and its checksum counts', async ({ page }) => {
+  const text = 'x'.repeat(10_000);
+  const whole = tar(tarEntry('a/b', Buffer.from(text)));
+  // The page reads slices of 4 KiB, and a member that is not compressed has 23 bytes of its own.
+  for (const end of [4095, 4096, 4097]) {
+    const first = gzipSync(whole.subarray(0, end - 23), { level: 0 });
+    expect(first).toHaveLength(end);
+    expect(await drop(page, 'x.tgz', first, gzipSync(whole.subarray(end - 23)))).toEqual({ paths: ['a/b'], text });
+  }
+  const changed = gzipSync(whole, { level: 0 });
+  changed[2000] += 1;
+  await expect(drop(page, 'x.tgz', changed)).rejects.toThrow('damaged or cut short');
+});

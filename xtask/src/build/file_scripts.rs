@@ -1,8 +1,8 @@
-//! The scripts of the tab Files: those in `js/files` as they are, and CodeMirror (`js/editor`) as one bundle.
+//! The scripts of the tab Files: those in `js/files` as they are, and those in `js/bundles` with their npm packages.
 
 use anyhow::Result;
 use fnv1a::Fnv64;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::build::postbuild::{read, write};
 use crate::build::{cache, site};
@@ -12,11 +12,13 @@ use crate::{setup, sh};
 const FOLDER: &str = "site-files-";
 /// The folder's name in `index.html`.
 const PLACEHOLDER: &str = "content=\"files/\"";
-const EDITOR: &str = "js/editor";
-const BUNDLE: &str = "codemirror.js";
+const SOURCES_OF_BUNDLES: &str = "js/bundles";
+const EDITOR: &str = "codemirror.js";
+/// The bundles. The source of each has the same name, with the extension `ts`.
+const BUNDLES: [&str; 2] = [EDITOR, "gunzip.js"];
 
 /// Writes the scripts to a folder with a hash in its name, and returns the page with that name. During development,
-/// the site can do without the bundle, which needs Node: its editor is then a plain text field.
+/// the site can do without the bundles, which need Node.
 pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String> {
     let sources = sh::root().join("js/files");
     let mut scripts = Vec::new();
@@ -24,8 +26,14 @@ pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String> {
         scripts.push((read(&sources.join(&name))?, name));
     }
     match bundle() {
-        Ok(script) => scripts.push((script, BUNDLE.into())),
-        Err(reason) if dev => println!("The tab Files gets a plain text field as its editor: {reason:#}"),
+        Ok(folder) => {
+            for name in BUNDLES {
+                scripts.push((read(&folder.join(name))?, name.into()));
+            }
+        }
+        Err(reason) if dev => {
+            println!("The tab Files gets a plain text field as its editor, and cannot unpack gzip: {reason:#}");
+        }
         Err(reason) => return Err(reason),
     }
     let hash = scripts.iter().fold(Fnv64::EMPTY, |hash, (script, _)| hash.bytes(script.as_bytes()));
@@ -40,15 +48,23 @@ pub fn write_poster(out: &Path) -> Result<()> {
     sh::copy_content(&sh::root().join("js/files/poster.js"), &out.join("files/poster.js"))
 }
 
-fn bundle() -> Result<String> {
-    let cache = sh::target_dir().join("editor");
-    let sources = ["bundle.mjs", "codemirror.ts", "package-lock.json"].map(|name| sh::root().join(EDITOR).join(name));
+/// Brings the bundles up to date, and returns their folder.
+fn bundle() -> Result<PathBuf> {
+    let cache = sh::target_dir().join("bundles");
+    let folder = sh::root().join(SOURCES_OF_BUNDLES);
+    let source_of = |bundle: &str| folder.join(bundle).with_extension("ts");
+    let mut inputs = vec![folder.join("bundle.mjs"), folder.join("package-lock.json")];
+    inputs.extend(BUNDLES.map(source_of));
 
-    cache::update(&cache, &sources, |_, files| {
-        setup::for_editor()?;
-        write(&files.join(BUNDLE), &sh::command_in(EDITOR, "node").arg("bundle.mjs").read()?)
+    cache::update(&cache, &inputs, |_, files| {
+        setup::for_bundles()?;
+        for name in BUNDLES {
+            let script = sh::command_in(&folder, "node").arg("bundle.mjs").arg(source_of(name)).read()?;
+            write(&files.join(name), &script)?;
+        }
+        Ok(())
     })?;
-    read(&cache::files(&cache).join(BUNDLE))
+    Ok(cache::files(&cache))
 }
 
 /// Whether a file in the finished folder is one of these scripts.
@@ -57,6 +73,6 @@ pub fn owns(file: &Path) -> bool {
 }
 
 /// Whether it is CodeMirror, which only those visitors download who open a file.
-pub fn is_bundle(file: &Path) -> bool {
-    owns(file) && file.ends_with(BUNDLE)
+pub fn is_editor(file: &Path) -> bool {
+    owns(file) && file.ends_with(EDITOR)
 }

@@ -18,7 +18,7 @@ pub enum Minifier {
 }
 
 fn esbuild() -> Cmd<'static> {
-    sh::command(sh::root().join("js/editor/node_modules/.bin").join(sh::node_tool("esbuild")))
+    sh::command(sh::root().join("js/bundles/node_modules/.bin").join(sh::node_tool("esbuild")))
         .args([TARGETS, "--charset=utf8"])
 }
 

@@ -30,7 +30,7 @@ pub fn is_kept(file: &Path) -> bool {
     let is_text_of_notes = file == Path::new(notes_folder::TEXTS);
     shown
         || is_text_of_notes
-        || hashed && !file_scripts::is_bundle(file)
+        || hashed && !file_scripts::is_editor(file)
         || file.starts_with("content") && !is_source
         || worker::owns(file)
 }

@@ -42,14 +42,14 @@ pub fn for_build() -> Result<()> {
 /// Installs the tools for the shipped site, which is optimized for size.
 pub fn for_release() -> Result<()> {
     for_build()?;
-    for_editor()?;
+    for_bundles()?;
     part("wasm-opt, fonts", node::for_release)?;
     fonts::check_copies()
 }
 
-/// Installs CodeMirror and its bundler.
-pub fn for_editor() -> Result<()> {
-    part("editor", node::for_editor)
+/// Installs the npm packages that ship, and their bundler.
+pub fn for_bundles() -> Result<()> {
+    part("bundles", node::for_bundles)
 }
 
 /// Options of LLVM for the cluster's modules, which keep functions small.
@@ -91,7 +91,7 @@ pub fn for_code() -> Result<()> {
 
 /// Installs the npm packages that check and run the scripts.
 pub fn for_scripts() -> Result<()> {
-    for_editor()?;
+    for_bundles()?;
     part("npm packages", node::for_tests)
 }
 

@@ -1,6 +1,6 @@
-//! Node, and the packages from its registry in the versions of the lock files: wasm-opt in `xtask` and CodeMirror in
-//! `js/editor`, for the shipped site; Playwright, axe, Lighthouse, TypeScript and oxlint in `tests/browser`, for the
-//! tests.
+//! Node, and the packages from its registry in the versions of the lock files: wasm-opt in `xtask` and CodeMirror and
+//! pako in `js/bundles`, for the shipped site; Playwright, axe, Lighthouse and the checkers of scripts in
+//! `tests/browser`, for the tests.
 
 use std::path::Path;
 
@@ -15,8 +15,8 @@ pub fn for_release() -> Result<Outcome> {
     packages("xtask")
 }
 
-pub fn for_editor() -> Result<Outcome> {
-    packages("js/editor")
+pub fn for_bundles() -> Result<Outcome> {
+    packages("js/bundles")
 }
 
 pub fn for_tests() -> Result<Outcome> {
