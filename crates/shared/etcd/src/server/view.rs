@@ -152,7 +152,10 @@ impl EntryView {
             Some(op) => op_words(op, outcome),
             None => "?".to_owned(),
         };
-        if let Some((cut, _)) = words.char_indices().nth(LONGEST) {
+        // Each frame describes the entries again, and few of them are long enough to need their characters counted.
+        if words.len() > LONGEST
+            && let Some((cut, _)) = words.char_indices().nth(LONGEST)
+        {
             words.truncate(cut);
             words.push('…');
         }
