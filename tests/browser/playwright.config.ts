@@ -6,9 +6,10 @@ const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
 
 const UNDER_LOAD = /smooth\.spec\.ts$/;
 
-/** The local site has large modules, and a test ends before it gains from optimizing most of their functions. */
+/** The local site has large modules. A test never calls most of their functions, and ends before it gains from optimizing the others. */
+const FOR_LARGE_MODULES = '--js-flags=--wasm-lazy-validation --no-wasm-inlining --wasm-tiering-budget=200000000';
 const ON_LOCAL_SITE = {
-  launchOptions: { ...CHROMIUM, args: [...CHROMIUM.args, '--js-flags=--no-wasm-inlining --wasm-tiering-budget=200000000'] },
+  launchOptions: { ...CHROMIUM, args: [...CHROMIUM.args, FOR_LARGE_MODULES] },
 };
 
 export default defineConfig({
