@@ -18,7 +18,7 @@ use crate::check::scope::Scope;
 use crate::check::steps::{self, Outcome, Step, Tally, step};
 use crate::check::{clients, mutants, packages, real_etcd, scripts, size, tidy};
 use crate::release::{install, package};
-use crate::setup::installer::CONDA;
+use crate::setup::installer::{CARGO, CONDA};
 use crate::{setup, sh};
 use static_server::Server;
 
@@ -26,7 +26,7 @@ use static_server::Server;
 static STEPS: [Step; 32] = [
     step("format", &[], format, "rustfmt"),
     step("tidy", &[], project_rules, "the rules of this repository"),
-    step("scripts", &[], scripts::step, "types and lints of scripts, and what browsers support"),
+    step("scripts", &[], scripts::step, "types, lints and format of scripts, and what browsers support"),
     step("clippy", &[], clippy, "no warning from the compiler or Clippy"),
     step("tests", &[], tests, "`cargo test`: etcd, the commands, the page, and the content"),
     step("rest", &[], rest, "the native tests that `cargo test` leaves out"),
@@ -232,7 +232,7 @@ fn advisories() -> Result<Outcome> {
     }
 
     let crates = cargo_deny()?.arg("advisories").run();
-    let packages = sh::command_in("js/editor", sh::node_tool("npm")).args(["audit", "--omit=dev"]).run();
+    let packages = sh::command_in("js/bundles", sh::node_tool("npm")).args(["audit", "--omit=dev"]).run();
     one(crates.and(packages))
 }
 
@@ -252,10 +252,7 @@ fn local_browser() -> Result<Outcome> {
 }
 
 fn trunk() -> Result<Outcome> {
-    if let Some(skipped) = CONDA.missing() {
-        return Ok(skipped);
-    }
-    let program = CONDA.install("trunk", &["trunk=0.21.14"])?.join("bin/trunk");
+    let program = CARGO.install("trunk", &["trunk@0.22.1"])?.join("bin/trunk");
     let out = sh::target_dir().join("dist-trunk");
     sh::command(program).args(["--skip-version-check", "build", "--dist"]).arg(&out).run()?;
 

@@ -25,6 +25,14 @@ pub const CONDA: Installer = Installer {
     name: "micromamba (https://mamba.readthedocs.io)",
 };
 
+/// For programs that only run for moments, so it does not optimize them.
+pub const CARGO: Installer = Installer {
+    program: "cargo",
+    probe: &["--version"],
+    install: &["install", "--locked", "--quiet", "--debug", "--root"],
+    name: "Cargo",
+};
+
 pub const PIP: Installer = Installer {
     program: "python3",
     probe: &["-m", "pip", "--version"],
