@@ -85,13 +85,17 @@ const SAMPLES = [
 ];
 
 for (const { world, note, ids } of SAMPLES) {
-  test(`steps on ${world} get the program's verdicts, also after a reload`, { tag: '@gate' }, async ({ site }, info) => {
-    const warnings = failedReviews(site.page);
-    const outcomes = await playInOrder(site, note, await samplesOf(note, ids), ids[ids.length - 1]);
+  test(
+    `steps on ${world} get the program's verdicts, also after a reload`,
+    { tag: '@gate' },
+    async ({ site }, info) => {
+      const warnings = failedReviews(site.page);
+      const outcomes = await playInOrder(site, note, await samplesOf(note, ids), ids[ids.length - 1]);
 
-    expectSameVerdicts(outcomes, info);
-    expect(warnings).toEqual([]);
-  });
+      expectSameVerdicts(outcomes, info);
+      expect(warnings).toEqual([]);
+    },
+  );
 }
 
 test('the solution is accepted to the letter after a wrong value', async ({ site, page }) => {
@@ -149,7 +153,12 @@ test('a lab notices harm in the middle of a pasted answer', async ({ site, page 
   await labIsReady(page);
   const solution = (await page.locator('details.solution .typed pre').allTextContents()).join('\n');
 
-  await site.run(solution.replace(/etcdctl put \/answer\/count (.*)/, 'n=$1; etcdctl del --prefix /services/; etcdctl put /answer/count $$n'));
+  await site.run(
+    solution.replace(
+      /etcdctl put \/answer\/count (.*)/,
+      'n=$1; etcdctl del --prefix /services/; etcdctl put /answer/count $$n',
+    ),
+  );
   await expect(reply(page)).toHaveText(/^Not yet\. You deleted the key \/services\//);
 });
 

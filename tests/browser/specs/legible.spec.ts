@@ -25,34 +25,50 @@ test('the first cluster is legible through a rollout, a stuck rollout and a lost
   await site.outputOf('kubectl set image deployment web nginx=nginx:1.27 && kubectl rollout pause deployment web');
   await expect(pods(page).filter({ hasText: 'revision 2' }).first()).toBeVisible();
   await check(page, 'rollout');
-  await site.outputOf('kubectl rollout resume deployment web && kubectl set image deployment web nginx=nginx:no-such-tag');
-  await site.outputOf('kubectl expose deployment web --port=80; kubectl run crash --image=busybox -- false; kubectl create service clusterip shop --tcp=80');
+  await site.outputOf(
+    'kubectl rollout resume deployment web && kubectl set image deployment web nginx=nginx:no-such-tag',
+  );
+  await site.outputOf(
+    'kubectl expose deployment web --port=80; kubectl run crash --image=busybox -- false; kubectl create service clusterip shop --tcp=80',
+  );
   await site.outputOf(`kubectl run nowhere --image=nginx --overrides='{"spec":{"nodeSelector":{"disk":"ssd"}}}'`);
   await setSpeed(page, 10);
-  await expect(pods(page).filter({ hasText: /ImagePull.*revision 3/ }).first()).toBeVisible();
+  await expect(
+    pods(page)
+      .filter({ hasText: /ImagePull.*revision 3/ })
+      .first(),
+  ).toBeVisible();
   await expect(pods(page).filter({ hasText: 'restarts:' })).toBeVisible();
   await check(page, 'stuck');
   await site.act('kube-scheduler', 'Cut off');
   await site.act('kubelet worker1', 'Stop');
   await expect.poll(() => site.saysOf('worker1'), { timeout: 90_000 }).toContain('notready');
-  const [panel, diagram] = await Promise.all(['.panel', '#pane-cluster'].map((part) => page.locator(part).boundingBox()));
+  const [panel, diagram] = await Promise.all(
+    ['.panel', '#pane-cluster'].map((part) => page.locator(part).boundingBox()),
+  );
   expect(panel!.x + panel!.width).toBeLessThanOrEqual(diagram!.x);
   await check(page, 'lost');
 });
 
-test('twelve workloads fit a laptop: the list counts the rest, and a failing one says why', { tag: '@gate' }, async ({ site, page }) => {
-  await page.setViewportSize({ width: 1366, height: 650 });
-  await site.ready('');
-  await site.outputOf('for n in $(seq 10); do kubectl create deployment shop$n --image=nginx; done; kubectl create deployment bad --image=nginx:nope');
-  await expect(page.locator('.diagram [data-part="Deployment bad"]')).toContainText(/1 pod: .*image/);
-  await expect(page.locator('.diagram text', { hasText: 'image not found' }).first()).toBeVisible();
-  await expect(page.locator('.diagram-box')).not.toHaveClass(/long/);
-  await expectLegible(page, 'twelve');
+test(
+  'twelve workloads fit a laptop: the list counts the rest, and a failing one says why',
+  { tag: '@gate' },
+  async ({ site, page }) => {
+    await page.setViewportSize({ width: 1366, height: 650 });
+    await site.ready('');
+    await site.outputOf(
+      'for n in $(seq 10); do kubectl create deployment shop$n --image=nginx; done; kubectl create deployment bad --image=nginx:nope',
+    );
+    await expect(page.locator('.diagram [data-part="Deployment bad"]')).toContainText(/1 pod: .*image/);
+    await expect(page.locator('.diagram text', { hasText: 'image not found' }).first()).toBeVisible();
+    await expect(page.locator('.diagram-box')).not.toHaveClass(/long/);
+    await expectLegible(page, 'twelve');
 
-  await page.getByRole('button', { name: /^Show \d+ more$/ }).click();
-  await expect(page.getByRole('button', { name: /^deployment default\// })).toHaveCount(12);
-  await expect(page.getByRole('button', { name: /^replicaset default\// })).toHaveCount(12);
-});
+    await page.getByRole('button', { name: /^Show \d+ more$/ }).click();
+    await expect(page.getByRole('button', { name: /^deployment default\// })).toHaveCount(12);
+    await expect(page.getByRole('button', { name: /^replicaset default\// })).toHaveCount(12);
+  },
+);
 
 test('three control planes are legible', async ({ site, page }) => {
   await start(site, page, 'world=ha', 'worker2');
@@ -77,7 +93,10 @@ test('an election is legible', async ({ site, page }) => {
   await check(page, 'election');
 });
 
-test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', async ({ site, page }) => {
+test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', async ({
+  site,
+  page,
+}) => {
   await site.ready('tour');
   await site.component('etcd controlplane').hover();
   await expect(page.locator('.part[data-lit] .label')).toHaveText(['kube-apiserver', 'etcd']);
@@ -115,7 +134,8 @@ const PARTS = [
 ];
 
 const LONG_NAME = 'checkout-payment-gateway';
-const PROBE = '{"spec":{"template":{"spec":{"containers":[{"name":"nginx","readinessProbe":{"httpGet":{"port":80}}}]}}}}';
+const PROBE =
+  '{"spec":{"template":{"spec":{"containers":[{"name":"nginx","readinessProbe":{"httpGet":{"port":80}}}]}}}}';
 
 /** The applications to look at, each with the commands that create it, and the command that the pictures then show. */
 const APPLICATIONS = [
@@ -164,7 +184,10 @@ for (const application of APPLICATIONS) {
     }
 
     for (const part of ['worker1', `deployment ${namespace}/${name}`, `pod ${namespace}/${name}`]) {
-      await page.getByRole('button', { name: new RegExp(`^${part}`) }).first().click();
+      await page
+        .getByRole('button', { name: new RegExp(`^${part}`) })
+        .first()
+        .click();
       await expect(site.panel.locator('.about p').first()).toBeVisible();
       await expectLegibleAtEachSize(page, `${name}, panel of ${part}`);
     }
@@ -255,7 +278,9 @@ for (const [path, titles] of Object.entries(STORIES)) {
 
 test('a cause sits on its object, and is legible', async ({ site, page }) => {
   await site.ready('tour');
-  await site.outputOf('kubectl taint node worker1 repair=yes:NoSchedule; kubectl label $(kubectl get pods -o name | head -n 1) app=other --overwrite');
+  await site.outputOf(
+    'kubectl taint node worker1 repair=yes:NoSchedule; kubectl label $(kubectl get pods -o name | head -n 1) app=other --overwrite',
+  );
   await expect(page.getByRole('img', { name: /^worker1: the taint repair=yes/ })).toBeVisible();
   await expect(pods(page).filter({ hasText: 'it lacks app=web' })).toBeVisible();
   await check(page, 'causes');

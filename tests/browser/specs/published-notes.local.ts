@@ -23,28 +23,32 @@ const test = base.extend({
   },
 });
 
-test('published notes open below a path, and are readable before the wasm', { tag: '@gate' }, async ({ site, page }) => {
-  let allow = () => {};
-  const isAllowed = new Promise<void>((resolve) => (allow = resolve));
-  await page.route('**/*.wasm', (route) => isAllowed.then(() => route.continue()));
+test(
+  'published notes open below a path, and are readable before the wasm',
+  { tag: '@gate' },
+  async ({ site, page }) => {
+    let allow = () => {};
+    const isAllowed = new Promise<void>((resolve) => (allow = resolve));
+    await page.route('**/*.wasm', (route) => isAllowed.then(() => route.continue()));
 
-  await page.goto('', { waitUntil: 'domcontentloaded' });
-  await expect(page).toHaveTitle('My notes for the CKA, with a long title');
-  await page.getByRole('link', { name: 'pods', exact: true }).click();
-  await expect(page).toHaveURL(/\/x\/read\/week-1-pods$/);
-  const heading = page.getByRole('heading', { name: 'Run one' });
-  await heading.evaluate((element) => element.scrollIntoView({ block: 'center' }));
+    await page.goto('', { waitUntil: 'domcontentloaded' });
+    await expect(page).toHaveTitle('My notes for the CKA, with a long title');
+    await page.getByRole('link', { name: 'pods', exact: true }).click();
+    await expect(page).toHaveURL(/\/x\/read\/week-1-pods$/);
+    const heading = page.getByRole('heading', { name: 'Run one' });
+    await heading.evaluate((element) => element.scrollIntoView({ block: 'center' }));
 
-  allow();
-  await expect(button(page, 'Contents')).toBeVisible();
-  await expect(heading).toBeInViewport();
-  await button(page, 'cat pod.yaml').click();
-  await expect(site.input).toHaveValue(/^cd ~\/.*week 1.* && cat pod\.yaml$/, { timeout: 120_000 });
-  expect(await site.outputOf(await site.input.inputValue())).toEqual(['kind: Pod']);
+    allow();
+    await expect(button(page, 'Contents')).toBeVisible();
+    await expect(heading).toBeInViewport();
+    await button(page, 'cat pod.yaml').click();
+    await expect(site.input).toHaveValue(/^cd ~\/.*week 1.* && cat pod\.yaml$/, { timeout: 120_000 });
+    expect(await site.outputOf(await site.input.inputValue())).toEqual(['kind: Pod']);
 
-  await door(page, 'Learn').click();
-  await page.getByRole('banner').getByRole('link', { name: 'My notes for the CKA' }).click();
-  await expect(page).toHaveURL(/\/x\/read\/readme$/);
-  await page.setViewportSize({ width: 320, height: 640 });
-  expect(await excess(page)).toBe(0);
-});
+    await door(page, 'Learn').click();
+    await page.getByRole('banner').getByRole('link', { name: 'My notes for the CKA' }).click();
+    await expect(page).toHaveURL(/\/x\/read\/readme$/);
+    await page.setViewportSize({ width: 320, height: 640 });
+    expect(await excess(page)).toBe(0);
+  },
+);

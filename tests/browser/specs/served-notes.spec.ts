@@ -29,43 +29,49 @@ const test = base.extend<{ folder: string }>({
   },
 });
 
-test('a saved note shows at the same place, while a watch goes on', { tag: '@gate' }, async ({ site, page, folder }) => {
-  await site.ready('');
-  await expect(page).toHaveTitle('My CKA');
-  await expect(page.getByRole('img', { name: 'a pod' })).toHaveJSProperty('naturalWidth', 40);
-  const contents = page.getByRole('navigation', { name: 'Contents' }).getByRole('link');
-  await expect(contents).toHaveText(['My CKA', 'Week 2', 'The end']);
+test(
+  'a saved note shows at the same place, while a watch goes on',
+  { tag: '@gate' },
+  async ({ site, page, folder }) => {
+    await site.ready('');
+    await expect(page).toHaveTitle('My CKA');
+    await expect(page.getByRole('img', { name: 'a pod' })).toHaveJSProperty('naturalWidth', 40);
+    const contents = page.getByRole('navigation', { name: 'Contents' }).getByRole('link');
+    await expect(contents).toHaveText(['My CKA', 'Week 2', 'The end']);
 
-  await contents.getByText('Week 2').click();
-  await site.run('(sleep 20; while sleep 2; do etcdctl put tick tock >/dev/null; done) & etcdctl watch tick');
-  const heading = page.getByRole('heading', { name: 'The scheduler' });
-  await heading.evaluate((element) => element.scrollIntoView({ block: 'center' }));
-  const top = async () => (await heading.boundingBox())?.y ?? Number.NaN;
+    await contents.getByText('Week 2').click();
+    await site.run('(sleep 20; while sleep 2; do etcdctl put tick tock >/dev/null; done) & etcdctl watch tick');
+    const heading = page.getByRole('heading', { name: 'The scheduler' });
+    await heading.evaluate((element) => element.scrollIntoView({ block: 'center' }));
+    const top = async () => (await heading.boundingBox())?.y ?? Number.NaN;
 
-  const [note, times] = [join(folder, '2 week.md'), [] as number[]];
-  for (let version = 1; version <= 10; version++) {
-    const place = await top();
+    const [note, times] = [join(folder, '2 week.md'), [] as number[]];
+    for (let version = 1; version <= 10; version++) {
+      const place = await top();
+      const savedAt = performance.now();
+      // Some editors write in place, and others rename a new file.
+      writeFileSync(version % 2 ? note : `${note}.tmp`, week(version));
+      if (version % 2 === 0) renameSync(`${note}.tmp`, note);
+
+      await page.waitForFunction((words) => document.body.textContent.includes(words), `Version ${version} of`);
+      times.push(Math.round(performance.now() - savedAt));
+      // Browsers scroll by whole pixels.
+      expect(Math.abs((await top()) - place)).toBeLessThanOrEqual(1);
+    }
+
+    await button(page, 'Contents').click();
     const savedAt = performance.now();
-    // Some editors write in place, and others rename a new file.
-    writeFileSync(version % 2 ? note : `${note}.tmp`, week(version));
-    if (version % 2 === 0) renameSync(`${note}.tmp`, note);
+    writeFileSync(join(folder, '3 new.md'), '# A new note');
+    await page.waitForFunction(() => document.querySelector('.own-outline')?.textContent.includes('A new note'));
+    console.log(
+      `Milliseconds until a save shows: ${times.join(', ')}; a new note: ${Math.round(performance.now() - savedAt)}`,
+    );
 
-    await page.waitForFunction((words) => document.body.textContent.includes(words), `Version ${version} of`);
-    times.push(Math.round(performance.now() - savedAt));
-    // Browsers scroll by whole pixels.
-    expect(Math.abs((await top()) - place)).toBeLessThanOrEqual(1);
-  }
-
-  await button(page, 'Contents').click();
-  const savedAt = performance.now();
-  writeFileSync(join(folder, '3 new.md'), '# A new note');
-  await page.waitForFunction(() => document.querySelector('.own-outline')?.textContent.includes('A new note'));
-  console.log(`Milliseconds until a save shows: ${times.join(', ')}; a new note: ${Math.round(performance.now() - savedAt)}`);
-
-  const events = async () => (await site.log.innerText()).split('PUT').length;
-  const before = await events();
-  await expect.poll(events).toBeGreaterThan(before);
-});
+    const events = async () => (await site.log.innerText()).split('PUT').length;
+    const before = await events();
+    await expect.poll(events).toBeGreaterThan(before);
+  },
+);
 
 test('changed, renamed and oversized files follow', async ({ site, page, folder }) => {
   await site.ready('');
@@ -95,7 +101,10 @@ test('the search, the outline, the diagram and the panels know your sections', a
   await site.ready('');
   await button(page, 'Search Ctrl K').click();
   await page.getByRole('searchbox').fill('wombat');
-  await page.getByRole('dialog').getByRole('link', { name: /Week 2/ }).click();
+  await page
+    .getByRole('dialog')
+    .getByRole('link', { name: /Week 2/ })
+    .click();
   await expect(page.getByRole('heading', { name: 'The scheduler' })).toBeInViewport();
   await expect(page.locator('.diagram .part.acts')).toHaveText([/kube-scheduler/]);
 

@@ -62,10 +62,15 @@ async function chaptersOf(page: Page, note: string): Promise<string[]> {
 async function nextAnswer(site: Site) {
   const mark = newMark();
   const takesLine = () =>
-    document.querySelector('#console-input:read-write') && document.querySelector('.console-line .prompt')?.textContent.trim();
+    document.querySelector('#console-input:read-write') &&
+    document.querySelector('.console-line .prompt')?.textContent.trim();
   await site.page.waitForFunction(takesLine, null, PROMPTLY);
   await site.run(`echo a''${mark}`);
-  await site.page.waitForFunction((text) => document.querySelector('[role=log]')?.textContent.includes(text), `a${mark}`, PROMPTLY);
+  await site.page.waitForFunction(
+    (text) => document.querySelector('[role=log]')?.textContent.includes(text),
+    `a${mark}`,
+    PROMPTLY,
+  );
 }
 
 /** Prints the time from the start of an action to the console's next answer, and the program's time for that cluster. */
@@ -140,7 +145,10 @@ test(`a note of ${NOTE_KILOBYTES} kB`, async ({ site, page, browser }) => {
   await site.ready('your-notes');
   await page.waitForLoadState('networkidle');
   const choosing = page.waitForEvent('filechooser');
-  await page.getByRole('button', { name: /^Choose files/ }).first().click();
+  await page
+    .getByRole('button', { name: /^Choose files/ })
+    .first()
+    .click();
   const chooser = await choosing;
 
   let seconds = 0;

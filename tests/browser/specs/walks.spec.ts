@@ -2,24 +2,34 @@
 import { ended, player, playToEnd } from '../support/player';
 import { button, expect, test } from '../support/site';
 
-const PROBE = '{"name":"nginx","readinessProbe":{"httpGet":{"path":"/","port":80},"initialDelaySeconds":5,"periodSeconds":2}}';
+const PROBE =
+  '{"name":"nginx","readinessProbe":{"httpGet":{"path":"/","port":80},"initialDelaySeconds":5,"periodSeconds":2}}';
 
 test('a rollout with a probe is followed to its end, and a link outlasts a reload', async ({ site, page }) => {
   await site.ready('./');
-  await site.outputOf('kubectl create namespace prod; kubectl -n prod create deployment web --image=nginx --replicas=2');
+  await site.outputOf(
+    'kubectl create namespace prod; kubectl -n prod create deployment web --image=nginx --replicas=2',
+  );
   await site.outputOf('kubectl -n prod rollout status deployment web');
   await site.run(`kubectl -n prod patch deployment web -p '{"spec":{"template":{"spec":{"containers":[${PROBE}]}}}}'`);
   await expect(site.log).toContainText('patched');
   await site.outputOf('kubectl -n prod rollout status deployment web', 90_000);
 
-  await page.getByRole('button', { name: /^Follow: .* patch / }).last().click();
+  await page
+    .getByRole('button', { name: /^Follow: .* patch / })
+    .last()
+    .click();
   const follow = player(page, /^Follow kubectl -n prod patch/);
   await ended(follow);
-  expect(await playToEnd(follow)).toMatch(/the pod as ready.*removes a pod.*The work is done: the Deployment prod\/web has 2 of 2/s);
+  expect(await playToEnd(follow)).toMatch(
+    /the pod as ready.*removes a pod.*The work is done: the Deployment prod\/web has 2 of 2/s,
+  );
   await page.keyboard.press('Escape');
 
   await site.lookInside('etcd controlplane');
-  const ready = page.getByRole('table', { name: 'Writes' }).getByRole('row', { name: /Pods of prod\/ ?web-.*×2.*Ready: False True/ });
+  const ready = page
+    .getByRole('table', { name: 'Writes' })
+    .getByRole('row', { name: /Pods of prod\/ ?web-.*×2.*Ready: False True/ });
   await ready.getByRole('button', { name: /^kubelet on/ }).click();
   const sees = site.inside.getByRole('group', { name: 'Sees', exact: true });
   await expect(sees).toContainText(/prod\/web….*nodeName: worker/);
@@ -49,6 +59,9 @@ test('a watch keeps its newest row in view until you scroll up, and its values c
   await addPod(4);
   expect(await table.evaluate((it) => it.scrollTop)).toBe(0);
 
-  await rows.last().getByRole('button', { name: /as YAML$/ }).click();
+  await rows
+    .last()
+    .getByRole('button', { name: /as YAML$/ })
+    .click();
   await expect(page.getByRole('region', { name: /^\/registry\/pods\/.* at revision/ })).toContainText('kind: Pod');
 });

@@ -106,11 +106,14 @@ test('a changed file of your notes reaches a cluster that was closed during the 
   // Files that you drop on a lab go to its cluster.
   await site.ready('labs/first-steps');
   const archive = tar(...Object.entries(course('new')).map(([path, text]) => tarEntry(path, Buffer.from(text))));
-  await page.waitForFunction((bytes) => {
-    const dataTransfer = new DataTransfer();
-    dataTransfer.items.add(new File([new Uint8Array(bytes)], 'cka.tar'));
-    return !document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
-  }, [...archive]);
+  await page.waitForFunction(
+    (bytes) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([new Uint8Array(bytes)], 'cka.tar'));
+      return !document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+    },
+    [...archive],
+  );
   await expect(page.getByText('Your home directory has 2 files')).toBeVisible(SLOW);
 
   await site.ready('your-notes');

@@ -149,13 +149,17 @@ export function figureFlaws(picture: Element, allowance?: Allowance): string[] {
 
       const say = (flaw: string) => found.add(`“${words}” ${flaw}`);
       const matrix = element instanceof SVGGraphicsElement ? element.getScreenCTM() : null;
-      const size = Number.parseFloat(getComputedStyle(element).fontSize) * (matrix ? Math.hypot(matrix.a, matrix.b) : 1);
+      const size =
+        Number.parseFloat(getComputedStyle(element).fontSize) * (matrix ? Math.hypot(matrix.a, matrix.b) : 1);
       const part = element.closest('.diagram :is(.part, .pod, .stop)')?.querySelector('.body')?.getBoundingClientRect();
       const lines = linesOf(text);
 
       for (const { left, right, top, bottom } of lines) {
         // A line's box is higher than its letters.
-        const box = visiblePart({ left: left + 1, right: right - 1, top: top + size / 4, bottom: bottom - size / 4 }, frames);
+        const box = visiblePart(
+          { left: left + 1, right: right - 1, top: top + size / 4, bottom: bottom - size / 4 },
+          frames,
+        );
         if (!box) continue;
         if (words.includes('…') && !mayShorten) say('has an ellipsis');
         if (size < 11.95) say('is too small');
@@ -178,7 +182,8 @@ export function figureFlaws(picture: Element, allowance?: Allowance): string[] {
 
       if (lines.length > 1 && allowance) {
         for (const word of brokenWords(text)) found.add(`“${word}” is broken`);
-        if (element.closest(BADGES) && lines.some(({ top }) => top > lines[0].top + 4)) say('is a badge of several lines');
+        if (element.closest(BADGES) && lines.some(({ top }) => top > lines[0].top + 4))
+          say('is a badge of several lines');
       }
     }
   }
@@ -193,7 +198,8 @@ export function figureFlaws(picture: Element, allowance?: Allowance): string[] {
 
     labels.forEach((label, index) => {
       const box = inner(label);
-      const say = (flaw: string) => found.add(`the label “${label.parentElement?.querySelector('text')?.textContent}” ${flaw}`);
+      const say = (flaw: string) =>
+        found.add(`the label “${label.parentElement?.querySelector('text')?.textContent}” ${flaw}`);
       if (isCrossed(box)) say('covers an arrow');
       if (parts.some((part) => overlaps(box, part.getBoundingClientRect()))) say('covers a part');
       if (labels.slice(0, index).some((other) => overlaps(box, inner(other)))) say('covers another label');

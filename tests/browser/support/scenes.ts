@@ -13,7 +13,8 @@ export const SIZES = [
 /** The pictures, and what the panel has. */
 const PLACES = '#pane-cluster .cluster, .panel-place:not(.below-picture) :is(.panel, .player)';
 /** What is as long as its content: lists, tables, logs, a diagram of many machines, and a panel with trouble. */
-const SCROLLING = '.inside, .writes-table, .store-tables, .component-log, .object-pane, .object-pane *, .diagram-window, .panel-body:has(.panel-trouble)';
+const SCROLLING =
+  '.inside, .writes-table, .store-tables, .component-log, .object-pane, .object-pane *, .diagram-window, .panel-body:has(.panel-trouble)';
 /** A phone has no room for all of an inside, of a panel, or of etcd's members with their logs. */
 const SCROLLING_ON_PHONE = `${SCROLLING}, .insides, .panel-body, .player-caption, #etcd-members`;
 /** For how many milliseconds a flaw may last while the page follows a change. */
@@ -43,7 +44,10 @@ export async function expectLegible(page: Page, scene: string) {
   expect.soft(flaws, `${scene} at ${width}`).toEqual([]);
 
   if (process.env.SCENES) {
-    await page.screenshot({ path: `${process.env.SCENES}/${scene.replace(/\W+/g, '-')}-${width}.png`, animations: 'disabled' });
+    await page.screenshot({
+      path: `${process.env.SCENES}/${scene.replace(/\W+/g, '-')}-${width}.png`,
+      animations: 'disabled',
+    });
   }
 }
 
@@ -57,7 +61,11 @@ export async function atEachSize(page: Page, scene: string, check: (message: str
   for (const size of SIZES) {
     await page.setViewportSize(size);
     // Only some pages have tabs on a phone.
-    if (size.width < 860 && (await page.locator('.workbench:not(.front)').count()) > 0 && !(await page.locator('.presented').count())) {
+    if (
+      size.width < 860 &&
+      (await page.locator('.workbench:not(.front)').count()) > 0 &&
+      !(await page.locator('.presented').count())
+    ) {
       await page.getByRole('tab', { name: 'Cluster', exact: true }).click();
     }
     await check(`${scene} at ${size.width}`);

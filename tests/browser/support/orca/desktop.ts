@@ -28,9 +28,21 @@ export class Desktop {
 
   /** Starts the display, the message bus and Orca, and waits for Orca's first words. */
   async start() {
-    const display = await this.startServer('Xvfb', ['-displayfd', '1', '-screen', '0', '1440x1000x24', '-nolisten', 'tcp']);
+    const display = await this.startServer('Xvfb', [
+      '-displayfd',
+      '1',
+      '-screen',
+      '0',
+      '1440x1000x24',
+      '-nolisten',
+      'tcp',
+    ]);
     this.env.DISPLAY = `:${display}`;
-    this.env.DBUS_SESSION_BUS_ADDRESS = await this.startServer('dbus-daemon', ['--session', '--nofork', '--print-address']);
+    this.env.DBUS_SESSION_BUS_ADDRESS = await this.startServer('dbus-daemon', [
+      '--session',
+      '--nofork',
+      '--print-address',
+    ]);
 
     const settings = join(this.folder, '.local/share/orca');
     mkdirSync(settings, { recursive: true });
