@@ -42,7 +42,8 @@ test('a link leaves out the files that no command has used, unless you tick them
   await button(page, 'Add files').click();
   const file = (name: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(`text of ${name}`) });
   await (await chooser).setFiles(['used.txt', 'secret.env', 'wanted.txt'].map(file));
-  await expect(page.getByRole('region', { name: 'Console', exact: true })).toContainText('3 files');
+  // The page offers this command once the files have arrived.
+  await expect(button(page, 'Run ls -l ~')).toBeVisible();
   await site.outputOf('etcdctl put mine < used.txt');
 
   await choose(page, 'Clusters', 'Share');
