@@ -23,7 +23,7 @@ const REPOSITORY: &str = "KUBARIUM_REPOSITORY";
 /// Files that keep their names, by their paths in the project.
 const COPIED: [&str; 3] = ["style/favicon.svg", "style/manifest.webmanifest", "js/checkpoints.js"];
 /// It has the same path in the project and in the site.
-const MANUAL_PICTURE: &str = "docs/own-notes.png";
+const NOTES_PICTURE: &str = "docs/own-notes.png";
 /// The scripts in `js` that start a worker.
 const WORKERS: [&str; 2] = ["start-worker.js", "download.js"];
 
@@ -35,7 +35,7 @@ pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<()> {
         let name = from.file_name().unwrap_or_default();
         sh::copy_content(&from, &out.join(name))?;
     }
-    sh::copy_content(&root.join(MANUAL_PICTURE), &out.join(MANUAL_PICTURE))?;
+    sh::copy_content(&root.join(NOTES_PICTURE), &out.join(NOTES_PICTURE))?;
     fonts::publish_licenses(out)?;
     let script = |name: &str| minifier.script(&root.join("js").join(name));
     for name in WORKERS {

@@ -124,6 +124,7 @@ pub static PAGES: &[Page] = &[
         "Manual",
         "Help with the site: views, timeline, keyboard shortcuts, teaching, sharing and stored data.",
     ),
+    page("docs/own-notes", "Your own notes", "Open your Markdown beside a cluster, or publish it as a site."),
     page("docs/embed", "Embed it in your page", "Embedding a cluster or a lab in a tutorial, a blog or a course."),
     page(
         "docs/program",
