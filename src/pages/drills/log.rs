@@ -3,6 +3,8 @@
 use super::{link::RoundLink, text::CommandLine};
 use crate::base::{flow::FlowLink, voice::Voice};
 use leptos::prelude::*;
+use page::console::operations::{Op, ops};
+use page::console::screen::Screen;
 use page::{drills::Answer, speech::describe_output};
 use protocol::{ConsoleChunk, Stream, trial::End};
 
@@ -54,10 +56,8 @@ fn Echo(line: String) -> impl IntoView {
 
 /// Chunks of one stream.
 fn output(chunks: &[ConsoleChunk]) -> impl IntoView + use<> {
-    let mut characters = chunks
-        .iter()
-        .flat_map(|chunk| chunk.text.chars())
-        .filter(|c| !c.is_ascii_control() || matches!(c, '\n' | '\t'));
+    let printed = printed_text(chunks);
+    let mut characters = printed.chars();
     let mut text: String = characters.by_ref().take(SHOWN_MAX).collect();
     text.extend(characters.next().map(|_| '…'));
 
@@ -67,4 +67,20 @@ fn output(chunks: &[ConsoleChunk]) -> impl IntoView + use<> {
         _ => ("drill-output", "no"),
     };
     view! { <p class=class translate=translate>{text}</p> }
+}
+
+/// The text of these chunks, without escape sequences and without what a full-screen program has drawn.
+fn printed_text(chunks: &[ConsoleChunk]) -> String {
+    let whole: String = chunks.iter().map(|chunk| chunk.text.as_str()).collect();
+    let (printed, _drawn) = Screen::default().split(&whole);
+
+    let mut text = String::new();
+    for op in ops(&printed) {
+        match op {
+            Op::Text(run) => text.push_str(&run),
+            Op::NewLine => text.push('\n'),
+            Op::Return | Op::Redraw | Op::Clear => {}
+        }
+    }
+    text
 }

@@ -267,6 +267,7 @@ test.describe('a drill', () => {
     await enter(page, 'vi answer');
     await expect(reply(page)).toContainText('That opens a full-screen program.');
     await expect(site.screen).toBeHidden();
+    await expect(page.getByRole('group', { name: 'Output' })).toHaveText(/vi answer\s*$/);
 
     await enter(page, `etcdctl get --print-value-only ${key}`);
     await expect(reply(page)).toHaveText(/^Right\. /);
