@@ -36,7 +36,10 @@ async function addAndOpen(page: Page, name: string, content: string): Promise<Lo
 }
 
 test.describe('a drop', () => {
-  test('of a folder or of any kind of archive lands in the home directory, wherever you let go', async ({ site, page }) => {
+  test('of a folder or of any kind of archive lands in the home directory, wherever you let go', async ({
+    site,
+    page,
+  }) => {
     const packed = (folder: string) => tar(tarEntry(`${folder}/name.conf`, Buffer.from(`${folder}\n`)));
     const drops: { target: Locator; name: string; files: Files }[] = [
       { target: page.getByRole('heading', { level: 1 }), name: 'plain', files: { 'plain/name.conf': 'plain\n' } },
@@ -50,7 +53,9 @@ test.describe('a drop', () => {
     for (const { target, name, files } of drops) {
       await test.step(name, async () => {
         await dropOn(target, files);
-        await expect(page.getByText(new RegExp(`^${name}/name.conf .* is in your home directory`)).first()).toBeVisible();
+        await expect(
+          page.getByText(new RegExp(`^${name}/name.conf .* is in your home directory`)).first(),
+        ).toBeVisible();
         expect(await site.outputOf(`cat ~/${name}/name.conf`)).toEqual([name]);
       });
     }
@@ -138,7 +143,10 @@ test.describe('a file from the Internet', () => {
 
   test('is fetched without your cookies', async ({ site, page, context, baseURL }) => {
     const cookies: (string | null)[] = [];
-    const headers = { 'Access-Control-Allow-Origin': new URL(baseURL ?? '').origin, 'Access-Control-Allow-Credentials': 'true' };
+    const headers = {
+      'Access-Control-Allow-Origin': new URL(baseURL ?? '').origin,
+      'Access-Control-Allow-Credentials': 'true',
+    };
     await context.addCookies([{ name: 'login', value: 'ada', url: HOST, sameSite: 'None', secure: true }]);
     await page.route(/^https:/, async (route) => {
       cookies.push(await route.request().headerValue('cookie'));
@@ -151,13 +159,18 @@ test.describe('a file from the Internet', () => {
     await expect(site.log).toContainText('soup of the day');
 
     // The second request shows that this browser would send the cookie.
-    await page.evaluate(async (host) => void (await fetch(`${host}/ada/diner/main/menu.txt`, { credentials: 'include' })), HOST);
+    await page.evaluate(
+      async (host) => void (await fetch(`${host}/ada/diner/main/menu.txt`, { credentials: 'include' })),
+      HOST,
+    );
     expect(cookies).toEqual([null, 'login=ada']);
   });
 
   test('replaces a built-in one if you choose Fetch from GitHub', async ({ site, page }) => {
     const firstLine = 'curl -sL https://k8s.io/examples/application/deployment.yaml | head -n 1';
-    await page.route(/^https:/, (route) => route.fulfill({ body: `# as published\n${configMap('new')}`, headers: ALLOWED }));
+    await page.route(/^https:/, (route) =>
+      route.fulfill({ body: `# as published\n${configMap('new')}`, headers: ALLOWED }),
+    );
     await site.ready('tour');
     expect(await site.outputOf(firstLine)).toEqual(['apiVersion: apps/v1']);
 
@@ -179,7 +192,9 @@ test.describe('a file from the Internet', () => {
     const download = 'curl -s -m 5 https://example.com/menu.txt';
     await site.ready('tour');
     await site.run(download);
-    await dropOn(page.getByText('Download the file, and drop it on this message.').first(), { 'menu.txt': 'apple pie\n' });
+    await dropOn(page.getByText('Download the file, and drop it on this message.').first(), {
+      'menu.txt': 'apple pie\n',
+    });
     await expect(page.getByText('Commands now get your file for example.com/menu.txt.').first()).toBeVisible();
 
     expect(await site.outputOf(download)).toEqual(['apple pie']);
@@ -193,19 +208,24 @@ test.describe('your files go to ~/earlier', () => {
   test('with Undo, up to 4 MiB and without links and empty folders', async ({ site, page }) => {
     await site.open('labs/first-steps');
     await labIsReady(page);
-    const files = 'echo mine > small; head -c 3000000 /dev/zero > medium; head -c 3500000 /dev/zero > large; ln -s small link; mkdir empty';
+    const files =
+      'echo mine > small; head -c 3000000 /dev/zero > medium; head -c 3500000 /dev/zero > large; ln -s small link; mkdir empty';
     await site.outputOf(`etcdctl put /pay/wrong 1; ${files}`);
 
     await taskButton(page, 'Undo').click();
     await expect(aboutCluster(page)).toContainText(/Your files are in ~\/earlier: (small, medium|medium, small)\./);
-    await expect(aboutCluster(page)).toContainText('There was no room in ~/earlier for large. To get it, open the cluster');
+    await expect(aboutCluster(page)).toContainText(
+      'There was no room in ~/earlier for large. To get it, open the cluster',
+    );
     expect(await site.outputOf('ls -1 earlier; cat earlier/small')).toEqual(['medium', 'small', 'mine']);
   });
 
   test('with Undo, up to 1,000 at a time', async ({ site, page }) => {
     await site.open('labs/first-steps');
     await labIsReady(page);
-    await site.outputOf('etcdctl put /pay/wrong 1; for name in $(seq 1000); do echo x > $name; done; echo the longest > largest');
+    await site.outputOf(
+      'etcdctl put /pay/wrong 1; for name in $(seq 1000); do echo x > $name; done; echo the longest > largest',
+    );
 
     await taskButton(page, 'Undo').click();
     await expect(aboutCluster(page)).toContainText('There was no room in ~/earlier for largest.');
@@ -220,7 +240,9 @@ test.describe('your files go to ~/earlier', () => {
     await clock(page).click();
     await page.getByRole('button', { name: /^Continue from before .*etcdctl put color/ }).click();
     await expect(aboutCluster(page)).toContainText('Your files are in ~/earlier: plan.conf.');
-    expect(await site.outputOf('etcdctl get color; grep -s . plan.conf earlier/plan.conf')).toEqual(['earlier/plan.conf:mine']);
+    expect(await site.outputOf('etcdctl get color; grep -s . plan.conf earlier/plan.conf')).toEqual([
+      'earlier/plan.conf:mine',
+    ]);
   });
 
   test('when you start a lab over, whose cluster moves to Earlier attempts', async ({ site, page }) => {
@@ -248,7 +270,10 @@ test.describe('your files go to ~/earlier', () => {
 
     await learner.finish();
     await expect(aboutCluster(page)).toContainText('Your files are in ~/earlier: diner.yaml.');
-    expect(await site.outputOf('head -qn 1 diner.yaml earlier/diner.yaml')).toEqual(['apiVersion: apps/v1', '# my plan']);
+    expect(await site.outputOf('head -qn 1 diner.yaml earlier/diner.yaml')).toEqual([
+      'apiVersion: apps/v1',
+      '# my plan',
+    ]);
   });
 });
 
@@ -257,18 +282,27 @@ test('a diner.yaml of more than 32 KiB does not go on to the next chapter', asyn
   await site.outputOf('seq 5000 | sed "s/^/# remark /" > diner.yaml');
   await expect.poll(() => storedText(page, 'files')).toContain('# remark 5000');
 
-  await page.getByRole('navigation', { name: 'Chapters' }).getByRole('link', { name: /A Service lets customers in/ }).click();
-  await expect(taskBar(page)).toContainText('This chapter begins with our diner.yaml, because yours is larger than 32 KiB.');
+  await page
+    .getByRole('navigation', { name: 'Chapters' })
+    .getByRole('link', { name: /A Service lets customers in/ })
+    .click();
+  await expect(taskBar(page)).toContainText(
+    'This chapter begins with our diner.yaml, because yours is larger than 32 KiB.',
+  );
   expect(await site.outputOf('grep -e remark -e ^kind diner.yaml')).toEqual(['kind: Deployment']);
 });
 
 test.describe('Your clusters', () => {
-  test('exports clusters, progress, notes and settings, and another browser merges them with its own', async ({ site, page }) => {
+  test('exports clusters, progress, notes and settings, and another browser merges them with its own', async ({
+    site,
+    page,
+  }) => {
     test.slow();
     const backup = await test.step('work in the first browser, and export', async () => {
       await site.open('labs/first-steps');
       await labIsReady(page);
-      for (const key of ['retries', 'currency']) await site.outputOf(`printf ${await drawnValue(page, key)} | etcdctl put /pay/${key}`);
+      for (const key of ['retries', 'currency'])
+        await site.outputOf(`printf ${await drawnValue(page, key)} | etcdctl put /pay/${key}`);
       await expectTask(page, 'done');
 
       await site.ready('etcd');

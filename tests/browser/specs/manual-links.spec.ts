@@ -5,7 +5,15 @@ import { player } from '../support/player';
 import { WORLDS, sessionLink } from '../support/session';
 import { button, expect, test } from '../support/site';
 import { taskBar } from '../support/task';
-import { chooseWith, downloadWith, dropOn, filesTab, linkIn, moveToAnotherBrowser, shareDialog } from '../support/visitor';
+import {
+  chooseWith,
+  downloadWith,
+  dropOn,
+  filesTab,
+  linkIn,
+  moveToAnotherBrowser,
+  shareDialog,
+} from '../support/visitor';
 
 const SECOND = 1_000_000;
 
@@ -13,7 +21,10 @@ const box = (dialog: Locator, name: string) => dialog.getByRole('checkbox', { na
 const configMap = (name: string) => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\n`;
 
 test.describe('Share', () => {
-  test('takes along what you saved in the editor and your downloads, unless you untick them', async ({ site, page }) => {
+  test('takes along what you saved in the editor and your downloads, unless you untick them', async ({
+    site,
+    page,
+  }) => {
     const download = 'curl -s https://example.com/menu.txt';
     await site.ready();
     const tab = await filesTab(page);
@@ -40,7 +51,10 @@ test.describe('Share', () => {
     expect(await friend.outputOf(`cat *.conf; ${download}`)).toEqual(['text of plan.conf', 'apple pie']);
   });
 
-  test('takes along what Helm, Docker and the shell read, and private files only if a line names them', async ({ site, page }) => {
+  test('takes along what Helm, Docker and the shell read, and private files only if a line names them', async ({
+    site,
+    page,
+  }) => {
     const used = {
       'shop/chart/Chart.yaml': 'apiVersion: v2\nname: shop\nversion: 1.0.0\n',
       'shop/chart/templates/map.yaml': configMap('shop'),
@@ -52,7 +66,11 @@ test.describe('Share', () => {
       'shop/named.md': '# Named\n',
     };
     // The build copies these into the image, but no line names them.
-    const leftOut = { 'shop/image/.token': 'secret\n', 'shop/image/prod.env': 'secret\n', 'shop/image/diary.md': 'secret\n' };
+    const leftOut = {
+      'shop/image/.token': 'secret\n',
+      'shop/image/prod.env': 'secret\n',
+      'shop/image/diary.md': 'secret\n',
+    };
     await site.ready('tour');
     await filesTab(page);
     await dropOn(site.input, { ...used, ...leftOut, 'shop/kustomization.yaml': 'resources: []\n' });
@@ -60,7 +78,11 @@ test.describe('Share', () => {
 
     expect(await site.outputOf('helm template shop/chart | grep ^kind')).toEqual(['kind: ConfigMap']);
     expect(await site.outputOf('docker build -t shop shop/image &> /dev/null; echo $?')).toEqual(['0']);
-    expect(await site.outputOf('sh shop/start.sh; cat shop/named.env shop/named.md')).toEqual(['started', 'COLOR=green', '# Named']);
+    expect(await site.outputOf('sh shop/start.sh; cat shop/named.env shop/named.md')).toEqual([
+      'started',
+      'COLOR=green',
+      '# Named',
+    ]);
 
     const dialog = await shareDialog(page);
     for (const name of Object.keys(used)) await expect(box(dialog, name)).toBeChecked();
@@ -77,7 +99,11 @@ test.describe('Share', () => {
 
     await using friend = await moveToAnotherBrowser(page);
     await friend.ready();
-    await (await shareDialog(friend.page)).getByLabel('Open a file').setInputFiles({ name: 'cluster.txt', mimeType: 'text/plain', buffer });
+    await (
+      await shareDialog(friend.page)
+    )
+      .getByLabel('Open a file')
+      .setInputFiles({ name: 'cluster.txt', mimeType: 'text/plain', buffer });
     await expect(friend.log).toContainText('long=aaa');
     expect(await friend.outputOf('echo ${#long}')).toEqual(['50000']);
   });
@@ -105,7 +131,11 @@ test.describe('the parameter', () => {
     const text = page.locator('#text-pane');
     const picture = page.locator('#pane-cluster');
 
-    for (const [layout, hasText, hasPicture] of [['practice', true, false], ['teach', false, true], ['read', true, true]] as const) {
+    for (const [layout, hasText, hasPicture] of [
+      ['practice', true, false],
+      ['teach', false, true],
+      ['read', true, true],
+    ] as const) {
       await test.step(layout, async () => {
         await site.ready(`notes/etcd-playground?layout=${layout}`);
         await expect(text).toBeVisible({ visible: hasText });
@@ -115,7 +145,13 @@ test.describe('the parameter', () => {
   });
 
   test('view chooses the tab', async ({ site, page }) => {
-    for (const [view, tab] of Object.entries({ objects: 'Objects', etcd: 'etcd', files: 'Files', keys: 'etcd', diagram: 'Diagram' })) {
+    for (const [view, tab] of Object.entries({
+      objects: 'Objects',
+      etcd: 'etcd',
+      files: 'Files',
+      keys: 'etcd',
+      diagram: 'Diagram',
+    })) {
       await test.step(view, async () => {
         await site.open(`cluster?view=${view}`);
         await expect(page.getByRole('tab', { name: tab, exact: true })).toHaveAttribute('aria-selected', 'true');
@@ -146,8 +182,13 @@ test.describe('the parameter', () => {
     });
   }
 
-  const THREE_COMMANDS = ['kubectl run first --image=nginx', 'kubectl run second --image=nginx', 'kubectl run third --image=nginx'];
-  const openWith = (page: Page, query: string) => page.goto(`./?${query}${sessionLink(WORLDS.atWork, THREE_COMMANDS, 120 * SECOND)}`);
+  const THREE_COMMANDS = [
+    'kubectl run first --image=nginx',
+    'kubectl run second --image=nginx',
+    'kubectl run third --image=nginx',
+  ];
+  const openWith = (page: Page, query: string) =>
+    page.goto(`./?${query}${sessionLink(WORLDS.atWork, THREE_COMMANDS, 120 * SECOND)}`);
 
   test('follow chooses a command by its number, and step counts from 1', async ({ site: _, page }) => {
     await openWith(page, 'follow=2&step=2');
@@ -182,7 +223,10 @@ test.describe('the address', () => {
     });
   }
 
-  for (const [subject, commands] of [['version-2', /^ETCDCTL_API=2 /], ['removed-commands', /^etcdctl snapshot status /]] as const) {
+  for (const [subject, commands] of [
+    ['version-2', /^ETCDCTL_API=2 /],
+    ['removed-commands', /^etcdctl snapshot status /],
+  ] as const) {
     test(`drills#${subject} asks old commands on etcd 3.5`, async ({ site, page }) => {
       const prompt = page.getByRole('textbox', { name: 'Your command' });
       await site.open(`drills#${subject}`);
@@ -202,7 +246,9 @@ test.describe('the address', () => {
     for (const tool of ['etcdctl', 'kubectl']) {
       await site.open(`docs/${tool}-cheat-sheet`);
       await expect(page.getByRole('heading', { level: 1 })).toContainText(tool);
-      const links = await page.locator('a[href*="drills#"]').evaluateAll((all: HTMLAnchorElement[]) => all.map((link) => link.hash));
+      const links = await page
+        .locator('a[href*="drills#"]')
+        .evaluateAll((all: HTMLAnchorElement[]) => all.map((link) => link.hash));
       for (const link of links.filter((hash) => /^#[^/,]+\/[^/,]+$/.test(hash))) addresses.add(link);
     }
     expect(addresses.size).toBe(drills.length);

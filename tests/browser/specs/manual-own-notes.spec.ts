@@ -21,13 +21,18 @@ async function runFromNote(site: Site, command: string): Promise<string[]> {
 
 test('a .txt file opens as a note, and the search finds it', async ({ site, page }) => {
   await site.ready('your-notes');
-  await dropOn(title(page), { 'lecture.txt': 'Lecture 3\n\nThe wombat rule: look before you act.\n\nkubectl get nodes\n' });
+  await dropOn(title(page), {
+    'lecture.txt': 'Lecture 3\n\nThe wombat rule: look before you act.\n\nkubectl get nodes\n',
+  });
   await expect(button(page, 'kubectl get nodes')).toBeVisible();
 
   await site.open('learn');
   await page.getByRole('button', { name: /^Search/ }).click();
   await page.getByRole('searchbox').fill('wombat');
-  await page.getByRole('dialog').getByRole('link', { name: /wombat/ }).click();
+  await page
+    .getByRole('dialog')
+    .getByRole('link', { name: /wombat/ })
+    .click();
   await expect(button(page, 'kubectl get nodes')).toBeVisible();
 });
 
@@ -44,7 +49,10 @@ test('callouts and the tabs of MDX work, while Mermaid and formulas stay text', 
   await dropOn(title(page), { 'forms.mdx': note.join('\n\n') });
 
   const text = page.locator('.own-notes');
-  await expect(text.getByRole('blockquote')).toHaveText([/^\s*Note\s*Mind the namespace/, /^\s*Careful\s*This deletes data/]);
+  await expect(text.getByRole('blockquote')).toHaveText([
+    /^\s*Note\s*Mind the namespace/,
+    /^\s*Careful\s*This deletes data/,
+  ]);
   await expect(text).toContainText('In short');
   await expect(button(page, 'kubectl get pods')).toBeVisible();
   await expect(text).not.toContainText(/\[!NOTE]|!!!|TabItem/);
@@ -52,9 +60,15 @@ test('callouts and the tabs of MDX work, while Mermaid and formulas stay text', 
   await expect(text).toContainText('$\\frac{n}{2} + 1$');
 });
 
-test('a file that you have edited gives way to the version of its folder once you delete it', async ({ site, page }) => {
+test('a file that you have edited gives way to the version of its folder once you delete it', async ({
+  site,
+  page,
+}) => {
   await site.ready('your-notes');
-  await chooseWith(button(page, 'Choose a folder'), { 'course/README.md': '# Week 1\n\n`cat app.conf`', 'course/app.conf': 'theirs\n' });
+  await chooseWith(button(page, 'Choose a folder'), {
+    'course/README.md': '# Week 1\n\n`cat app.conf`',
+    'course/app.conf': 'theirs\n',
+  });
   await expect(message(page, 'Your home directory has 2 files')).toBeVisible();
 
   await site.outputOf('echo mine > ~/course/app.conf');
@@ -111,7 +125,10 @@ test('what exceeds the limits of notes is left out or refused', async ({ site, p
     await expect(message(page, 'Left out two/big.png (larger than 32 MiB).')).toBeVisible();
   });
   await test.step('32 MiB for all text', async () => {
-    await dropOn(title(page), numbered(17, (number) => `three/${number}.md`));
+    await dropOn(
+      title(page),
+      numbered(17, (number) => `three/${number}.md`),
+    );
     await expect(message(page, 'Nothing was added: the notes have more than 32 MiB of text')).toBeVisible();
   });
   await test.step('16 MiB for all files beside the notes', async () => {
@@ -152,13 +169,19 @@ test.describe('a folder as a site', () => {
     },
   });
 
-  served('opens on its first note, and only has the files that notes use and that are not private', async ({ site, page }) => {
-    await site.ready('');
-    await expect(title(page)).toHaveText('First steps');
-    expect(await runFromNote(site, 'cat named.yaml')).toEqual(['kind: ConfigMap']);
-    expect(await site.outputOf('cd ~/cka; find . -type f ! -name "*.md" | sort')).toEqual(['./named.yaml', './shop/web.yaml']);
+  served(
+    'opens on its first note, and only has the files that notes use and that are not private',
+    async ({ site, page }) => {
+      await site.ready('');
+      await expect(title(page)).toHaveText('First steps');
+      expect(await runFromNote(site, 'cat named.yaml')).toEqual(['kind: ConfigMap']);
+      expect(await site.outputOf('cd ~/cka; find . -type f ! -name "*.md" | sort')).toEqual([
+        './named.yaml',
+        './shop/web.yaml',
+      ]);
 
-    await site.open('read/week-1-pods');
-    await expect(title(page)).toHaveText('Pods');
-  });
+      await site.open('read/week-1-pods');
+      await expect(title(page)).toHaveText('Pods');
+    },
+  );
 });

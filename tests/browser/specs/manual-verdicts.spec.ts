@@ -16,7 +16,10 @@ async function addBanana(site: Site) {
 
 /** Goes to a step of the open note, and has the page do those before it. */
 async function skipTo(site: Site, id: string) {
-  await site.page.locator(`#step-${id}`).getByRole('button', { name: /^(Skip to here|Begin this step|Continue here)$/ }).click();
+  await site.page
+    .locator(`#step-${id}`)
+    .getByRole('button', { name: /^(Skip to here|Begin this step|Continue here)$/ })
+    .click();
   await new Learner(site, NOTE).arriveAt(id);
 }
 
@@ -24,7 +27,11 @@ async function skipTo(site: Site, id: string) {
 async function closingAnswer(page: Page): Promise<string[]> {
   const task = await page.locator('#step-on-your-own').innerText();
   const [, opens, shop, closes] = /(\d+) under (\S+)\/open, and (\d+) under/.exec(task) ?? [];
-  return [`printf ${closes} | etcdctl put ${shop}/close`, `printf ${opens} | etcdctl put ${shop}/open`, `etcdctl get --prefix ${shop}`];
+  return [
+    `printf ${closes} | etcdctl put ${shop}/close`,
+    `printf ${opens} | etcdctl put ${shop}/open`,
+    `etcdctl get --prefix ${shop}`,
+  ];
 }
 
 test.describe('a step', () => {
@@ -115,7 +122,10 @@ test.describe('your progress', () => {
     await expectNotesDone(site, 0);
   });
 
-  test('counts a note after three of five steps with the last, even if you start again or delete its clusters', async ({ site, page }) => {
+  test('counts a note after three of five steps with the last, even if you start again or delete its clusters', async ({
+    site,
+    page,
+  }) => {
     await site.ready(`notes/${NOTE}`);
     await addBanana(site);
     await deleteApple(site);
@@ -133,7 +143,8 @@ test.describe('your progress', () => {
     await test.step('delete the clusters', async () => {
       const dialog = await yourClusters(page);
       await expect(dialog).toContainText('Earlier attempts');
-      for (const folded of (await dialog.locator('details:not([open]) > summary').all()).toReversed()) await folded.click();
+      for (const folded of (await dialog.locator('details:not([open]) > summary').all()).toReversed())
+        await folded.click();
       for (const box of await dialog.getByRole('checkbox').all()) await box.check();
       await button(page, 'Delete selected').click();
       await button(page, 'Yes, delete').click();
@@ -201,7 +212,10 @@ test.describe('Today', () => {
     const labs = ['first-steps', 'ranges', 'watch', 'find-the-key', 'compaction'];
     await site.open('robots.txt');
     await page.evaluate((labs) => {
-      localStorage.setItem('kubarium.progress', `kubarium-progress 1\n${labs.map((lab) => `solved ${lab}\n`).join('')}`);
+      localStorage.setItem(
+        'kubarium.progress',
+        `kubarium-progress 1\n${labs.map((lab) => `solved ${lab}\n`).join('')}`,
+      );
       localStorage.setItem('kubarium.levels', labs.map((lab) => `repeat lab ${lab} 0 1\n`).join(''));
     }, labs);
 
@@ -251,7 +265,12 @@ test.describe('a drill', () => {
     await enter(page, `etcdctl get --print-value-only ${key}`);
     await expect(reply(page)).toHaveText('Right, this time. This drill comes back tomorrow.');
 
-    for (const [day, interval] of [[1, 3], [4, 7], [11, 21], [32, 60]]) {
+    for (const [day, interval] of [
+      [1, 3],
+      [4, 7],
+      [11, 21],
+      [32, 60],
+    ]) {
       await test.step(`day ${day}`, async () => {
         await enter(page, `etcdctl get --print-value-only ${await askedKey(page, day)}`);
         await expect(reply(page)).toHaveText(`Right. This drill comes back in ${interval} days.`);
@@ -294,7 +313,10 @@ test('a question has no why and no tips while you search for its fault', async (
   const output = page.getByRole('log', { name: 'Output' });
   await site.open('questions#find-member');
 
-  for (const [line, answer] of [['etcdctl get a --prefx', 'unknown flag'], ['why', /why: .*(not found|not available)/]] as const) {
+  for (const [line, answer] of [
+    ['etcdctl get a --prefx', 'unknown flag'],
+    ['why', /why: .*(not found|not available)/],
+  ] as const) {
     await prompt.fill(line);
     await prompt.press('Enter');
     await expect(output).toContainText(answer);
@@ -335,7 +357,9 @@ test('a trial has no clock, and the notes of the tasks that you pass count as do
   await page.getByRole('link', { name: 'Task 1' }).click();
   const key = await page.locator('.exam-task').getByRole('button', { name: '/limit' }).innerText();
   await site.answers();
-  const history = await site.outputOf(`for revision in $(seq 20); do etcdctl get ${key} --rev=$revision 2>&1 | grep -x '[0-9]*'; done`);
+  const history = await site.outputOf(
+    `for revision in $(seq 20); do etcdctl get ${key} --rev=$revision 2>&1 | grep -x '[0-9]*'; done`,
+  );
   await site.outputOf(`printf ${history.findLast((value) => value !== '0')} | etcdctl put ${key}`);
   await expect(page.getByRole('timer')).toHaveCount(0);
 
@@ -390,7 +414,9 @@ test.describe('an exam', () => {
 
     await goToDay(page, 1);
     await site.open('today');
-    await expect(page.getByRole('region', { name: 'Your round' }).getByText('An exam task that you missed')).toHaveCount(1);
+    await expect(
+      page.getByRole('region', { name: 'Your round' }).getByText('An exam task that you missed'),
+    ).toHaveCount(1);
     // A round only has room for one such task, so the record has to show that no other one waits.
     const record = await page.evaluate(() => localStorage.getItem('kubarium.levels') ?? '');
     expect(record.match(/^repeat task /gm)).toHaveLength(1);
