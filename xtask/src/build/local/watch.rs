@@ -77,7 +77,8 @@ mod tests {
         let counts = |file: &str| is_source(&sh::root().join(file), &PAGES);
 
         assert!(counts("index.html") && counts("content/notes/01-pods.md"));
-        for file in ["src/main.rs", "content/notes/.01-pods.md.swp", "style/base.css~", "js/bundles/node_modules/a.js"] {
+        for file in ["src/main.rs", "content/notes/.01-pods.md.swp", "style/base.css~", "js/bundles/node_modules/a.js"]
+        {
             assert!(!counts(file), "{file}");
         }
     }
