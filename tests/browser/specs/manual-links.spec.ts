@@ -4,7 +4,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { player } from '../support/player';
 import { WORLDS, sessionLink } from '../support/session';
 import { button, expect, test } from '../support/site';
-import { taskBar } from '../support/task';
+import { labIsReady, reply, taskBar } from '../support/task';
 import {
   chooseWith,
   downloadWith,
@@ -106,6 +106,28 @@ test.describe('Share', () => {
       .setInputFiles({ name: 'cluster.txt', mimeType: 'text/plain', buffer });
     await expect(friend.log).toContainText('long=aaa');
     expect(await friend.outputOf('echo ${#long}')).toEqual(['50000']);
+  });
+
+  test('keeps the cluster out of the address bar, and no server gets it', async ({ site, page }) => {
+    await site.ready('tour?layout=teach');
+    await site.outputOf('kubectl create configmap confidential');
+    await page.getByRole('tab', { name: 'Objects' }).click();
+    await expect(page).toHaveURL(/\?layout=teach&view=objects$/);
+    const link = new URL(await linkIn(await shareDialog(page)));
+    expect(link.search).toBe('?layout=teach&view=objects');
+
+    await using friend = await moveToAnotherBrowser(page);
+    const sent: string[] = [];
+    friend.page.context().on('request', (request) => {
+      sent.push(`${request.method()} ${request.url().split('#')[0]} ${JSON.stringify(request.headers())}`);
+    });
+    await friend.ready(link.href);
+    expect(await friend.outputOf('kubectl get configmap confidential -o name')).toEqual(['configmap/confidential']);
+    await expect(friend.page.getByRole('tab', { name: 'Objects' })).toHaveAttribute('aria-selected', 'true');
+
+    const cluster = link.hash.slice('#s='.length, 40);
+    expect(sent.length).toBeGreaterThan(0);
+    expect(sent.filter((request) => !request.startsWith('GET ') || request.includes(cluster))).toEqual([]);
   });
 
   test('leads to a followed command inside ssh', async ({ site, page }) => {
@@ -253,6 +275,24 @@ test.describe('the address', () => {
     }
     expect(addresses.size).toBe(drills.length);
     expect((await page.pdf({ format: 'Letter' })).toString('latin1').match(/\/Type \/Page\b/g)).toHaveLength(1);
+  });
+
+  test('of an incident gives somebody else the same one', async ({ site, page }) => {
+    test.slow();
+    const solutionOf = async (tab: Page) => {
+      await labIsReady(tab);
+      await expect(reply(tab)).not.toBeEmpty();
+      await button(tab, 'Show the solution').click();
+      return tab.getByRole('region', { name: 'The solution' }).locator('.solution').innerText();
+    };
+    await site.open('incidents');
+    await page.getByRole('link', { name: 'Medium' }).click();
+    const solution = await solutionOf(page);
+    const link = page.url();
+
+    await using friend = await moveToAnotherBrowser(page);
+    await friend.open(link);
+    expect(await solutionOf(friend.page)).toBe(solution);
   });
 
   test('incidents?area=etcd chooses that subject', async ({ site, page }) => {

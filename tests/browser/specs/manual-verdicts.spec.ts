@@ -1,5 +1,5 @@
 // What docs/manual.md promises about verdicts: steps, progress, Today, drills, questions, incidents, trials and exams.
-import type { Page } from '@playwright/test';
+import type { Locator, Page } from '@playwright/test';
 import { Learner } from '../support/answers';
 import { Site, button, expect, test } from '../support/site';
 import { expectTask, labIsReady, reply, taskBar, taskButton } from '../support/task';
@@ -329,12 +329,45 @@ test.describe('an incident', () => {
   const SCALED_TO_ZERO = 'incidents#easy-35';
   const REPAIR = `kubectl -n freight patch deploy/routes -p '{"spec": {"replicas": 2}}'; kubectl -n freight rollout status deploy/routes`;
 
+  async function repairAndName(site: Site) {
+    await site.outputOf(`${REPAIR}; sleep 2`);
+    await taskButton(site.page, 'Check').click();
+    await site.page.getByRole('radio', { name: 'routes is scaled to zero' }).check();
+    await taskButton(site.page, 'Name the cause').click();
+    await expect(reply(site.page)).toHaveText('Resolved.');
+  }
+
   test('is not repaired by a rollback, which loses the change of the latest release', async ({ site, page }) => {
     await site.open(SCALED_TO_ZERO);
     await labIsReady(page);
     await site.outputOf(`kubectl -n freight rollout undo deploy/routes; ${REPAIR}; sleep 2`);
     await taskButton(page, 'Check').click();
     await expect(reply(page)).toHaveText('Not yet. routes has lost AUDIT_LOG=on from its latest release.');
+  });
+
+  test('counts the time that you skip, and keeps your first repair as its result', async ({ site, page }) => {
+    test.slow();
+    const result = page.locator('.incident-result code');
+    await site.open(SCALED_TO_ZERO);
+    await labIsReady(page);
+
+    await test.step('skip five minutes', async () => {
+      await button(page, 'Show the diagram').click();
+      await expect(async () => {
+        await button(page, 'Skip ahead').click();
+        await expect(page.locator('.incident-clock')).toHaveText(/Open for (0[5-9]|[1-5]\d):/, { timeout: 2_000 });
+      }).toPass({ timeout: 120_000 });
+    });
+    await repairAndName(site);
+    await expect(result).toContainText(/Repaired and checked in (0[5-9]|[1-5]\d):/);
+    const first = await result.innerText();
+
+    await test.step('repair it again, and faster', async () => {
+      await button(page, 'Start over').click();
+      await labIsReady(page);
+      await repairAndName(site);
+      await expect(result).toHaveText(first);
+    });
   });
 
   test('has as many things that only look wrong as it has faults', async ({ site, page }) => {
@@ -346,6 +379,45 @@ test.describe('an incident', () => {
     const debrief = page.getByRole('region', { name: 'The solution' });
     await expect(debrief.locator('h4 + .prose')).toHaveCount(3);
     await expect(debrief.locator('h3:text-is("What did not matter") + .prose > p')).toHaveCount(3);
+  });
+
+  test('of the day only starts a streak if you name all its causes', async ({ site, page }) => {
+    test.slow();
+    // A new fault can take over this day. Then its solution shows the new causes.
+    const causes = [
+      'The Service sales also selects a pod that serves nothing',
+      'The indexer of lobby ends after one round',
+    ];
+    const repairs = [
+      'helm upgrade --namespace=cinema --reuse-values --set-string indexer.mode=loop lobby ~/chart',
+      `kubectl -n cinema patch deploy/sales-backup -p 'spec: {template: {metadata: {labels: {app: spare}}}}'`,
+    ];
+    const choices = page.getByRole('group', { name: 'Possible causes' });
+    const repairAndChoose = async (...chosen: Locator[]) => {
+      await labIsReady(page);
+      await site.outputOf(`${repairs.join('; ')}; sleep 8`);
+      await expect(async () => {
+        if (await choices.isHidden()) await taskButton(page, 'Check').click({ timeout: 2_000 });
+        await expect(choices).toBeVisible({ timeout: 15_000 });
+      }).toPass({ timeout: 90_000 });
+      for (const choice of chosen) await choice.check();
+      await taskButton(page, 'Name the cause').click();
+    };
+    const [first, second] = causes.map((cause) => choices.getByLabel(cause));
+    const wrong = choices
+      .locator('label')
+      .filter({ hasNotText: new RegExp(causes.join('|')) })
+      .first();
+
+    await goToDay(page, 0);
+    await site.open('incidents#today');
+    await repairAndChoose(first, wrong);
+    await expect(reply(page)).toHaveText('You named 1 of 2 correctly.');
+    await expect(page.locator('.incident-result')).toContainText('Streak: 0 days.');
+
+    await button(page, 'Start over').click();
+    await repairAndChoose(first, second);
+    await expect(page.locator('.incident-result')).toContainText('Streak: 1 day.');
   });
 });
 
