@@ -1,5 +1,5 @@
 // Reads tar and zip archives, and recognizes files that are not what their names say.
-import { BYTES_MAX, FILES_MAX, TOO_MANY, breathe, expand } from './bytes.js';
+import { BYTES_MAX, FILES_MAX, PATIENCE, TOO_MANY, breathe, expand } from './bytes.js';
 import { CLUTTER, decodeName } from './names.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
@@ -103,8 +103,12 @@ async function unpackOnce(name, bytes, signal) {
  * @param {AbortSignal} signal
  */
 async function gunzip(bytes, limit, signal) {
+  // An import cannot be canceled, and has no time limit of its own.
+  const tooLate = AbortSignal.any([signal, AbortSignal.timeout(PATIENCE)]);
+  const givingUp = new Promise((_, fail) => tooLate.addEventListener('abort', () => fail(tooLate.reason)));
+
   /** @type {typeof import('../bundles/gunzip.js')} */
-  const { gunzipStream } = await import(GUNZIP).catch((cause) => {
+  const { gunzipStream } = await Promise.race([import(GUNZIP), givingUp]).catch((cause) => {
     throw new Error('the script that expands it could not be loaded', { cause });
   });
   return expand(bytes, gunzipStream(), limit, signal);

@@ -5,6 +5,8 @@
 export const [BYTES_MAX, FILES_MAX] = [64 << 20, 10_000];
 export const TOO_LARGE = 'it is larger than 64 MiB';
 export const TOO_MANY = 'there are more than 10,000 files';
+/** How long a server may be silent, in milliseconds. */
+export const PATIENCE = 20_000;
 
 /** How long a task may work before it lets the page draw, in milliseconds. */
 const TURN = 8;

@@ -1,6 +1,6 @@
 // Reads what you drop, choose or fetch, and compresses it for the session (src/views/files/scripts.rs).
 import { ARCHIVE, checkKind, unpack } from './archives.js';
-import { BYTES_MAX, FILES_MAX, TOO_LARGE, TOO_MANY, breathe, collect, gzip } from './bytes.js';
+import { BYTES_MAX, FILES_MAX, PATIENCE, TOO_LARGE, TOO_MANY, breathe, collect, gzip } from './bytes.js';
 import { CLUTTER, OWN_FILE } from './names.js';
 import { findNotes } from './notes.js';
 import { openScenario } from './scenario.js';
@@ -9,8 +9,6 @@ import { openScenario } from './scenario.js';
 /** @typedef {File | FileSystemEntry} Source */
 /** @typedef {(words: string) => void} Progress */
 
-/** How long a server may be silent, in milliseconds. */
-const PATIENCE = 20_000;
 /** How many files are opened or read at the same time. */
 const AT_ONCE = 100;
 

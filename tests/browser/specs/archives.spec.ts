@@ -81,3 +81,15 @@ test('a member of a gzip file may end at any byte, and its checksum counts', asy
   changed[2000] += 1;
   await expect(drop(page, 'x.tgz', changed)).rejects.toThrow('damaged or cut short');
 });
+
+test('a gzip file is refused if the script that expands it fails to arrive, or takes 20 seconds', async ({ page }) => {
+  const archive = gzipSync(tar(tarEntry('a/b', Buffer.from('text'))));
+  const refusal = 'x.tgz cannot be unpacked, because the script that expands it could not be loaded';
+
+  await page.route('**/gunzip.js', (route) => route.abort());
+  await expect(drop(page, 'x.tgz', archive)).rejects.toThrow(refusal);
+
+  await page.reload();
+  await page.route('**/gunzip.js', () => {});
+  await expect(drop(page, 'x.tgz', archive)).rejects.toThrow(refusal);
+});
