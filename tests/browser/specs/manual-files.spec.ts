@@ -188,6 +188,29 @@ test.describe('a file from the Internet', () => {
     await expect(page.getByText(/^Nothing was fetched: .* has sent nothing for 20 seconds/).first()).toBeVisible();
   });
 
+  test('may have 64 MiB, and all of them together 256 MiB', async ({ site, page }) => {
+    test.slow();
+    await page.route(/^https:/, (route) => {
+      const size = Number(route.request().url().split('/').at(-1));
+      return route.fulfill({ body: Buffer.alloc(size, 'x'), headers: ALLOWED });
+    });
+    const fetchFile = async (size: number) => {
+      await site.run(`curl -sI ${HOST}/ada/diner/main/${size} > /dev/null && echo got-$((${size}))`);
+      await button(page, 'Fetch and run again').last().click();
+    };
+    await site.ready();
+
+    await fetchFile(64 * MIB + 1);
+    await expect(page.getByText('Nothing was fetched: it is larger than 64 MiB.').first()).toBeVisible();
+
+    for (const size of [64 * MIB, 64 * MIB - 1, 64 * MIB - 2, 64 * MIB - 3]) {
+      await fetchFile(size);
+      await expect(site.log).toContainText(`got-${size}`);
+    }
+    await fetchFile(KIB);
+    await expect(page.getByText('the downloads of a cluster are limited to 256 MiB').first()).toBeVisible();
+  });
+
   test('that you drop on the message reaches the nodes, but not the pods', async ({ site, page }) => {
     const download = 'curl -s -m 5 https://example.com/menu.txt';
     await site.ready('tour');
@@ -275,6 +298,15 @@ test.describe('your files go to ~/earlier', () => {
       '# my plan',
     ]);
   });
+});
+
+test('of a cluster with more than 48 MiB of files, only the inputs are stored', async ({ site, page }) => {
+  await site.ready('etcd');
+  await site.outputOf(`head -c ${49 * MIB} /dev/zero > large`);
+  await expect(aboutCluster(page)).toContainText('exceed 48 MiB, so the browser stores only your inputs');
+
+  await site.ready('etcd');
+  expect(await site.outputOf('stat -c %s large')).toEqual([String(49 * MIB)]);
 });
 
 test('a diner.yaml of more than 32 KiB does not go on to the next chapter', async ({ site, page }) => {

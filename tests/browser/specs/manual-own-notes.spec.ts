@@ -135,6 +135,23 @@ test('what exceeds the limits of notes is left out or refused', async ({ site, p
     await dropOn(title(page), { 'four/a.md': '# Four', ...numbered(9, (number) => `four/${number}.csv`) });
     await expect(message(page, 'Left out four/8.csv (the files beside your notes exceed 16 MiB).')).toBeVisible();
   });
+  await test.step('256 MiB for everything', async () => {
+    const picture = Buffer.alloc(32 * MIB);
+    const pictures = Object.fromEntries(Array.from({ length: 8 }, (_, number) => [`five/${number}.png`, picture]));
+    await dropOn(title(page), { 'five/a.md': '# Five', ...pictures });
+    await expect(message(page, 'Nothing was added: the notes and pictures are larger than 256 MiB')).toBeVisible();
+  });
+});
+
+test('the page about your own notes opens from the manual, with its picture', async ({ site, page }) => {
+  await site.open('docs/manual');
+  await page.getByRole('main').getByRole('link', { name: 'your own notes', exact: true }).first().click();
+  await expect(page).toHaveURL(/docs\/own-notes$/);
+  await expect(title(page)).toHaveText('Your own notes');
+
+  const picture = page.getByRole('img', { name: /^A served folder/ });
+  await picture.scrollIntoViewIfNeeded();
+  await expect.poll(() => picture.evaluate((image: HTMLImageElement) => image.naturalWidth)).toBeGreaterThan(0);
 });
 
 test.describe('a folder as a site', () => {

@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { sessionLink, WORLDS } from '../support/session';
 import { button, expect, test } from '../support/site';
+import { aboutCluster } from '../support/visitor';
 
 const FOLDER = fileURLToPath(new URL('../../../crates/cluster/world/testdata/sessions', import.meta.url));
 // The tests of crates/cluster/world open all sessions. These are one for each kind of world, and those with several terminals.
@@ -37,4 +39,12 @@ test('a link of a later format, and one cut short, leave the session alone and c
     expect(readFileSync(file, 'utf8')).toBe(bad.slice(3));
   }
   expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['kept']);
+});
+
+test('a link names the first command whose result has changed since it was shared', async ({ site, page }) => {
+  const lines = ['echo the same', 'ls /nowhere', 'cat /nothing'];
+  await site.open(`etcd${sessionLink(WORLDS.bare, lines, 10_000_000, [0, 0, 0])}`);
+  await expect(aboutCluster(page)).toContainText(
+    'In this version of the site, the command "ls /nowhere" has a different result. Another command also differs.',
+  );
 });
