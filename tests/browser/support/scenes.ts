@@ -16,7 +16,7 @@ const PLACES = '#pane-cluster .cluster, .panel-place:not(.below-picture) :is(.pa
 const SCROLLING =
   '.inside, .writes-table, .store-tables, .component-log, .object-pane, .object-pane *, .diagram-window, .panel-body:has(.panel-trouble)';
 /** A phone has no room for all of an inside, of a panel, or of etcd's members with their logs. */
-const SCROLLING_ON_PHONE = `${SCROLLING}, .insides, .panel-body, .player-caption, #etcd-members`;
+const SCROLLING_ON_PHONE = `${SCROLLING}, .insides, .panel-body, .player-caption, #etcd-members, .members-diagram`;
 /** For how many milliseconds a flaw may last while the page follows a change. */
 const SETTLING = 2_000;
 
