@@ -224,7 +224,7 @@ test('a paused controller leaves its gap open, and corrects three changes at onc
   await expect(caption(page)).toContainText('wants 4 up-to-date replicas and has 3');
 
   await site.outputOf('sleep 2');
-  await button(page, 'Resume it').click();
+  await page.getByRole('region', { name: 'Cluster' }).getByRole('button', { name: 'Resume it' }).click();
   await expect(caption(page)).toContainText('One correction covers 3 changes');
 });
 
