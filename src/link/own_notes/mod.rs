@@ -65,7 +65,7 @@ impl OwnNotes {
 
         let stage: Stage = expect_context();
         Effect::new(move || {
-            own.revision.track();
+            own.revision.with(|_| ());
             if stage.is_built() && store::get().may_have_notes() {
                 own.load_stored();
             }

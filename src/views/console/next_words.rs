@@ -31,7 +31,7 @@ fn NextWords() -> impl IntoView {
     let requested = StoredValue::new(None::<(u64, Line)>);
     let title = Memo::new(move |_| task.title());
     Effect::new(move || {
-        title.track();
+        title.with(|_| ());
         world.terminals.active.track();
         let line = line.get();
         if awaits_command.get() {

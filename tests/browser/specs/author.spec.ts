@@ -99,6 +99,22 @@ test('a lab is written, proved, embedded in another site and solved there', asyn
   expect(stored).toEqual([['kubarium.draft'], [], []]);
 });
 
+test('a proof holds for another text, but not for another solution', async ({ page, site: _ }) => {
+  const editor = page.getByRole('textbox', { name: 'The lab in Markdown' });
+  const proof = page.getByRole('status', { name: 'Proof' });
+  await page.goto('write');
+  await editor.fill(LAB);
+  await button(page, 'Prove the lab').click();
+  await expect(proof).toContainText('The lab is proved', { timeout: 90_000 });
+
+  await editor.fill(LAB.replace('<b>shut</b>', 'locked'));
+  await expect(page.frameLocator('iframe').getByText('The door is locked.')).toBeVisible();
+  await expect(proof).toContainText('The lab is proved');
+
+  await editor.fill(LAB.replace('put door open', 'put door ajar'));
+  await expect(proof).toBeEmpty({ timeout: 15_000 });
+});
+
 test('the editor leads to a mistake, cancels a proof, and replaces the lab in its preview', async ({ page, site: _ }) => {
   await page.goto('write');
   const editor = page.getByRole('textbox', { name: 'The lab in Markdown' });

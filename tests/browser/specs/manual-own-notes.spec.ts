@@ -77,6 +77,29 @@ test('a file that you have edited gives way to the version of its folder once yo
   expect(await runFromNote(site, 'cat app.conf')).toEqual(['theirs']);
 });
 
+test(
+  'a folder that you drop again on a later visit replaces its notes and files',
+  { tag: '@gate' },
+  async ({ site, page }) => {
+    const course = (version: string) => ({
+      'course/README.md': `# ${version} week\n\n\`cat app.conf\``,
+      'course/app.conf': `${version}\n`,
+    });
+    await site.ready('your-notes');
+    await dropOn(title(page), course('First'));
+    await expect(message(page, 'Your home directory has 2 files')).toBeVisible();
+
+    await page.reload();
+    await site.answers();
+    await expect(title(page)).toHaveText('First week');
+    await dropOn(title(page), course('Second'));
+    await expect(title(page)).toHaveText('Second week');
+
+    await site.outputOf('rm ~/course/app.conf');
+    expect(await runFromNote(site, 'cat app.conf')).toEqual(['Second']);
+  },
+);
+
 test('a file that is neither text nor a picture only reaches the open cluster', async ({ site, page }) => {
   await site.ready('your-notes');
   await dropOn(title(page), {

@@ -57,7 +57,7 @@ fn Write() -> impl IntoView {
     // A proof only holds for what it has run.
     let proofs = use_proofs();
     let claims = Memo::new(move |_| lab.read().as_ref().ok()?.task.as_deref().map(claims_of));
-    Effect::watch(move || claims.track(), move |_, _, _| proofs.cancel(), false);
+    Effect::watch(move || claims.get(), move |_, _, _| proofs.cancel(), false);
 
     let wanted_line = RwSignal::new(None);
     let on_jump = Callback::new(move |line| wanted_line.set(Some(line)));
