@@ -143,7 +143,7 @@ impl OpenCluster {
         };
 
         let text = match lack {
-            Some(Lack::Web) => "These commands use the Deployment web, which your cluster does not have. ".to_owned(),
+            Some(Lack::Web) => "These commands are written for a cluster with the Deployment web. ".to_owned(),
             Some(Lack::World) if self.is_in_lab => format!("These commands need {needed}. Leave the lab to start one."),
             Some(Lack::World) => {
                 format!(
