@@ -232,8 +232,16 @@ impl<'a> Call<'a> {
 
     /// Explains the first of these flags that names a file which does not exist.
     pub fn missing_file(&self, names: &[&str]) -> Option<Finding> {
-        let mut values = names.iter().filter(|name| self.flags.changed(name)).flat_map(|name| self.flags.list(name));
-        values.find_map(|value| crate::files::missing(self, value.rsplit('=').next()?))
+        for name in names.iter().filter(|name| self.flags.changed(name)) {
+            for value in self.flags.list(name) {
+                // Only this flag can have a key before its path.
+                let path = if *name == "from-file" { value.rsplit('=').next()? } else { value.as_str() };
+                if let Some(finding) = crate::files::missing(self, path) {
+                    return Some(finding);
+                }
+            }
+        }
+        None
     }
 }
 
