@@ -62,7 +62,9 @@ impl<A> Node<A> {
         let segment = |segment: &str| {
             el("span", if segment.len() > SEGMENT_MAX { "segment is-long" } else { "segment" }).text(segment)
         };
-        self.with(SEGMENTED, "").kids(path.split_inclusive('/').map(segment).collect())
+        // A browser would put spaces between the segments in the name of a button.
+        let whole = if self.tag == "button" { self.with("aria-label", path) } else { self };
+        whole.with(SEGMENTED, "").kids(path.split_inclusive('/').map(segment).collect())
     }
 
     pub fn kids(mut self, kids: Vec<Self>) -> Self {
