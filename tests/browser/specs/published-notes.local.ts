@@ -1,5 +1,5 @@
 // A site with a folder of notes. It is laid out with the local modules, by the same code as in `dist --notes`.
-import { rmSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeFolder, serve, xtask } from '../support/notes-folder';
 import { button, door, excess, expect, test as base } from '../support/site';
@@ -52,3 +52,27 @@ test(
     expect(await excess(page)).toBe(0);
   },
 );
+
+base('the build lists exactly those files of a folder that it publishes', () => {
+  const files = {
+    'README.md': '# Notes\n\nfirst-note `kubectl apply -f used.yaml` `cat .env`',
+    'more/pods.md': '# Pods\n\nsecond-note',
+    'used.yaml': 'kind: used-manifest\n',
+    'unused.yaml': 'kind: spare-manifest\n',
+    '.env': 'TOKEN=hidden-token\n',
+  };
+  const folder = makeFolder(files);
+  const out = join(dirname(folder), 'site');
+
+  const output = xtask('lay-out', '--notes', folder, '--out', out);
+  const listed = output.match(/(?<=^ {2})\S+$/gm);
+  expect(listed?.toSorted()).toEqual(['cka/README.md', 'cka/more/pods.md', 'cka/used.yaml']);
+
+  const published = globSync(join(out, '**'))
+    .filter((path) => statSync(path).isFile() && !path.endsWith('.wasm'))
+    .map((path) => readFileSync(path));
+  const isPublished = (word: string) => published.some((content) => content.includes(word));
+  const words = ['first-note', 'second-note', 'used-manifest', 'spare-manifest', 'hidden-token'];
+  expect(words.filter(isPublished)).toEqual(['first-note', 'second-note', 'used-manifest']);
+  rmSync(dirname(folder), { recursive: true });
+});
