@@ -2,11 +2,14 @@
 import { expect, type Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Learner } from '../support/answers';
+import { putSetting } from '../support/lab-values';
 import { SAVED, clearHttpCache, finishChapter, leaveSite, saveCopy, storedKeys, visitAfterDeployment } from '../support/offline';
 import { PagesHost } from '../support/pages-host';
 import { Site, button, choose, seededTest } from '../support/site';
 import { storedText } from '../support/stored';
-import { expectTask, taskButton } from '../support/task';
+import { expectTask, labIsReady, taskButton } from '../support/task';
+import { aboutCluster, dropOn } from '../support/visitor';
 
 type Build = 'OLD' | 'NEW';
 
@@ -397,6 +400,75 @@ test.describe('with a service worker', () => {
 
     await site.open(ownNote);
     await expect(button(page, 'etcdctl get mine')).toBeVisible();
+  });
+
+  // The old build needs the step `watch` of the API server, which came with release 0.11.
+  test('a running watch, the diner, a lab and own notes outlast a deployment without a warning', async ({ site, page, host }) => {
+    test.slow();
+    const [component, diner, lab] = ['notes/kube-apiserver', 'notes/run-an-application#chapter-a-deployment-replaces-lost-pods', 'labs/first-steps'];
+    const reopen = async (path: string) => {
+      await page.goto('/elsewhere');
+      await site.ready(path);
+      await expectBuild(page, 'NEW');
+      expect((await aboutCluster(page).allInnerTexts()).join('').trim(), `the warning of ${path}`).toBe('');
+    };
+
+    await test.step('leave two watches running', async () => {
+      await new Learner(site, 'kube-apiserver').open({ id: 'watch', chapter: null });
+      await site.run('etcdctl watch /registry/configmaps/default/menu -w fields | grep ModRevision &');
+      await site.run(`kubectl get configmap menu --watch -o jsonpath='seen {.data}{"\\n"}' &`);
+      await site.outputOf(`sleep 1; kubectl patch configmap menu -p 'data: {pie: sold-out}'`);
+      await expectTask(page, 'done');
+      await expect.poll(() => storedText(page, 'files')).toContain('sold-out');
+    });
+    await test.step('begin the diner', async () => {
+      const learner = new Learner(site, 'run-an-application');
+      await learner.open({ id: 'draft', chapter: diner.split('#')[1] });
+      await learner.finish();
+      await site.outputOf('echo "# my $((6 * 7))" >> ~/diner.yaml');
+      await expect.poll(() => storedText(page, 'files')).toContain('# my 42');
+    });
+    await test.step('reach one goal of a lab', async () => {
+      await site.open(lab);
+      await labIsReady(page);
+      await site.outputOf(`${await putSetting(page, 'currency')}; echo plan-$((6 * 7)) > plan`);
+      await expect.poll(() => storedText(page, 'files')).toContain('plan-42');
+    });
+    const ownNote = await test.step('drop a folder of notes, and save the site', async () => {
+      await site.ready('your-notes');
+      await dropOn(page.getByRole('heading', { level: 1 }), { 'cka/week-2.md': '# Week 2\n\n`cat pod.yaml`', 'cka/pod.yaml': 'kind: Pod\n' });
+      await expect(button(page, 'cat pod.yaml')).toBeVisible();
+      await expect.poll(() => site.outputOf('cat ~/cka/pod.yaml')).toEqual(['kind: Pod']);
+      expect(await saveCopy(page)).toBe(SAVED);
+      return page.url();
+    });
+
+    await test.step('deploy, and go offline', async () => {
+      host.folder = folder('NEW');
+      await clearHttpCache(page);
+      await reopen(ownNote);
+      expect(await saveCopy(page)).toBe(SAVED);
+      await leaveSite(page);
+      host.disconnect();
+      await clearHttpCache(page);
+    });
+
+    await reopen(component);
+    await expect(page.locator('#step-watch')).toHaveAttribute('data-state', 'done');
+    const reports = await site.outputOf(`kubectl patch configmap menu -p 'data: {pie: cherry}'; sleep 1`);
+    expect(reports).toEqual(expect.arrayContaining([expect.stringMatching(/^seen .*cherry/), expect.stringContaining('ModRevision')]));
+
+    await reopen(diner);
+    await expect(page.locator('#step-draft')).toHaveAttribute('data-state', 'done');
+    expect(await site.outputOf('tail -n 1 ~/diner.yaml')).toEqual(['# my 42']);
+
+    await reopen(lab);
+    await site.run(await putSetting(page, 'retries'));
+    await expectTask(page, 'done');
+
+    await reopen(ownNote);
+    await expect(button(page, 'cat pod.yaml')).toBeVisible();
+    expect(await site.outputOf('cat ~/cka/pod.yaml')).toEqual(['kind: Pod']);
   });
 
   // The old build needs the essay, which came with release 0.5.
