@@ -20,7 +20,7 @@ const digest = (text: string) => createHash('sha256').update(text).digest('hex')
 
 /** A script that imports from `js`, as one file. */
 const bundle = (input: string) =>
-  execFileSync(join(SCRIPTS, 'editor/node_modules/.bin/esbuild'), ['--bundle', '--minify', '--format=esm'], { input, cwd: SCRIPTS, encoding: 'utf8' });
+  execFileSync(join(SCRIPTS, 'bundles/node_modules/.bin/esbuild'), ['--bundle', '--minify', '--format=esm'], { input, cwd: SCRIPTS, encoding: 'utf8' });
 
 /** `readSite` fetches the page's code, its last modules and the note, and returns their different texts. */
 const START = `
