@@ -16,7 +16,7 @@ use crate::views::hooks::in_next_frame;
 use crate::views::icon::program_icon;
 use crate::views::player::{PlayerBar, PlayerLink, SaveMenu};
 use leptos::{html, prelude::*};
-use page::player::Event;
+use page::player::{Event, Script};
 use picture::icon::Icon;
 use picture::insides::slide::{self, Body, Pager, Sentence};
 use picture::insides::{Action, LAST_STAGE, add_status_dots, profile::profile, rest, split_at_names};
@@ -50,7 +50,11 @@ pub fn Slide(
     let shown = InsidesFacet::from_context().shown;
     let root = NodeRef::<html::Div>::new();
     let slide = Memo::new(move |_| inside.slide(LAST_STAGE));
-    let player = PlayerLink::new(Memo::new(move |_| slide.read().script(component.get())));
+    let player = PlayerLink::new(Memo::new(move |_| {
+        let script = slide.read().script(component.get());
+        // The step of a link has to wait until the cluster has said which steps there are.
+        if inside.report.read().is_some() { script } else { pending(script) }
+    }));
     let pace = Pace::new(player.at);
     follow_decisions(inside, slide, setting, player, pace);
 
@@ -112,6 +116,12 @@ pub fn Slide(
             </Show>
         </div>
     }
+}
+
+/// A script without steps, which shows the words of this one while it waits.
+fn pending(script: Script) -> Script {
+    let waiting_words = script.steps.into_iter().map(|step| step.text).collect();
+    Script { title: script.title, steps: Vec::new(), steps_to_come: 1, waiting_words }
 }
 
 /// An example waits at its first stage. Any other decision passes through its stages, and stays at its result. A step
