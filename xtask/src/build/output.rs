@@ -9,8 +9,8 @@ use std::time::Duration;
 
 /// Lists the top level of a folder that a build has written, one name on each line. It is empty during the build.
 const INVENTORY: &str = ".kubarium-build";
-/// File managers add these to any folder that you open.
-const DISPOSABLE: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
+/// File managers add the first three to any folder that you open, and Trunk leaves the last in its output.
+const DISPOSABLE: [&str; 4] = [".DS_Store", "Thumbs.db", "desktop.ini", ".trunk-lock"];
 
 /// Checks that a build may replace this folder.
 ///
@@ -128,6 +128,7 @@ mod tests {
 
         build(&folder, "first.html").unwrap();
         write(&folder.join(".DS_Store"), "").unwrap();
+        write(&folder.join(".trunk-lock"), "").unwrap();
         build(&folder, "second.html").unwrap();
         assert_eq!(entries(&folder).unwrap(), [INVENTORY, "second.html"]);
 
