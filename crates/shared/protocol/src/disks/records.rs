@@ -67,6 +67,11 @@ impl FileRecord {
         !is_huge && self.path.len() <= 2 * PATH_MAX && relative.split('/').all(|name| !matches!(name, "" | "." | ".."))
     }
 
+    /// Whether it is a log below `/var`. Its service goes on writing after the disks are taken, so no replay matches it.
+    fn is_log_of_service(&self) -> bool {
+        self.path.starts_with("/var/") && self.path.rsplit_once('.').is_some_and(|(_, ending)| ending == "log")
+    }
+
     fn payload(&self) -> &[u8] {
         match &self.body {
             FileBody::File { content, .. } => content,
@@ -88,7 +93,8 @@ impl Record for FileRecord {
     fn work(&self) -> u64 {
         let is_transient = TRANSIENT_FOLDERS.iter().any(|folder| self.path.starts_with(folder))
             || ETCD_FOLDERS.iter().any(|folder| self.path.contains(folder))
-            || self.path.contains(KUBECTL_CACHE);
+            || self.path.contains(KUBECTL_CACHE)
+            || self.is_log_of_service();
         if is_transient {
             return 0;
         }
@@ -133,5 +139,26 @@ mod content {
 
     pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Rc<Vec<u8>>, D::Error> {
         <&[u8]>::deserialize(deserializer).map(|content| Rc::new(content.to_vec()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Whether another line in the file at this path changes the work.
+    fn counts_as_work(path: &str) -> bool {
+        let work = |text: &str| {
+            let body = FileBody::File { sparse_size: 0, content: Rc::new(text.into()) };
+            FileRecord { path: path.to_owned(), mode: 0o644, owner: (0, 0), modified: 0, body }.work()
+        };
+        work("one\n") != work("one\ntwo\n")
+    }
+
+    #[test]
+    fn the_log_of_a_service_is_no_work_but_a_log_that_you_have_saved_is() {
+        assert!(!counts_as_work("/var/lib/diner/door.log"));
+        assert!(counts_as_work("/var/lib/diner/menu.txt"));
+        assert!(counts_as_work("/opt/answers/pod.log"));
     }
 }
