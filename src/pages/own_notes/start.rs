@@ -13,7 +13,7 @@ use leptos::{prelude::*, task::spawn_local};
 use lesson::site::YOUR_NOTES;
 use page::words::count;
 use std::sync::Arc;
-use tutorial::notes::{Address, intake};
+use tutorial::notes::{Address, hosted::Entrance, intake};
 
 /// The key of a pasted text that is not opened yet.
 const PASTED: &str = "kubarium.pasted-notes";
@@ -22,11 +22,15 @@ const PASTED: &str = "kubarium.pasted-notes";
 pub fn Start(notes: Arc<Notes>) -> impl IntoView {
     let hub: Hub = expect_context();
     let rows = notes.bundles.iter().map(|bundle| row(&notes, bundle)).collect_view();
-    let hosted = expect_context::<OwnNotes>().entrance.get_untracked().map(|entrance| {
-        let title = entrance.title.unwrap_or_else(|| "Beside the lessons".to_owned());
-        view! { <li><div><a href=entrance.href dir="auto">{title}</a><p class="quiet">"Part of this site"</p></div></li> }
-    });
-    let is_empty = notes.bundles.is_empty() && hosted.is_none();
+    // A served folder can arrive after the stored notes.
+    let entrance = expect_context::<OwnNotes>().entrance;
+    let hosted = move || {
+        let Entrance { href, title, .. } = entrance.get()?;
+        let title = title.unwrap_or_else(|| "Beside the lessons".to_owned());
+        Some(view! { <li><div><a href=href dir="auto">{title}</a><p class="quiet">"Part of this site"</p></div></li> })
+    };
+    let has_stored = !notes.bundles.is_empty();
+    let is_empty = move || !has_stored && entrance.read().is_none();
 
     view! {
         <div class="note">
