@@ -14,6 +14,12 @@ const TYPES: Record<string, string> = {
 };
 const BLOG = `<!doctype html><title>A blog</title><iframe src="${BASE}embed?console" width="900" height="700"></iframe>`;
 
+/** Moves the links of a page below the base. The page's data stays as it is, because it records the length of each text. */
+function belowBase(page: string): string {
+  const dataOrLink = /(<script type="application\/x-page-data">.*?<\/script>)|href="\//gs;
+  return page.replace(dataOrLink, (_, data?: string) => data ?? `href="${BASE}`);
+}
+
 export class PagesHost {
   /** Whether the site answers. The pages outside it always do. */
   private isReachable = true;
@@ -57,7 +63,7 @@ export class PagesHost {
     const found = [path, `${path}.html`].find((candidate) => statSync(candidate, { throwIfNoEntry: false })?.isFile());
     const file = found ?? join(this.folder, '404.html');
 
-    const body = file.endsWith('.html') ? Buffer.from(readFileSync(file, 'utf8').replaceAll('href="/', `href="${BASE}`)) : readFileSync(file);
+    const body = file.endsWith('.html') ? Buffer.from(belowBase(readFileSync(file, 'utf8'))) : readFileSync(file);
     response.writeHead(found ? 200 : 404, {
       'Cache-Control': found ? 'max-age=600' : 'no-store',
       'Content-Length': body.length,
