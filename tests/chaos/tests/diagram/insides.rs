@@ -84,6 +84,32 @@ fn the_links_follow_one_pod_from_your_command_to_its_rule_and_back() {
 }
 
 #[test]
+fn the_kernel_has_the_rule_at_the_time_of_the_link_to_kube_proxy() {
+    // If the rule arrived later, the sample that the link opens could still have the old rules.
+    let scaled_up = || {
+        let mut session = Session::open(5);
+        session.run("kubectl scale deployment web --replicas=4");
+        session
+    };
+
+    let mut session = scaled_up();
+    session.wait(8 * SECOND);
+    let mut link = Seen::at(&session, "apiserver").link("in-outcome");
+    for _ in 0..5 {
+        link = Seen::of(&session, &link).link("in-writes");
+    }
+    let linked_time = link.focus.take().expect("a link names its time").at;
+
+    let mut again = scaled_up();
+    while again.world().now() < linked_time {
+        again.pump(linked_time - again.world().now());
+    }
+    assert_eq!(again.world().now(), linked_time);
+    let rules = Seen::of(&again, &link).words("in-rules");
+    assert!(rules.contains("pick 1 of 4"), "{rules}");
+}
+
+#[test]
 fn a_paused_controller_leaves_the_gap_open_and_then_corrects_three_changes_at_once() {
     // After the longer pause, it has lost its Lease, and starts again.
     for seconds in [3, 30] {

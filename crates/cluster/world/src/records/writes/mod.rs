@@ -67,8 +67,10 @@ pub struct Write {
 }
 
 /// A change of the rules on a node.
+#[derive(Clone, Copy)]
 pub struct RuleUpdate {
     pub proxy: NodeId,
+    /// The world time at which the kernel gets the rules.
     pub at: u64,
     /// The watch event that has woken kube-proxy.
     pub event: EventId,
@@ -261,12 +263,12 @@ impl ClusterWrites {
     }
 
     /// kube-proxy gathers changes, so its new rules follow from the one that has woken it, and from all since.
-    fn note_rule_update(&mut self, update: &Record<Msg, Note>, revision: i64, event: EventId) {
+    fn note_rule_update(&mut self, update: RuleUpdate, revision: i64) {
         for revision in self.routed.clone().into_iter().filter(|routed| *routed >= revision) {
             if let Some(write) = self.all_at(revision).next()
-                && let Err(place) = write.rule_updates.binary_search_by_key(&update.node, |known| known.proxy)
+                && let Err(place) = write.rule_updates.binary_search_by_key(&update.proxy, |known| known.proxy)
             {
-                write.rule_updates.insert(place, RuleUpdate { proxy: update.node, at: update.at.as_micros(), event });
+                write.rule_updates.insert(place, update);
             }
         }
     }
@@ -310,7 +312,7 @@ impl WriteLog {
                     self.note_applied(cluster, record, *before);
                 }
                 Kind::Delivered { sent, .. } => self.received.note(cluster, record, *sent),
-                Kind::Sent { to, msg, .. } => match &**msg {
+                Kind::Sent { to, msg, deliver_at } => match &**msg {
                     Msg::Net(net::Message::Call { id, request: net::Request::Etcd(request), .. })
                         if may_write(request) =>
                     {
@@ -325,7 +327,8 @@ impl WriteLog {
                     Msg::Host(message) if matches!(message.message(), HostMsg::Restore(_)) => {
                         let writes = self.clusters.iter_mut().rfind(|writes| writes.has_kubernetes);
                         if let Some((writes, (revision, event))) = writes.zip(origin::last_event(cluster, record)) {
-                            writes.note_rule_update(record, revision, event);
+                            let update = RuleUpdate { proxy: record.node, at: deliver_at.as_micros(), event };
+                            writes.note_rule_update(update, revision);
                         }
                     }
                     _ => {}
