@@ -66,12 +66,14 @@ export function failedReviews(page: Page): string[] {
 export class Learner {
   readonly outcomes: Outcome[] = [];
   private readonly page: Page;
+  private readonly warnings: string[];
 
   constructor(
     private readonly site: Site,
     private readonly note: string,
   ) {
     this.page = site.page;
+    this.warnings = failedReviews(site.page);
   }
 
   /** Opens the chapter of a step, and has the page do the steps before it. */
@@ -118,7 +120,7 @@ export class Learner {
     const said = (await reply(this.page).allTextContents()).join(' ');
     if (!sample.isAccepted) await this.page.waitForTimeout(STAYS_REFUSED);
     if (state !== expected || (await this.isDone()) !== sample.isAccepted) {
-      outcome.difference = `it is ${await this.state()} instead of ${expected}: ${said}`;
+      outcome.difference = `it is ${await this.state()} instead of ${expected}: ${[said, ...this.warnings].join(' ')}`;
     } else if (sample.isAccepted && remarkIn(said) !== remarkIn(sample.remark)) {
       outcome.difference = `its remark is "${said}" instead of "${sample.remark}"`;
     } else if (!sample.takesTime) {
