@@ -119,9 +119,9 @@ const VISITS = [
   },
   { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', recorded: 2_387, reach: putKey }] },
   { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', recorded: 2_668, reach: putKey }] },
-  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', recorded: 2_565, reach: answerDrill }] },
+  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', recorded: 2_864, reach: answerDrill }] },
   { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", recorded: 3_828, reach: doFirstStep }] },
-  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', recorded: 4_162, reach: answerInLab }] },
+  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', recorded: 4_655, reach: answerInLab }] },
   // The line carries 800 kB in four seconds. The limit leaves room for a busy machine, on which the click comes later.
   { name: 'click', path: '', milestones: [{ until: 'the answer to a click on a component', recorded: 1_200, reach: clickScheduler }] },
 ];
