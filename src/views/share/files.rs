@@ -3,7 +3,7 @@
 use crate::link::world_link::Phase;
 use crate::views::files::Hub;
 use leptos::{prelude::*, task::spawn_local};
-use page::sharing::{self, LoggedFile, Usage};
+use page::sharing::{self, Gap, LoggedFile, Usage};
 use page::words::{count, escape_direction};
 use protocol::Session;
 use protocol::files::{FileAnswer, FileQuery};
@@ -11,6 +11,8 @@ use std::collections::BTreeSet;
 
 /// The most files of one usage that get a checkbox of their own.
 const LISTED_MAX: usize = 200;
+/// The most commands that are named for lacking files, and the most files that are named for one command.
+const NAMED_MAX: usize = 3;
 
 /// The files of a session, and which of them stay out; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -31,7 +33,7 @@ impl FileChoice {
         let choice = Self { session, files: RwSignal::new(None), left_out: RwSignal::default() };
 
         let files = sharing::logged_files(&session.read_value(), &[]);
-        if files.iter().all(LoggedFile::is_shared_by_default) {
+        if files.iter().all(LoggedFile::is_saved_or_downloaded) {
             choice.offer(files);
             return choice;
         }
@@ -65,8 +67,14 @@ impl FileChoice {
     pub fn session(self) -> Option<Session> {
         let files = self.files.read();
         let files = files.as_ref()?;
-        let left_out: Vec<&LoggedFile> = self.left_out.read().iter().map(|index| &files[*index]).collect();
-        Some(sharing::without(self.session.get_value(), &left_out))
+        let left_out = self.left_out.read();
+        Some(sharing::only_with(self.session.get_value(), files, |index| !left_out.contains(&index)))
+    }
+
+    /// Whether the file with this [name](LoggedFile::name) goes along.
+    pub fn has(self, name: &str) -> bool {
+        let index = self.files.read().iter().flatten().position(|file| file.name() == name);
+        index.is_some_and(|index| !self.left_out.read().contains(&index))
     }
 
     fn count_shared(self, indexes: &[usize]) -> usize {
@@ -100,9 +108,36 @@ pub fn FileList(choice: FileChoice) -> impl IntoView {
                     <legend aria-live="polite">{move || legend(total, choice.left_out.read().len())}</legend>
                     <div class="share-list">{groups}</div>
                 </fieldset>
+                <Gaps choice />
             }
             .into_any()
         }
+    }
+}
+
+/// Names the commands that need a file which stays out. Only you can change that, and not the link's reader.
+#[component]
+fn Gaps(choice: FileChoice) -> impl IntoView {
+    let sentences = move || {
+        let (files, left_out) = (choice.files.read(), choice.left_out.read());
+        let files = files.as_ref()?;
+        let gaps = sharing::gaps(left_out.iter().map(|index| &files[*index]));
+        let unnamed = gaps.len().saturating_sub(NAMED_MAX);
+        let rest =
+            (unnamed > 0).then(|| view! { <p>"It also differs for "{count(unnamed as u32, "other command")}"."</p> });
+        Some((gaps.iter().take(NAMED_MAX).map(gap_sentence).collect_view(), rest))
+    };
+    view! { <div class="share-gaps" aria-live="polite">{sentences}</div> }
+}
+
+fn gap_sentence(gap: &Gap) -> impl IntoView + use<> {
+    let mut files = escape_direction(&gap.files[..gap.files.len().min(NAMED_MAX)].join(", ")).into_owned();
+    if gap.files.len() > NAMED_MAX {
+        files += &format!(" and {}", count((gap.files.len() - NAMED_MAX) as u32, "other file"));
+    }
+    let command = escape_direction(gap.command).into_owned();
+    view! {
+        <p>"The link will differ without "{files}", which this command has read: "<code translate="no">{command}</code></p>
     }
 }
 
@@ -122,7 +157,7 @@ fn heading(usage: Usage) -> &'static str {
 
 /// The checkboxes for the files with one usage, below one for all of them; `None` if there are none.
 fn group(choice: FileChoice, files: &[LoggedFile], usage: Usage) -> Option<impl IntoView + use<>> {
-    let indexes: Vec<usize> = (0..files.len()).filter(|index| files[*index].usage == usage).collect();
+    let indexes: Vec<usize> = (0..files.len()).filter(|index| files[*index].usage() == usage).collect();
     indexes.first()?;
 
     let row = |index: &usize| {

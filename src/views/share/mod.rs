@@ -74,7 +74,7 @@ fn ShareDialog() -> impl IntoView {
     let link = move || {
         let viewpoint = viewpoint.clone();
         Some(match session::to_link(&linked_session(world, choice.session()?, &viewpoint)) {
-            Ok(fragment) => Either::Left(view! { <Link viewpoint is_presented fragment said /> }),
+            Ok(fragment) => Either::Left(view! { <Link viewpoint is_presented fragment choice said /> }),
             Err(reason) => Either::Right(view! {
                 <p>{format!("There is no link: {reason}. You can still share the cluster as a file.")}</p>
             }),
@@ -140,7 +140,13 @@ fn linked_session(world: ShareFacet, mut session: Session, viewpoint: &Viewpoint
 
 /// The link to a session, which is in `fragment`, and the HTML that embeds it.
 #[component]
-fn Link(viewpoint: Viewpoint, is_presented: RwSignal<bool>, fragment: String, said: RwSignal<String>) -> impl IntoView {
+fn Link(
+    viewpoint: Viewpoint,
+    is_presented: RwSignal<bool>,
+    fragment: String,
+    choice: FileChoice,
+    said: RwSignal<String>,
+) -> impl IntoView {
     let router: Router = expect_context();
     let explanation = match viewpoint.playing {
         Some(Playing::Story(_)) => {
@@ -161,7 +167,7 @@ fn Link(viewpoint: Viewpoint, is_presented: RwSignal<bool>, fragment: String, sa
     view! {
         {move || view! { <CopyField text=link.get() + &note.read() what="link" label="Link to this cluster" said /> }}
         <p class="quiet">{explanation}</p>
-        <NoteChoice suffix=note />
+        <NoteChoice suffix=note files=choice />
         <label class="share-choice">
             <input type="checkbox" bind:checked=is_presented />
             "Open it as a presentation, on the whole page"

@@ -89,6 +89,45 @@ test.describe('Share', () => {
     for (const name of Object.keys(leftOut)) await expect(box(dialog, name)).not.toBeChecked();
   });
 
+  test('takes along the manifests of a pipeline, and names the command that lacks another file', async ({
+    site,
+    page,
+  }) => {
+    const needsFolder = 'kubectl create cm site --from-file=site';
+    await site.ready('tour');
+    await filesTab(page);
+    await dropOn(site.input, {
+      'shop/shop.yaml': configMap('shop-TAG'),
+      'shop/k8s/api.yaml': configMap('api'),
+      'shop/deploy.sh': 'sed s/TAG/1/ shop.yaml | kubectl apply -f -\n',
+      'shop/site/index.html': 'Welcome\n',
+      'shop/site/robots.txt': 'Go away\n',
+      'shop/salary.csv': 'ada,100\n',
+      'shop/kustomization.yaml': 'resources: []\n',
+    });
+    await expect(page.getByText(/in your home directory/).first()).toBeVisible();
+    await site.outputOf('cd shop; sh deploy.sh; cat k8s/*.yaml | kubectl apply -f -; grep -rc ada .');
+    await site.outputOf(needsFolder);
+
+    const dialog = await shareDialog(page);
+    const gap = dialog.getByText('The link will differ');
+    await expect(gap).toHaveText(
+      `The link will differ without shop/site/robots.txt, which this command has read: ${needsFolder}`,
+    );
+    await expect(box(dialog, 'shop/salary.csv')).not.toBeChecked();
+    await box(dialog, 'shop/site/robots.txt').check();
+    await expect(gap).toHaveCount(0);
+    const link = await linkIn(dialog);
+
+    await using friend = await moveToAnotherBrowser(page);
+    await friend.ready(link);
+    expect(await friend.outputOf('kubectl get cm shop-1 api -o name; ls site')).toEqual([
+      'configmap/shop-1',
+      'configmap/api',
+      expect.stringMatching(/index\.html\s+robots\.txt/),
+    ]);
+  });
+
   test('gives you a file for a cluster of more than 48 kB', async ({ site, page }) => {
     await site.ready();
     await site.outputOf(`long=${'a'.repeat(50_000)}`);

@@ -251,7 +251,7 @@ test('a shared link takes the open note along if you choose that', async ({ site
   await expect(heading(page, 'Week 2')).toBeVisible();
   await choose(page, 'Clusters', 'Share');
   const field = page.getByRole('textbox', { name: 'Link to this cluster' });
-  await expect(page.getByText('Your notes stay in this browser')).toBeVisible();
+  await expect(page.getByText('This note stays in this browser')).toBeVisible();
   await expect(field).not.toHaveValue(/note=/);
   await page.getByRole('checkbox', { name: 'Take the open note along' }).check();
   await expect(field).toHaveValue(/note=/);

@@ -4,7 +4,7 @@ use machine_api::HOME;
 use program::downloads::Downloads;
 use protocol::Input;
 use protocol::files::{BYTES_MAX, FILES_MAX, FileEntry, FileNews, FileOrigin, Parcel, UnpackedFile};
-use shell::{Files, FsError, Kind, Lazy, path};
+use shell::{Files, FsError, Kind, Lazy, TagUse, path};
 
 /// The most bytes of all fetched files together.
 const DOWNLOADS_MAX: usize = 256 << 20;
@@ -52,17 +52,21 @@ impl Inbox {
     pub fn tag(&mut self, files: &Files, parcel: Option<usize>, paths: Vec<String>) {
         for path in paths {
             files.with(|vfs| vfs.tag(&path::resolve(HOME, &path), self.origins.len()));
-            self.origins.push(FileOrigin { parcel, path, is_named: false });
+            self.origins.push(FileOrigin { parcel, path, ..FileOrigin::default() });
         }
     }
 
     /// See [`machine_api::Machine::used_files`].
     pub fn used(&self, files: &Files) -> Vec<FileOrigin> {
         let tags = files.with(|vfs| vfs.used_tags());
-        // A fork has the tags of its original, but not their origins.
-        tags.iter()
-            .filter_map(|(&tag, &is_named)| Some(FileOrigin { is_named, ..self.origins.get(tag)?.clone() }))
-            .collect()
+        let mut used = Vec::new();
+        for (tag, TagUse { is_used, is_named, needed_by }) in tags {
+            // A fork has the tags of its original, but not their origins.
+            if let Some(origin) = self.origins.get(tag) {
+                used.push(FileOrigin { is_used, is_named, needed_by, ..origin.clone() });
+            }
+        }
+        used
     }
 
     pub fn take_news(&mut self, downloads: &Downloads) -> Vec<FileNews> {

@@ -43,4 +43,4 @@ pub use tools::owners::Account;
 pub use tools::regex::Regex;
 pub use tools::tar::archive;
 pub use tools::{EDITORS, Toolbox};
-pub use vfs::{Entry, EntryBody, Files, FsError, Guard, Kind, Metadata, Pool, User, Vfs, path};
+pub use vfs::{Entry, EntryBody, Files, FsError, Guard, Kind, Metadata, Pool, TagUse, User, Vfs, path};

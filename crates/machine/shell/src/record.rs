@@ -7,7 +7,7 @@ use crate::interp::session::{Session, SessionHandle};
 use crate::io::{Link, Tty, WeakTty};
 use crate::os::kernel::Kernel;
 use crate::os::process::{Child, Process};
-use crate::vfs::{Files, User};
+use crate::vfs::{Files, PipelineStage, User};
 use std::any::Any;
 use std::cell::{Cell, Ref, RefCell};
 use std::collections::VecDeque;
@@ -106,6 +106,8 @@ pub(crate) struct Activity {
     pub run: Option<Rc<Run>>,
     /// See [`Run::is_helper`].
     pub is_helper: bool,
+    /// The command of the innermost pipeline of which it is a part.
+    pub stage: Option<Rc<PipelineStage>>,
 }
 
 /// The fact that a command did not start, because one of its redirections failed.

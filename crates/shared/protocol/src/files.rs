@@ -76,15 +76,19 @@ impl Parcel {
     }
 }
 
-/// The place in a session's log from which a used file has come.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// The place in a session's log from which a file has come, and what commands have done with that file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileOrigin {
     /// Which [`crate::Input::Files`] has it, counted from 0; `None` for the disks with which the log begins.
     pub parcel: Option<usize>,
     /// Its path in that input.
     pub path: String,
+    /// Whether a command has used the file, and not only searched it.
+    pub is_used: bool,
     /// Whether a line that has read the file has also named it, and not only its folder or a pattern.
     pub is_named: bool,
+    /// The first line whose result depends on the file, although that line does not name it.
+    pub needed_by: Option<String>,
 }
 
 /// A question about files. The last three are answered by programs in a fork of the world.

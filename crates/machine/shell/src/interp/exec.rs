@@ -11,6 +11,7 @@ use crate::io::pipe;
 use crate::limits::Limit;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::{Child, Signal, SpawnError};
+use crate::vfs::PipelineStage;
 use std::rc::Rc;
 
 /// The maximum number of commands in a pipeline.
@@ -140,6 +141,7 @@ impl Shell {
         let options = self.session.borrow().options;
         let keeps_last = options.shopt("lastpipe") && (!options.interactive || self.is_subshell);
         let (mut input, mut kept) = (None, None);
+        let stages: Vec<Rc<PipelineStage>> = commands.iter().map(|_| Rc::default()).collect();
         for (i, command) in commands.iter().enumerate() {
             let own = io.clone();
             if let Some(reader) = input.take() {
@@ -153,7 +155,12 @@ impl Shell {
                 kept = Some((command, own));
                 break;
             }
-            match self.again(past.get(i), || self.fork_command(command.clone(), &own, group)) {
+            let start = || {
+                let child = self.fork_command(command.clone(), &own, group)?;
+                child.record.activity.borrow_mut().stage = Some(stages[i].clone());
+                Ok(child)
+            };
+            match self.again(past.get(i), start) {
                 Ok(child) => children.push(child),
                 Err(error) => {
                     drop((own, input));
@@ -174,6 +181,7 @@ impl Shell {
             codes.push(child.wait().await.code);
         }
         codes.extend(kept);
+        PipelineStage::finish(&stages, &self.process.record, &self.kernel().files);
         let last = codes.last().copied().unwrap_or(0);
         let failed = codes.iter().rev().copied().find(|code| *code != 0);
         Ok((if options.pipefail { failed.unwrap_or(0) } else { last }, codes))

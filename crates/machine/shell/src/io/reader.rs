@@ -211,7 +211,10 @@ impl Reader {
                 }
                 Ok(part)
             }
-            Source::Pipe(pipe) => Ok(pipe.read(max, stop).await),
+            Source::Pipe(pipe) => {
+                crate::vfs::PipelineStage::note_pipe_read();
+                Ok(pipe.read(max, stop).await)
+            }
             Source::Tty(tty) if self.has_echo => Ok(tty.read_with_echo(max, stop).await),
             Source::Tty(tty) => Ok(tty.read(max, stop).await),
         }

@@ -11,6 +11,7 @@ mod locks;
 pub(crate) mod mode;
 mod mount;
 pub mod path;
+mod piped;
 mod pool;
 mod tags;
 mod tree;
@@ -19,7 +20,9 @@ pub use access::{Guard, User};
 pub use entries::{Entry, EntryBody};
 pub use error::FsError;
 pub use files::Files;
+pub(crate) use piped::PipelineStage;
 pub use pool::Pool;
+pub use tags::TagUse;
 
 use sorted::SortedMap;
 use std::cell::{Cell, RefCell};
@@ -50,7 +53,7 @@ pub struct Vfs {
     /// The steps that lookups have taken since [`Files`] last counted them.
     steps: Cell<usize>,
     /// See [`Vfs::used_tags`].
-    used_tags: RefCell<SortedMap<usize, bool>>,
+    used_tags: RefCell<SortedMap<usize, TagUse>>,
 }
 
 #[derive(Clone)]

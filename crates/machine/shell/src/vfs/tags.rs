@@ -1,8 +1,10 @@
 //! Tags on files, which tell afterward whether a command has used their content. No program can notice them.
 //!
-//! A read counts as use if the line names the file, or if the reader needs the file to do its work. A program that only
-//! searches, lists or packs a folder does not.
+//! A read counts as use if the line names the file, if the reader needs the file to do its work, or if it is a manifest
+//! that a program gets as an argument and [pipes](super::piped) to kubectl or Helm. A program that only searches, lists or
+//! packs a folder does not use its files.
 
+use super::piped::PipelineStage;
 use super::{FsError, Node, Vfs, path};
 use crate::effects::{current_activity, current_line, running_process};
 use crate::os::process::Proc;
@@ -11,6 +13,33 @@ use std::rc::Rc;
 
 /// The programs that find their input by themselves, such as the manifests in a folder, a chart or a build context.
 const CONSUMERS: [&str; 6] = ["kubectl", "kustomize", "helm", "docker", "podman", "minikube"];
+/// The consumers that only read what they need. The others also read whatever lies in a chart or a build context.
+const SELECTIVE: [&str; 2] = ["kubectl", "kustomize"];
+const MANIFEST_ENDINGS: [&str; 3] = [".yaml", ".yml", ".json"];
+
+/// What commands have done with a tagged file.
+#[derive(Clone, Debug, Default)]
+pub struct TagUse {
+    /// Whether one has used it.
+    pub is_used: bool,
+    /// Whether a line that has read it has also named it.
+    pub is_named: bool,
+    /// The first line whose result depends on it, although that line does not name it.
+    pub needed_by: Option<String>,
+}
+
+/// Why a file was read. A later reason is a stronger one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ReadFor {
+    /// A pipeline has fed it to a client, but not as a manifest among the arguments.
+    Pipe,
+    /// It lies in a chart or a build context, or a component has loaded it.
+    Bundle,
+    /// It is the input of a client or a shell.
+    Input,
+    /// The line names it.
+    Name,
+}
 
 impl Vfs {
     /// Gives a file a tag, if it exists. The tag follows the file when it moves, and ends when it is emptied.
@@ -28,15 +57,15 @@ impl Vfs {
         }
     }
 
-    /// The tags of the files that were used, each with whether a line has named the file.
-    pub fn used_tags(&self) -> SortedMap<usize, bool> {
+    /// The tags of the files that were used or needed.
+    pub fn used_tags(&self) -> SortedMap<usize, TagUse> {
         self.used_tags.borrow().clone()
     }
 
     /// Notes that a program has used a file, although it is no process of this machine, such as the kubelet.
     pub fn mark_used(&self, name: &str) {
         if let Some(tag) = self.tag_of(name) {
-            self.add_used(tag, false);
+            self.add_use(tag, ReadFor::Bundle);
         }
     }
 
@@ -47,10 +76,7 @@ impl Vfs {
         if let Some(tag) = node.tag
             && let Some(reader) = running_process()
         {
-            let is_named = is_named_by_line(name);
-            if is_named || is_consumer(&reader) {
-                self.add_used(tag, is_named);
-            }
+            self.note_read(name, tag, &reader);
         }
         Ok(node)
     }
@@ -59,28 +85,45 @@ impl Vfs {
         self.nodes.get(&self.locate(name, true).ok()?)?.tag
     }
 
-    fn add_used(&self, tag: usize, is_named: bool) {
+    fn note_read(&self, name: &str, tag: usize, reader: &Proc) {
+        let program = program_of(reader);
+        if current_line().upgrade().is_some_and(|line| spells_out(&line.text, name)) {
+            self.add_use(tag, ReadFor::Name);
+        } else if reader.is_shell.get() || SELECTIVE.contains(&program.as_str()) {
+            self.add_use(tag, ReadFor::Input);
+        } else if CONSUMERS.contains(&program.as_str()) {
+            self.add_use(tag, ReadFor::Bundle);
+        } else if let Some(stage) = PipelineStage::of(reader) {
+            let is_manifest = MANIFEST_ENDINGS.iter().any(|ending| name.ends_with(ending));
+            let is_applied = is_manifest && spells_out(&reader.line.borrow(), name);
+            stage.add_read(tag, if is_applied { ReadFor::Input } else { ReadFor::Pipe });
+        }
+    }
+
+    pub(super) fn add_use(&self, tag: usize, purpose: ReadFor) {
         let mut used = self.used_tags.borrow_mut();
-        if is_named || !used.contains_key(&tag) {
-            used.insert(tag, is_named);
+        let known = used.entry(tag).or_default();
+        known.is_used |= purpose != ReadFor::Pipe;
+        known.is_named |= purpose == ReadFor::Name;
+        if matches!(purpose, ReadFor::Pipe | ReadFor::Input) && known.needed_by.is_none() {
+            known.needed_by = current_line().upgrade().map(|line| line.text.clone());
         }
     }
 }
 
-fn is_consumer(process: &Proc) -> bool {
-    let line = process.line.borrow();
-    let program = path::file_name(line.split(' ').next().unwrap_or_default());
-    process.is_shell.get() || CONSUMERS.contains(&program)
+/// The name of the program that a process runs, without its folder.
+pub(super) fn program_of(process: &Proc) -> String {
+    path::file_name(process.line.borrow().split(' ').next().unwrap_or_default()).to_owned()
 }
 
-/// Whether the line for which the running process works spells out this canonical path.
-fn is_named_by_line(file: &str) -> bool {
+/// Whether a command line has this canonical path as a word, seen from the running process.
+fn spells_out(command: &str, file: &str) -> bool {
     let Some(line) = current_line().upgrade() else { return false };
     // The line may have changed the directory.
     let run = current_activity().run;
     let cwd = run.as_ref().map_or(&line.cwd, |run| &run.cwd);
 
-    let text = line.text.replace(['"', '\'', '\\'], "");
+    let text = command.replace(['"', '\'', '\\'], "");
     spellings(file, cwd).iter().any(|spelling| has_word(&text, spelling))
 }
 

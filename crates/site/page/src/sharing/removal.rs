@@ -9,13 +9,20 @@ use protocol::files::{Bytes, Parcel};
 use protocol::{Input, Session};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A session without the contents and the names of some of its [files](super::logged_files).
-pub fn without(mut session: Session, left_out: &[&LoggedFile]) -> Session {
+/// A session that only has the chosen ones of its [files](super::logged_files), in the versions that matter. The others
+/// lose their contents and their names. `is_chosen` gets an index into `files`.
+pub fn only_with(mut session: Session, files: &[LoggedFile], is_chosen: impl Fn(usize) -> bool) -> Session {
     let mut paths_by_input: BTreeMap<usize, BTreeSet<&str>> = BTreeMap::new();
-    for file in left_out {
-        // The session may have been cut since its files were listed.
-        for index in file.inputs.iter().filter(|index| **index < session.log.len()) {
-            paths_by_input.entry(*index).or_default().insert(&file.path);
+    for (index, file) in files.iter().enumerate() {
+        let kept: BTreeSet<usize> = match is_chosen(index) {
+            true => file.shared_versions().map(|version| version.input).collect(),
+            false => BTreeSet::new(),
+        };
+        for version in &file.versions {
+            // The session may have been cut since its files were listed.
+            if version.input < session.log.len() && !kept.contains(&version.input) {
+                paths_by_input.entry(version.input).or_default().insert(&file.path);
+            }
         }
     }
 

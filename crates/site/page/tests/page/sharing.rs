@@ -5,7 +5,7 @@ use crate::tab::{Browser, Tab};
 use page::files::dropped::{Dropped, PresentFile};
 use page::route::Route;
 use page::session::{self, LINK};
-use page::sharing::{LoggedFile, Usage, logged_files, without};
+use page::sharing::{Gap, LoggedFile, Usage, gaps, logged_files, only_with};
 use protocol::disks::Archive;
 use protocol::files::{Bytes, FileAnswer, FileQuery, Parcel, ParcelFile};
 use protocol::{Input, Session};
@@ -54,14 +54,14 @@ fn files(tab: &Tab) -> Vec<LoggedFile> {
 }
 
 fn usages(tab: &Tab) -> Vec<(String, Usage)> {
-    files(tab).iter().map(|file| (file.name().to_owned(), file.usage)).collect()
+    files(tab).iter().map(|file| (file.name().to_owned(), file.usage())).collect()
 }
 
 /// The session in a link without the chosen files.
 fn share(tab: &Tab, stays_out: impl Fn(&LoggedFile) -> bool) -> Session {
     let files = files(tab);
-    let left_out: Vec<&LoggedFile> = files.iter().filter(|file| stays_out(file)).collect();
-    let link = session::to_link(&without(tab.core().session().clone(), &left_out)).unwrap();
+    let shared = only_with(tab.core().session().clone(), &files, |index| !stays_out(&files[index]));
+    let link = session::to_link(&shared).unwrap();
     session::from_link(&link[LINK.len()..]).unwrap()
 }
 
@@ -148,6 +148,94 @@ fn a_search_through_a_folder_shares_nothing() {
     tab.enter("kubectl create secret generic all --from-file=$(echo p*e); kubectl apply -f /tmp/c/shop");
     assert!(tab.output().contains("secret/all created"), "{}", tab.output());
     assert_has_only_the_manifest(&share_by_default(&tab));
+}
+
+/// A playground with [`DROP`], a table, a second manifest and a script that applies it.
+fn with_shop() -> Rc<Tab> {
+    let tab = Browser::start().load(Route::Playground, None);
+    tab.settle();
+    give_files(&tab, &DROP);
+    give_files(
+        &tab,
+        &[
+            ("private/salary.csv", "ada,100"),
+            ("private/accounts.json", "{}"),
+            ("api.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: TAG}}"),
+            ("deploy.sh", "sed s/TAG/api/ api.yaml | kubectl apply -f -"),
+        ],
+    );
+    tab
+}
+
+fn shared_names(tab: &Tab) -> Vec<String> {
+    files(tab).iter().filter(|file| file.is_shared_by_default()).map(|file| file.name().to_owned()).collect()
+}
+
+#[test]
+fn a_manifest_goes_along_if_a_pipeline_feeds_it_to_kubectl() {
+    for (line, shared) in [
+        ("bash deploy.sh", &["api.yaml", "deploy.sh"][..]),
+        ("cat shop/*.yaml | k apply -f - | tail -1", &["shop/menu.yaml"]),
+        ("find shop -type f | xargs cat | sudo kubectl apply -f -", &["shop/menu.yaml"]),
+        ("for f in s*/*; do cat $f | tr a b | tr b a; done | kubectl apply -f -", &["shop/menu.yaml"]),
+    ] {
+        let tab = with_shop();
+        tab.enter("alias k=kubectl");
+        tab.enter(line);
+        assert_eq!(shared_names(&tab), shared, "{line}: {}", tab.output());
+    }
+
+    let tab = with_shop();
+    tab.enter("bash deploy.sh");
+    let opened = open(share_by_default(&tab));
+    assert_eq!(opened.notice(), "You have opened your own copy of this cluster.");
+    assert!(output_of(&opened, "kubectl get configmap api -o name").ends_with("configmap/api\n"));
+}
+
+#[test]
+fn a_pipeline_that_feeds_no_manifest_to_kubectl_shares_nothing() {
+    let tab = with_shop();
+    for line in [
+        "cat */*.json *.yaml | wc",
+        "kubectl get pods | cat - */*.json",
+        "grep -l nothing */*.json | xargs -r kubectl apply -f",
+        "grep -r nothing . | kubectl apply -f -",
+        "tar c . | kubectl apply -f -",
+        "cat */*.csv */*.md | kubectl apply -f -",
+    ] {
+        tab.enter(line);
+        assert_eq!(shared_names(&tab), [""; 0], "{line}");
+    }
+}
+
+#[test]
+fn a_command_that_needs_a_file_which_stays_out_is_named() {
+    const PIPED: &str = "cat p*/*.csv | kubectl apply -f -";
+    const FOLDER: &str = "kubectl create secret generic site --from-file=site";
+    let tab = with_shop();
+    give_files(&tab, &[("site/index.html", "a"), ("site/robots.txt", "b"), ("site/prod.env", "c")]);
+    for line in ["grep -r ada .", PIPED, FOLDER] {
+        tab.enter(line);
+    }
+
+    let files = files(&tab);
+    let expected = [
+        Gap { command: PIPED, files: vec!["private/salary.csv"] },
+        Gap { command: FOLDER, files: vec!["site/prod.env", "site/robots.txt"] },
+    ];
+    assert_eq!(gaps(files.iter().filter(|file| !file.is_shared_by_default())), expected);
+}
+
+#[test]
+fn a_path_is_listed_once_and_only_its_used_versions_go_along() {
+    let tab = Browser::start().ready_tab();
+    give_files(&tab, &[("menu", "first dish")]);
+    give_files(&tab, &[("menu", "second dish")]);
+    tab.enter("wc menu");
+
+    assert_eq!(usages(&tab), [("menu".to_owned(), Usage::Read)]);
+    let text = readable(&share_by_default(&tab));
+    assert!(text.contains("second dish") && !text.contains("first dish"));
 }
 
 #[test]
@@ -265,7 +353,7 @@ fn disks_of_an_earlier_release_keep_all_unread_files_of_the_home_directory_out()
     session.more.retain(|(tag, _)| *tag != 31);
 
     let files = logged_files(&session, &[]);
-    let shared = without(session, &files.iter().collect::<Vec<_>>());
+    let shared = only_with(session, &files, |_| false);
     let records = Archive::read(&shared.first_disks().unwrap().0).unwrap().console_files().unwrap();
     assert!(files.len() >= DROP.len() && records.iter().all(|record| !record.path.contains("private")), "{records:?}");
 }
