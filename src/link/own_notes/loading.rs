@@ -5,12 +5,9 @@ use crate::base::{fetch, lazy::wasm_split};
 use crate::link::{catalog::Loaded, store};
 use gloo_timers::future::TimeoutFuture;
 use leptos::{prelude::*, task::spawn_local};
-use std::{pin::Pin, sync::Arc};
+use std::{collections::BTreeSet, pin::Pin, sync::Arc};
 use tutorial::notes::hosted::{Hosted, Role, STATUS, Status, TEXTS};
-use tutorial::notes::{
-    Library,
-    references::{self, Used},
-};
+use tutorial::notes::{Library, references::References};
 use wasm_split_helpers::SplitLoaderError;
 
 /// The key with which a tab remembers that its server has a folder.
@@ -54,15 +51,18 @@ pub(super) fn start_hosted(own: OwnNotes) -> Result<(), SplitLoaderError> {
     Ok(())
 }
 
-type Finding = Pin<Box<dyn Future<Output = Used>>>;
+type Finding = Pin<Box<dyn Future<Output = BTreeSet<String>>>>;
 
-/// Finds out which of these paths the notes use. Each note is a path and its text.
+/// Finds out which of these paths the notes show or link to. Each note is a path and its text.
 #[wasm_split(author, fallible)]
 pub(crate) fn find_used(notes: Vec<(String, String)>, paths: Vec<String>) -> Result<Finding, SplitLoaderError> {
     Ok(Box::pin(async move {
-        let (library, mut used, mut pacer) = (Library::new(paths), Used::default(), Pacer::start());
+        let (library, mut used, mut pacer) = (Library::new(paths), BTreeSet::new(), Pacer::start());
         for (path, text) in notes {
-            used.add(&path, &references::of_note(&path, &text), &library);
+            for link in References::of_note(&path, &text).links {
+                used.extend(link.found(&path, &library).map(str::to_owned));
+                used.extend(link.spelled(&path));
+            }
             pacer.breathe().await;
         }
         used

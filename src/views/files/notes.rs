@@ -64,7 +64,7 @@ async fn unused_pictures(files: &[DroppedNote]) -> BTreeSet<String> {
     let notes = notes.map(|file| (file.path(), intake::decode(&file.content().to_vec()))).collect();
     let Ok(finding) = own_notes::find_used(notes, paths).await else { return BTreeSet::new() };
     let used = finding.await;
-    pictures.retain(|path| !used.files.contains(path));
+    pictures.retain(|path| !used.contains(path));
     pictures
 }
 

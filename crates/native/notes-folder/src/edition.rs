@@ -1,9 +1,10 @@
 //! The files of a folder at one moment, as a site has them.
 
+use crate::commands::Lack;
 use crate::private::Reason;
-use crate::{Error, Role, pages};
+use crate::{Error, KEY_ADVICE, KeyPlace, Role, pages};
 use fnv1a::Fnv64;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 use tutorial::notes::Library;
@@ -15,22 +16,28 @@ pub struct Edition {
     pub(crate) library: Library,
     /// The pictures and the file with the texts, by their addresses below the site's base.
     pub(crate) files: BTreeMap<String, Arc<[u8]>>,
-    /// The files that a note names in vain, by their whole paths.
-    left_out: BTreeMap<String, Reason>,
+    pub(crate) omissions: Omissions,
+}
+
+/// What an author should know about an edition. All paths are whole ones.
+#[derive(Default)]
+pub(crate) struct Omissions {
+    pub drafts: BTreeSet<String>,
+    /// The files that a note names in vain.
+    pub left_out: BTreeMap<String, Reason>,
+    pub lacks: Vec<Lack>,
+    /// The private keys that keep it from being published.
+    pub keys: Vec<KeyPlace>,
 }
 
 impl Edition {
-    pub(crate) fn new(
-        mut hosted: Hosted,
-        mut files: BTreeMap<String, Arc<[u8]>>,
-        left_out: BTreeMap<String, Reason>,
-    ) -> Self {
+    pub(crate) fn new(mut hosted: Hosted, mut files: BTreeMap<String, Arc<[u8]>>, omissions: Omissions) -> Self {
         let pieces = hosted.texts.iter().chain(&hosted.pictures).flat_map(|(path, content)| [path, content]);
         let hash = pieces.fold(Fnv64::EMPTY, |hash, piece| hash.bytes(piece.as_bytes()).word(piece.len() as u64));
         hosted.revision = format!("{:016x}", hash.0);
 
         files.insert(TEXTS.to_owned(), serde_json::to_vec(&hosted).expect("all its keys are strings").into());
-        Self { library: hosted.library(), hosted, files, left_out }
+        Self { library: hosted.library(), hosted, files, omissions }
     }
 
     /// The whole paths of its files, which begin with the folder's name.
@@ -41,10 +48,21 @@ impl Edition {
         paths
     }
 
-    /// A sentence for each file that a note names, and that stays out.
+    /// A sentence for each draft, and for all that a note needs and does not get.
     pub fn warnings(&self) -> Vec<String> {
-        let sentence = |(path, reason): (&String, _)| format!("Left out {path:?} ({reason}), although a note uses it.");
-        self.left_out.iter().map(sentence).collect()
+        let Omissions { drafts, left_out, lacks, keys } = &self.omissions;
+        let mut warnings = Vec::new();
+        for draft in drafts.iter().filter(|draft| !left_out.contains_key(*draft)) {
+            warnings.push(format!("Left out the draft {draft:?}."));
+        }
+        for (path, reason) in left_out {
+            warnings.push(format!("Left out {path:?} ({reason}), although a note uses it."));
+        }
+        warnings.extend(lacks.iter().map(Lack::to_string));
+        for place in keys {
+            warnings.push(format!("The private key at {place} keeps the folder from being published: {KEY_ADVICE}."));
+        }
+        warnings
     }
 
     /// The addresses of its pages, below the site's base.

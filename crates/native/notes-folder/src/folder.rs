@@ -1,17 +1,22 @@
 //! Chooses and reads the files of a folder. It remembers them, so that reading it again only costs what has changed.
 
-use crate::edition::Edition;
+use crate::commands::{Lack, Reads};
+use crate::edition::{Edition, Omissions};
+use crate::git::UserFiles;
 use crate::listing::{self, Listed, Listing};
 use crate::private::{self, Reason};
-use crate::{Error, Role};
+use crate::tree::Tree;
+use crate::{Error, KeyPlace, Role, keys};
 use fnv1a::Fnv64;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use tutorial::notes::Library;
+use tutorial::notes::comments::without_comments;
+use tutorial::notes::header::Header;
 use tutorial::notes::hosted::{FOLDER, Hosted, WRAPPED};
 use tutorial::notes::intake::{self, File, Kind, is_markdown};
-use tutorial::notes::references::{self, Reference, Used};
+use tutorial::notes::references::References;
 
 /// A folder of notes on this machine.
 pub struct Folder {
@@ -19,6 +24,7 @@ pub struct Folder {
     root: PathBuf,
     name: String,
     role: Role,
+    pub(crate) git: UserFiles,
     /// The whole paths of files to leave out.
     excluded: BTreeSet<String>,
     /// By whole path.
@@ -32,10 +38,14 @@ struct Known {
 }
 
 enum Content {
-    Text {
+    Note {
+        /// Without its comments.
         text: String,
-        references: Vec<Reference>,
+        references: References,
+        /// The lines of the private keys that it does not declare as examples.
+        key_lines: Vec<usize>,
     },
+    Text(String),
     /// With its address below the site's base.
     Picture {
         address: String,
@@ -51,7 +61,8 @@ impl Folder {
         let root = path.canonicalize().map_err(Error::at(path))?;
         let name = root.file_name().and_then(|name| name.to_str()).filter(|_| root.is_dir());
         let name = name.ok_or_else(|| Error::NotFolder(path.to_owned()))?.to_owned();
-        Ok(Self { root, name, role, excluded: BTreeSet::new(), known: BTreeMap::new() })
+        let git = UserFiles::from_environment();
+        Ok(Self { root, name, role, git, excluded: BTreeSet::new(), known: BTreeMap::new() })
     }
 
     /// Leaves out the files with these paths, which begin with the folder's name.
@@ -62,43 +73,50 @@ impl Folder {
     /// Reads the Markdown files, and the files that they use.
     ///
     /// # Errors
-    /// If there are no notes, a file cannot be read, or they exceed the limits of a drop.
+    /// If there are no notes, a file cannot be read, they exceed the limits of a drop, or a note has a private key.
     pub fn read(&mut self) -> Result<Edition, Error> {
-        self.read_listed(&self.list()?)
+        let edition = self.read_listed(&self.list()?)?;
+        match &edition.omissions.keys[..] {
+            [] => Ok(edition),
+            places => Err(Error::PrivateKeys(places.to_vec())),
+        }
     }
 
     pub(crate) fn list(&self) -> Result<Listing, Error> {
-        let mut listing = listing::list(&self.root)?;
-        listing.retain(|path, _| !self.excluded.contains(path));
+        let mut listing = listing::list(&self.root, &self.git)?;
+        listing.files.retain(|path, _| !self.excluded.contains(path));
         Ok(listing)
     }
 
     pub(crate) fn read_listed(&mut self, listing: &Listing) -> Result<Edition, Error> {
-        self.known.retain(|path, known| listing.get(path) == Some(&known.version));
-        let mut left_out = BTreeMap::new();
+        self.known.retain(|path, known| listing.files.get(path) == Some(&known.version));
+        let mut omissions = Omissions::default();
 
-        let notes = within_limits(listing, is_markdown, &mut left_out)?;
+        let markdown = within_limits(listing, is_markdown, &mut omissions.left_out)?;
+        self.load(&markdown, listing)?;
+        let is_draft = |path: &String| matches!(self.known[path].content, Content::Withheld(Reason::Draft));
+        let (drafts, notes): (BTreeSet<String>, BTreeSet<String>) = markdown.into_iter().partition(is_draft);
         if notes.is_empty() {
             return Err(Error::NoNotes(self.root.clone()));
         }
-        self.load(&notes, listing)?;
 
-        let used = self.used_by(&notes, listing);
-        let chosen = within_limits(listing, |path| is_markdown(path) || used.contains(path), &mut left_out)?;
+        let Reads { files: used, lacks } = self.used_by(&notes, listing);
+        let chosen =
+            within_limits(listing, |path| notes.contains(path) || used.contains(path), &mut omissions.left_out)?;
         self.load(&chosen, listing)?;
 
-        for path in used.spelled.iter().filter(|path| !listing.contains_key(*path) && !self.excluded.contains(*path)) {
-            let path = outermost_private(path);
-            left_out.extend(listing::why_unlisted(&self.root, path).map(|reason| (path.to_owned(), reason)));
-        }
-        Ok(self.edition(chosen, left_out))
+        let in_drafts = listing.withheld.iter().filter(|(path, reason)| **reason == Reason::Draft && is_markdown(path));
+        omissions.drafts = in_drafts.map(|(path, _)| path.clone()).chain(drafts).collect();
+        omissions.left_out.extend(used.iter().filter_map(|path| listing.why_unlisted(&self.root, path)));
+        omissions.lacks = still_lacking(lacks, &used, &Tree::new(&self.root, &self.name, listing));
+        Ok(self.edition(chosen, omissions))
     }
 
     /// Reads the files that are not known yet. Finding the commands of hundreds of notes is worth several threads.
     fn load(&mut self, paths: &[String], listing: &Listing) -> Result<(), Error> {
         let missing: Vec<&String> = paths.iter().filter(|path| !self.known.contains_key(*path)).collect();
         let read_all = |paths: &[&String]| -> Result<Vec<(String, Known)>, Error> {
-            paths.iter().map(|path| Ok(((*path).clone(), Known::read(path, &listing[*path])?))).collect()
+            paths.iter().map(|path| Ok(((*path).clone(), Known::read(path, &listing.files[*path])?))).collect()
         };
 
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
@@ -112,39 +130,56 @@ impl Folder {
         })
     }
 
-    fn used_by(&self, notes: &[String], listing: &Listing) -> Used {
-        let library = Library::new(listing.keys().cloned());
-        let mut used = Used::default();
+    /// The paths that notes show, link to or read, and what their commands lack.
+    fn used_by(&self, notes: &BTreeSet<String>, listing: &Listing) -> Reads {
+        let library = Library::new(listing.files.keys().cloned());
+        let tree = Tree::new(&self.root, &self.name, listing);
+        let mut reads = Reads::default();
         for note in notes {
-            if let Content::Text { references, .. } = &self.known[note].content {
-                used.add(note, references, &library);
+            let Content::Note { references, .. } = &self.known[note].content else { continue };
+            for link in &references.links {
+                reads.files.extend(link.found(note, &library).map(str::to_owned));
+                // A script has no page, so the library has no link to it.
+                reads.files.extend(link.spelled(note));
             }
+            reads.add(note, references, &tree);
         }
-        used
+        reads
     }
 
-    fn edition(&self, chosen: Vec<String>, mut left_out: BTreeMap<String, Reason>) -> Edition {
+    fn edition(&self, chosen: Vec<String>, mut omissions: Omissions) -> Edition {
         let mut hosted = Hosted { name: self.name.clone(), role: self.role, ..Hosted::default() };
         let mut pictures = BTreeMap::new();
         for path in chosen {
             match &self.known[&path].content {
-                Content::Text { text, .. } => _ = hosted.texts.insert(path, text.clone()),
+                Content::Note { text, key_lines, .. } => {
+                    omissions.keys.extend(key_lines.iter().map(|line| KeyPlace { note: path.clone(), line: *line }));
+                    hosted.texts.insert(path, text.clone());
+                }
+                Content::Text(text) => _ = hosted.texts.insert(path, text.clone()),
                 Content::Picture { address, bytes } => {
                     hosted.pictures.insert(path, address.clone());
                     pictures.insert(address.clone(), bytes.clone());
                 }
-                Content::Withheld(reason) => _ = left_out.insert(path, reason.clone()),
+                Content::Withheld(reason) => _ = omissions.left_out.insert(path, reason.clone()),
             }
         }
-        Edition::new(hosted, pictures, left_out)
+        Edition::new(hosted, pictures, omissions)
     }
 }
 
-/// The first folder in a whole path that its name keeps out, or else the path. One warning covers all files in it.
-fn outermost_private(path: &str) -> &str {
-    let mut ends = path.match_indices('/').map(|(end, _)| end).skip(1);
-    let is_private = |end: &usize| path[..*end].rsplit('/').next().and_then(private::by_name).is_some();
-    ends.find(is_private).map_or(path, |end| &path[..end])
+/// Removes the paths that are published after all, because something else uses them.
+fn still_lacking(mut lacks: Vec<Lack>, used: &BTreeSet<String>, tree: &Tree) -> Vec<Lack> {
+    let is_unused = |path: &String| !is_markdown(path) && !used.contains(path);
+    for lack in &mut lacks {
+        lack.paths.retain(|path| match tree.is_folder(path) {
+            true => tree.files_below(path).iter().any(is_unused),
+            false => is_unused(path),
+        });
+    }
+    lacks.retain(|lack| !lack.paths.is_empty());
+    lacks.dedup();
+    lacks
 }
 
 /// The wanted paths that a drop would keep. The others go to `left_out`.
@@ -153,7 +188,7 @@ fn within_limits(
     is_wanted: impl Fn(&str) -> bool,
     left_out: &mut BTreeMap<String, Reason>,
 ) -> Result<Vec<String>, Error> {
-    let wanted = listing.iter().filter(|(path, _)| is_wanted(path));
+    let wanted = listing.files.iter().filter(|(path, _)| is_wanted(path));
     let files: Vec<File> = wanted.map(|(path, listed)| File { path: path.clone(), size: listed.size }).collect();
     let kept = BTreeSet::from_iter(intake::select(&files).map_err(Error::Limit)?);
 
@@ -185,9 +220,22 @@ impl Known {
 impl Content {
     fn text(path: &str, text: String) -> Self {
         if is_markdown(path) {
-            return Self::Text { references: references::of_note(path, &text), text };
+            return Self::note(path, &lesson::unix_text(&text));
         }
-        private::by_content(&text).map_or(Self::Text { text, references: Vec::new() }, Self::Withheld)
+        private::by_content(&text).map_or(Self::Text(text), Self::Withheld)
+    }
+
+    fn note(path: &str, written: &str) -> Self {
+        let header = Header::of(written);
+        if header.is_of_draft() {
+            return Self::Withheld(Reason::Draft);
+        }
+
+        let text = without_comments(written);
+        let has_keys = header.switch("example-keys") != Some(true) && !keys::complete_ones(&text).is_empty();
+        // The author needs the lines of the file, which still has its comments.
+        let key_lines = if has_keys { keys::complete_ones(written) } else { Vec::new() };
+        Self::Note { references: References::of_note(path, &text), text, key_lines }
     }
 
     /// The address is made from the content, so an open page notices when a picture changes.

@@ -5,14 +5,18 @@
 
 #![forbid(unsafe_code)]
 
+mod commands;
 mod edition;
 mod folder;
+mod git;
+mod keys;
 mod listing;
 mod pages;
 mod private;
 mod served;
 #[cfg(test)]
 mod tests;
+mod tree;
 
 pub use edition::Edition;
 pub use folder::Folder;
@@ -23,16 +27,33 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use tutorial::notes::intake::Refusal;
 
+const KEY_ADVICE: &str = "remove it, or if it protects nothing, add `example-keys: true` to the note's header";
+
+/// The place of a complete private key in a note.
+#[derive(Clone, Debug)]
+pub struct KeyPlace {
+    note: String,
+    /// From 1.
+    line: usize,
+}
+
+impl fmt::Display for KeyPlace {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{}:{}", self.note.escape_debug(), self.line)
+    }
+}
+
 /// Why a folder cannot be served or published.
 #[derive(Debug)]
 pub enum Error {
     /// The file system's reason, for a path.
     File(PathBuf, std::io::Error),
-    Listing(ignore::Error),
     NotFolder(PathBuf),
     NoNotes(PathBuf),
     TooManyFiles,
     Limit(Refusal),
+    /// Notes that would be published have private keys.
+    PrivateKeys(Vec<KeyPlace>),
     /// The site's pages lack the places for a note.
     OtherRelease,
 }
@@ -48,14 +69,13 @@ impl fmt::Display for Error {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::File(path, error) => write!(out, "{}: {error}", path.display()),
-            Self::Listing(error) => write!(out, "{error}"),
             Self::NotFolder(path) => {
                 write!(out, "{} is not a folder, so name the folder with your notes", path.display())
             }
             Self::NoNotes(path) => {
                 write!(
                     out,
-                    "{} has no Markdown files, apart from any that are hidden or ignored by git",
+                    "{} has no Markdown files, apart from any that are drafts, hidden, or ignored by git",
                     path.display()
                 )
             }
@@ -63,6 +83,10 @@ impl fmt::Display for Error {
                 write!(out, "the folder has more than 10,000 files, so name the one with only your notes")
             }
             Self::Limit(refusal) => write!(out, "{refusal}"),
+            Self::PrivateKeys(places) => {
+                let places: Vec<String> = places.iter().map(KeyPlace::to_string).collect();
+                write!(out, "there is a private key at {}: {KEY_ADVICE}", places.join(", "))
+            }
             Self::OtherRelease => write!(out, "the site was built by another release of Kubarium"),
         }
     }

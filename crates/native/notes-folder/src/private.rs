@@ -1,10 +1,18 @@
 //! The files that are never served or published, even if a note names them.
 
-use base64::{Engine, engine::general_purpose::STANDARD};
+use crate::keys;
 use std::fmt;
 
-/// `-----BEGIN` in base64, as a Secret has it.
-const ENCODED_PEM: &str = "LS0tLS1CRUdJTi";
+/// The keys with which a user in a kubeconfig can begin.
+const CREDENTIALS: [&str; 7] = [
+    "auth-provider",
+    "client-certificate",
+    "client-certificate-data",
+    "client-key",
+    "client-key-data",
+    "exec",
+    "token",
+];
 
 /// Why a file stays out.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,6 +21,7 @@ pub(crate) enum Reason {
     Package,
     Environment,
     Ignored,
+    Draft,
     PrivateKey,
     Kubeconfig,
     /// It is a symbolic link, or is below one.
@@ -30,6 +39,7 @@ impl fmt::Display for Reason {
             Self::Package => "part of a package",
             Self::Environment => "an environment file",
             Self::Ignored => "ignored by git",
+            Self::Draft => "a draft",
             Self::PrivateKey => "it has a private key",
             Self::Kubeconfig => "a kubeconfig",
             Self::Link => "a link to something that is not published",
@@ -51,22 +61,16 @@ pub(crate) fn by_name(name: &str) -> Option<Reason> {
     }
 }
 
-/// What the text of a file gives away. Markdown is not examined, because notes quote both as examples.
+/// What the text of a file gives away. This is not for Markdown, because notes quote both as examples.
 pub(crate) fn by_content(text: &str) -> Option<Reason> {
-    if has_private_key(text) { Some(Reason::PrivateKey) } else { is_kubeconfig(text).then_some(Reason::Kubeconfig) }
+    if keys::has_any(text) { Some(Reason::PrivateKey) } else { is_kubeconfig(text).then_some(Reason::Kubeconfig) }
 }
 
-fn has_private_key(text: &str) -> bool {
-    let is_encoded_key = |(at, _): (usize, &str)| {
-        let beginning = text.get(at..at + 40).and_then(|encoded| STANDARD.decode(encoded).ok());
-        beginning.is_some_and(|bytes| String::from_utf8_lossy(&bytes).contains("PRIVATE"))
-    };
-    let marks = ["PRIVATE KEY-----", "PRIVATE KEY BLOCK-----", "PuTTY-User-Key-File", "AGE-SECRET-KEY-"];
-    marks.iter().any(|mark| text.contains(mark)) || text.match_indices(ENCODED_PEM).any(is_encoded_key)
-}
-
-/// kubectl needs no `kind` in one, and also reads JSON.
+/// kubectl needs no `kind` in one, and also reads JSON. The values of a chart often have `users` and a `user` too.
 fn is_kubeconfig(text: &str) -> bool {
-    let has_key = |key: &&str| text.contains(&format!("{key}:")) || text.contains(&format!("\"{key}\""));
-    [["clusters", "contexts"], ["users", "user"]].iter().any(|keys| keys.iter().all(has_key))
+    let has_key = |key: &str| text.contains(&format!("{key}:")) || text.contains(&format!("\"{key}\""));
+    let words = text.split(|c: char| !c.is_alphanumeric() && c != '-').filter(|word| !word.is_empty());
+    let has_credentials =
+        || words.clone().zip(words.clone().skip(1)).any(|(one, next)| one == "user" && CREDENTIALS.contains(&next));
+    has_key("clusters") && has_key("contexts") || has_key("users") && has_credentials()
 }

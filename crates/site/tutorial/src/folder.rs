@@ -78,7 +78,10 @@ pub(crate) fn normalized(path: &str, text: &str) -> Result<String, String> {
 }
 
 /// The path in the folder for one that the file `from` names.
-pub(crate) fn resolve(from: &str, path: &str) -> Result<String, String> {
+///
+/// # Errors
+/// If it leads out of the folder.
+pub fn resolve(from: &str, path: &str) -> Result<String, String> {
     let outside = || format!("`{path}` is outside of the lab's folder");
     if path.starts_with('/') || path.contains(['\\', ':']) {
         return Err(outside());

@@ -2,7 +2,9 @@
 
 use crate::blocks::Item;
 use crate::boxes::Boxes;
+use crate::tags;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd, TextMergeWithOffset};
+use std::ops::Range;
 
 /// The info of a block of code without a fence.
 pub(crate) const INDENTED: &str = "indented";
@@ -74,6 +76,35 @@ impl Source {
     fn line(&self, offset: usize) -> usize {
         self.lines.partition_point(|(start, _)| *start <= offset).saturating_sub(1)
     }
+}
+
+/// The bytes of a text with Unix line endings that are code, in order.
+pub(crate) fn code_ranges(text: &str) -> Vec<Range<usize>> {
+    let source = Source::of(text);
+    let line_end = |text: &str, start: usize| text[start..].find('\n').map_or(text.len(), |length| start + length);
+    let source_ends: Vec<usize> = source.lines.iter().map(|(start, _)| line_end(&source.text, *start)).collect();
+    let starts = std::iter::once(0).chain(text.match_indices('\n').map(|(at, _)| at + 1));
+    let lines: Vec<Range<usize>> = starts.map(|start| start..line_end(text, start)).collect();
+
+    // A box only changes the beginning of a line, so a place keeps its distance from the end.
+    let original = |offset: usize| {
+        let index = source.line(offset);
+        let before_end = source_ends[index].saturating_sub(offset);
+        lines[index].end.saturating_sub(before_end).max(lines[index].start)
+    };
+
+    let mut ranges = Vec::new();
+    for (event, range) in Parser::new_ext(&source.text, Options::ENABLE_TABLES).into_offset_iter() {
+        let is_code = match event {
+            Event::Start(Tag::CodeBlock(CodeBlockKind::Indented)) => !tags::begins_html(&source.text[range.clone()]),
+            Event::Start(Tag::CodeBlock(_)) | Event::Code(_) => true,
+            _ => false,
+        };
+        if is_code {
+            ranges.push(original(range.start)..original(range.end - 1));
+        }
+    }
+    ranges
 }
 
 /// The pieces of a text that begins at this line, each with its line. That of a fenced block is the one after its fence.

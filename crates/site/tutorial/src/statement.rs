@@ -38,6 +38,11 @@ impl Statement {
         statement
     }
 
+    pub fn into_simple(mut self) -> Vec<Vec<String>> {
+        self.end_command();
+        self.simple
+    }
+
     pub fn is_complete(&self) -> bool {
         self.open.is_empty() && self.depth == 0 && self.documents.is_empty() && !self.is_escaped && !self.is_chained
     }

@@ -65,6 +65,11 @@ pub(crate) fn is_html(tag: &str) -> bool {
     name(tag) == "img" || harmless(tag).is_some()
 }
 
+/// Whether a text begins with a known tag or a comment.
+pub(crate) fn begins_html(text: &str) -> bool {
+    matches!(tokens(text.trim_start()).first(), Some(Token::Tag(tag)) if is_html(tag))
+}
+
 /// Makes HTML harmless. `picture` renders an image from its address and its description.
 pub(crate) fn rewrite(html: &str, picture: &mut dyn FnMut(&str, &str) -> String) -> String {
     let mut result = String::new();

@@ -5,7 +5,7 @@ use crate::render::picture_type;
 use std::collections::BTreeSet;
 
 /// The most bytes of a note, of all texts in a drop, of a picture, and of a whole drop.
-const NOTE_MAX: u64 = 2 << 20;
+pub const NOTE_MAX: u64 = 2 << 20;
 const TEXTS_MAX: u64 = 32 << 20;
 const PICTURE_MAX: u64 = 32 << 20;
 const DROP_MAX: u64 = 256 << 20;

@@ -31,15 +31,15 @@ pub struct Contents<'a> {
 }
 
 /// The form in which paths are compared. Windows and macOS ignore the case, and macOS stores `ü` as `u` with a mark.
-fn folded(path: &str) -> String {
+pub fn folded(path: &str) -> String {
     path.to_lowercase().nfd().collect()
 }
 
-pub(super) fn folder_of(path: &str) -> &str {
+pub fn folder_of(path: &str) -> &str {
     path.rsplit_once('/').map_or("", |(folder, _)| folder)
 }
 
-pub(super) fn name_of(path: &str) -> &str {
+pub fn name_of(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
@@ -60,6 +60,12 @@ fn shared<'a>(one: impl Iterator<Item = &'a str>, other: impl Iterator<Item = &'
 /// Whether the note `from` may use a file. Those of another dropped folder do not count.
 fn is_related(path: &str, from: &str) -> bool {
     top_of(path) == top_of(from) || !from.contains('/')
+}
+
+/// Whether an address leads to another computer, by any scheme or by that of the page. `file:///` names no host.
+fn names_a_host(address: &str) -> bool {
+    let after_scheme = address.split_once(':').map_or(address, |(_, rest)| rest);
+    address.starts_with("//") || after_scheme.starts_with("//") && !after_scheme.starts_with("///")
 }
 
 /// The path that a relative link in the file `from` spells out, whether or not there is such a file.
@@ -184,6 +190,9 @@ impl Library {
 
     /// The file with the name in a link that is closest to `from`.
     fn nearest(&self, from: &str, link: &str) -> Option<&str> {
+        if names_a_host(link) {
+            return None;
+        }
         let name = folded(name_of(&decoded(link).replace('\\', "/")));
         let related = self.by_name.get(&name)?.iter().filter(|path| is_related(path, from));
         related.max_by_key(|path| shared(path.split('/'), from.split('/'))).map(String::as_str)

@@ -5,8 +5,10 @@
 
 mod address;
 mod commands;
+pub mod comments;
 mod components;
 mod drills;
+pub mod header;
 pub mod hosted;
 pub mod intake;
 mod library;
@@ -25,13 +27,14 @@ mod title;
 mod words;
 mod workplace;
 
+pub use crate::folder::resolve;
 pub use address::{Address, anchor_in, heading_id};
 pub use drills::drills_for;
-pub use library::{Contents, Library};
+pub use library::{Contents, Library, folded, folder_of, name_of};
 pub use outdated::Outdated;
 pub use outline::{Section, outline, passages};
 pub use title::title;
-pub use words::placeholder;
+pub use words::{is_among, placeholder};
 
 use protocol::EtcdRelease;
 use references::Reference;
@@ -56,8 +59,10 @@ pub struct Page {
     pub commands: Vec<Command>,
     /// The first is that of the title.
     pub sections: Vec<Section>,
-    /// All that may name a file, in reading order.
+    /// Its links and pictures, in reading order.
     pub references: Vec<Reference>,
+    /// The names under which its buttons save its manifests.
+    pub saved: BTreeSet<String>,
 }
 
 /// What a button does.
@@ -87,9 +92,10 @@ impl Page {
         let text = lesson::unix_text(text);
         let title = title::split(path, &text);
         let mut spans = spans::of_file(path, title.body, title.first_line);
-        let workplace = Workplace::new(library, path, manifests::name(&mut spans, path, library));
+        let saved = manifests::name(&mut spans, path, library);
+        let workplace = Workplace::new(library, path, saved.clone());
         let sections = outline::sections(&title.words, &spans);
-        Self { title: title.words, ..render::page(path, &spans, sections, library, workplace) }
+        Self { title: title.words, saved, ..render::page(path, &spans, sections, library, workplace) }
     }
 
     /// A sentence about its commands; `None` if it has none.

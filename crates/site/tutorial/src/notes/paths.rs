@@ -26,8 +26,6 @@ pub(super) struct Mention {
     /// Its bytes in the command.
     pub place: Range<usize>,
     pub usage: Use,
-    /// Whether the program reads all that is in it, if it is a folder.
-    pub is_read_whole: bool,
 }
 
 impl Mention {
@@ -60,8 +58,7 @@ pub(super) fn mentions(command: &str) -> Vec<Mention> {
             let path = item.trim_matches(['"', '\'']).replace("\\ ", " ").replace('\\', "/");
             if let Some(usage) = usage(&call, flag, &path) {
                 let path = path.trim_start_matches("./").trim_end_matches("/.").to_owned();
-                let is_read_whole = usage == Use::Applied || usage == Use::Other && reads_folders(&call, flag);
-                all.push(Mention { path, place: start..start + item.len(), usage, is_read_whole });
+                all.push(Mention { path, place: start..start + item.len(), usage });
             }
             start += item.len() + 1;
         }
@@ -72,11 +69,6 @@ pub(super) fn mentions(command: &str) -> Vec<Mention> {
         }
     }
     all
-}
-
-/// Whether the path after these words may be a chart, an overlay, the context of an image, or the files of a ConfigMap.
-fn reads_folders(call: &[&str], flag: &str) -> bool {
-    flag.starts_with("--from-file") || call.iter().any(|word| is_among(word, "helm kustomize build"))
 }
 
 /// `None` for a word that is not a path. `call` has the words before it.

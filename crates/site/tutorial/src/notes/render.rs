@@ -198,7 +198,6 @@ impl Renderer<'_> {
 
     /// Unlike a `<button>`, this element wraps with the text around it.
     fn put_button(&mut self, command: &str, shown: &str, class: &str) -> String {
-        self.page.references.push(Reference::Command(command.to_owned()));
         let located = self.workplace.locate(command);
         let action = self.located_action(located, Action::Put);
         format!("<code class=\"{class}\" role=\"button\" tabindex=\"0\" {action}>{}</code>", wrapping::to_html(shown))
@@ -402,7 +401,6 @@ impl Renderer<'_> {
     }
 
     fn picture(&mut self, address: &str, words: &str) -> String {
-        self.page.references.push(Reference::Picture(address.to_owned()));
         let name = decoded(address.rsplit(['/', '\\']).next().unwrap_or(address));
         let description = escape(if words.is_empty() { &name } else { words });
 
@@ -413,10 +411,12 @@ impl Renderer<'_> {
         } else if is_on_the_web(address) {
             // The page requests nothing from another host by itself.
             format!("<span class=\"own-lost\">Picture on another site: {}{description}</a></span>", web_link(address))
-        } else if let Some(path) = self.library.picture(self.path, address) {
-            format!("<img {PICTURE}=\"{}\" alt=\"{description}\">", escape(path))
         } else {
-            format!("<span class=\"own-lost\">Missing picture: {description}</span>")
+            self.page.references.push(Reference::Picture(address.to_owned()));
+            match self.library.picture(self.path, address) {
+                Some(path) => format!("<img {PICTURE}=\"{}\" alt=\"{description}\">", escape(path)),
+                None => format!("<span class=\"own-lost\">Missing picture: {description}</span>"),
+            }
         }
     }
 }

@@ -160,7 +160,7 @@ fn read_blocks(pieces: &mut [(usize, Piece)]) -> Vec<Block> {
         // The reader ends a block of HTML after each line, so an indented tag seems to be code.
         if let Piece::Code(Code { info: Some(info), text, .. }) = piece
             && info == INDENTED
-            && matches!(tags::tokens(text.trim_start()).first(), Some(Token::Tag(tag)) if tags::is_html(tag))
+            && tags::begins_html(text)
         {
             *piece = Piece::Html(std::mem::take(text));
         }

@@ -1,5 +1,6 @@
 //! Separates the title of a file from its text.
 
+use super::header::Header;
 use super::spans::{self, Span};
 
 /// The most characters of a title.
@@ -25,26 +26,15 @@ pub(super) fn split<'a>(path: &str, text: &'a str) -> Titled<'a> {
         return Titled { words: name.to_owned(), body: text, first_line: 1 };
     }
 
-    let (front, after_front) = front_matter(text).unwrap_or(("", text));
+    let header = Header::split(text).filter(|(header, _)| header.has_keys());
+    let (header, after_front) = header.unwrap_or((Header::default(), text));
     let (heading, body) = first_heading(after_front).unwrap_or((String::new(), after_front));
-    let declared = front.lines().find_map(|line| line.strip_prefix("title")?.trim_start().strip_prefix([':', '=']));
-    let declared = declared.unwrap_or_default();
+    let declared = header.value("title").unwrap_or_default();
     let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
 
-    let words = [&heading, declared.trim_matches([' ', '"', '\'']), stem].into_iter().find(|words| !words.is_empty());
+    let words = [&heading, declared, stem].into_iter().find(|words| !words.is_empty());
     let first_line = 1 + text[..text.len() - body.len()].matches('\n').count();
     Titled { words: words.unwrap_or(name).chars().take(TITLE_MAX).collect(), body, first_line }
-}
-
-/// Splits a text after its header in YAML or TOML. Text between two rules is no header.
-fn front_matter(text: &str) -> Option<(&str, &str)> {
-    let (first, rest) = text.split_once('\n')?;
-    let mark = Some(first.trim_end()).filter(|mark| ["---", "+++"].contains(mark))?;
-    let (front, body) = rest.split_once(&format!("\n{mark}"))?;
-
-    let (key, _) = front.trim_start().split_once([':', '='])?;
-    let is_header = !key.trim_end().contains([' ', '\n', '#']) && key != "apiVersion";
-    is_header.then(|| (front, body.split_once('\n').map_or("", |(_, body)| body)))
 }
 
 /// The words of the heading with which a text begins, and the text after it.

@@ -86,8 +86,8 @@ fn name_in_capitals(text: &str) -> Option<usize> {
     (is_whole && is_among(text[..length].rsplit(['_', '-']).next()?, NOUNS)).then_some(length)
 }
 
-/// Whether a list with spaces has a word. A long list that many words are looked up in should be a [`Vocabulary`].
-pub(super) fn is_among(word: &str, list: &str) -> bool {
+/// Whether a list with spaces has a word. A long list that many words are looked up in should be a `Vocabulary`.
+pub fn is_among(word: &str, list: &str) -> bool {
     list.as_bytes().split(|byte| *byte == b' ').any(|other| other == word.as_bytes())
 }
 

@@ -22,15 +22,6 @@ pub(super) struct Located {
     pub command: String,
     /// The names of the dropped files and folders that it needs.
     pub needs: BTreeSet<String>,
-    /// The dropped files and folders that it names.
-    pub named: Vec<Named>,
-}
-
-/// A dropped file or folder in a command.
-pub(super) struct Named {
-    pub path: String,
-    /// See [`Mention::is_read_whole`].
-    pub is_read_whole: bool,
 }
 
 fn in_home(path: &str) -> String {
@@ -42,11 +33,6 @@ impl<'a> Workplace<'a> {
     pub fn new(library: &'a Library, note: &'a str, saved: BTreeSet<String>) -> Self {
         let here = library.on_machine(folder_of(note), ".");
         Self { library, note, here, own: saved }
-    }
-
-    /// The folder in which the page works, if that is a dropped one.
-    pub fn here(&self) -> Option<&str> {
-        self.here.as_deref()
     }
 
     /// Takes the next command of the page.
@@ -63,7 +49,6 @@ impl<'a> Workplace<'a> {
         let mut needs = Vec::from_iter(folder.clone().filter(|folder| !folder.is_empty()));
 
         let mut text = command.to_owned();
-        let mut named = Vec::new();
         for mention in mentions.iter().rev() {
             let beside = folder.as_ref().and_then(|folder| self.library.on_machine(folder, &mention.path));
             let is_for_windows = command[mention.place.clone()].contains('\\');
@@ -77,27 +62,24 @@ impl<'a> Workplace<'a> {
             if let Some(path) = &whole {
                 text.replace_range(mention.place.clone(), &in_home(path));
             }
-            if let Some(path) = whole.or(beside) {
-                needs.push(path.clone());
-                named.push(Named { path, is_read_whole: mention.is_read_whole });
-            }
+            needs.extend(whole.or(beside));
         }
 
         if let Some(folder) = folder {
             text = format!("cd {} && {text}", in_home(&folder));
         }
-        Located { command: text, needs: needs.iter().map(|path| top_of(path).to_owned()).collect(), named }
+        Located { command: text, needs: needs.iter().map(|path| top_of(path).to_owned()).collect() }
     }
 
     /// A script that saves a manifest, where the page's commands look for it.
     pub fn locate_saving(&self, name: &str, script: String) -> Located {
-        let mention = Mention { path: name.to_owned(), place: 0..0, usage: Use::Applied, is_read_whole: false };
+        let mention = Mention { path: name.to_owned(), place: 0..0, usage: Use::Applied };
         match self.folder_for(&[mention]) {
             Some(folder) => {
                 let needs = [top_of(&folder).to_owned()].into();
-                Located { command: format!("cd {}\n{script}", in_home(&folder)), needs, named: Vec::new() }
+                Located { command: format!("cd {}\n{script}", in_home(&folder)), needs }
             }
-            None => Located { command: script, needs: BTreeSet::new(), named: Vec::new() },
+            None => Located { command: script, needs: BTreeSet::new() },
         }
     }
 

@@ -1,3 +1,6 @@
+mod commands;
+mod unpublished;
+
 use super::*;
 use static_server::Overlay;
 use std::fs;
@@ -28,8 +31,8 @@ fn read(scratch: &TempDir) -> Result<Edition, Error> {
 fn only_markdown_and_the_files_that_it_uses_count() {
     let note = "![a](img/a.png) ![[b.png]] [run](run.sh) [all](.) [more](more/)\n\n\
         ```sh\nkubectl apply -f app/\nhelm install a chart\ncat a.conf\nkubectl get po -o json | jq .\ncd more\n```";
-    let used = ["a.conf", "app/deep/b.yaml", "chart/Chart.yaml", "far/b.png", "img/a.png", "more/b.md", "run.sh"];
-    let unused = ["img/c.png", "more/c.yaml", "passwords.txt", "pod.yaml"];
+    let used = ["a.conf", "app/b.yaml", "chart/Chart.yaml", "far/b.png", "img/a.png", "more/b.md", "run.sh"];
+    let unused = ["app/deep/b.yaml", "img/c.png", "more/c.yaml", "passwords.txt", "pod.yaml"];
     let files: Vec<_> = used.iter().chain(&unused).map(|path| (*path, "x")).chain([("README.md", note)]).collect();
 
     let edition = read(&scratch(&files)).unwrap();
