@@ -41,7 +41,7 @@ jobs:
           - name: walks
             command: explore walk --seed "$SEED"
     steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: actions/checkout@v7.0.1
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
@@ -51,7 +51,7 @@ jobs:
       - run: cargo xtask ${{ matrix.command }}
       - name: Keep the screenshots and sessions of failed tests
         if: failure()
-        uses: actions/upload-artifact@v7.0.1
+        uses: actions/upload-artifact@v7.0.2
         with:
           name: ${{ matrix.name }}
           path: test-results
@@ -62,10 +62,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: actions/checkout@v7.0.1
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v3.0.0
+      - uses: mamba-org/setup-micromamba@v3.2.1
       - run: micromamba create --yes --prefix "$RUNNER_TEMP/lychee" --channel conda-forge lychee=0.23.0
       # Addresses with plain HTTP belong to the simulation.
       - name: Check the links
@@ -85,7 +85,7 @@ jobs:
         # Sets pipefail.
         shell: bash
     steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: actions/checkout@v7.0.1
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
@@ -136,7 +136,7 @@ jobs:
             etcd: v3.7.1
             comparisons: etcdctl:20:97 drills:1:95 flags:1:98
     steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: actions/checkout@v7.0.1
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare

@@ -24,7 +24,7 @@ jobs:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: actions/checkout@v7.0.1
         with:
           persist-credentials: false
       - id: pages
@@ -38,7 +38,7 @@ jobs:
           code=(Cargo.* rust-toolchain.toml .cargo crates lib src js xtask tests/sample style/tokens.css content/{images,components.md,glossary.md,moved.txt})
           echo "hash=$(git ls-files --stage "${code[@]}" | git hash-object --stdin)" >> "$GITHUB_OUTPUT"
           find "${code[@]}" -exec touch --date 2020-01-01 {} +
-      - uses: actions/cache@v5.0.1
+      - uses: actions/cache@v6.1.0
         with:
           key: pages-${{ steps.code.outputs.hash }}
           path: |
@@ -59,7 +59,7 @@ jobs:
           BASE_PATH: ${{ steps.pages.outputs.base_path }}
         run: |
           cargo xtask smoke --base "$BASE_PATH/"
-      - uses: actions/upload-pages-artifact@v5.0.0
+      - uses: actions/upload-pages-artifact@v5.0.1
         with:
           path: dist
 
@@ -75,4 +75,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v5.0.0
+        uses: actions/deploy-pages@v5.0.1

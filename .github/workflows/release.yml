@@ -16,7 +16,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: actions/checkout@v7.0.1
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
@@ -42,7 +42,7 @@ jobs:
             container: rust:1-bookworm
           - system: macos-15
     steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: actions/checkout@v7.0.1
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
@@ -53,7 +53,7 @@ jobs:
       - name: Check that the glibc of Ubuntu 22.04 is enough
         if: runner.os == 'Linux'
         run: .ci/check-glibc target/release/kubarium 2.35
-      - uses: actions/upload-artifact@v7.0.1
+      - uses: actions/upload-artifact@v7.0.2
         with:
           name: files-${{ matrix.system }}
           path: target/publish
@@ -62,13 +62,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: actions/checkout@v7.0.1
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
       - run: cargo xtask release --tag "$GITHUB_REF_NAME"
       - name: Keep the site and the npm package, but not the program, which needs the runner's glibc
-        uses: actions/upload-artifact@v7.0.1
+        uses: actions/upload-artifact@v7.0.2
         with:
           name: files-site
           path: |

@@ -15,11 +15,11 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v6.4.0
+    - uses: actions/setup-node@v7.2.0
       with:
         node-version: 26.15.1
     - if: inputs.micromamba == 'true'
-      uses: mamba-org/setup-micromamba@v3.0.0
+      uses: mamba-org/setup-micromamba@v3.2.1
     - shell: bash
       # Nothing is built twice here, and the runner has a browser.
       run: |
@@ -29,6 +29,6 @@ runs:
       shell: bash
       run: sudo apt-get update && sudo apt-get install --yes ${{ inputs.packages }}
     - if: inputs.cache
-      uses: Swatinem/rust-cache@v2.9.2
+      uses: Swatinem/rust-cache@v2.9.3
       with:
         shared-key: ${{ inputs.cache }}
