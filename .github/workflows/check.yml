@@ -27,6 +27,9 @@ jobs:
         with:
           cache: gate
       - run: bash .ci/run
+        env:
+          # The cache of this workflow only keeps what is in this folder.
+          CARGO_BUILD_BUILD_DIR: ${{ github.workspace }}/target
       - name: Keep the screenshots and sessions of failed tests
         if: failure()
         uses: actions/upload-artifact@v7.0.2

@@ -5,6 +5,8 @@ import { CHROMIUM } from './support/chromium.mjs';
 const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
 
 const UNDER_LOAD = /smooth\.spec\.ts$/;
+/** Each of these takes minutes, so one that started last would leave the other worker idle. */
+const LONG = /(sheet|sweep)\.spec\.ts$/;
 
 /** The local site has large modules. A test never calls most of their functions, and ends before it gains from optimizing the others. */
 const FOR_LARGE_MODULES = '--js-flags=--wasm-lazy-validation --no-wasm-inlining --wasm-tiering-budget=200000000';
@@ -24,7 +26,8 @@ export default defineConfig({
   fullyParallel: true,
   projects: [
     { name: 'site', testIgnore: UNDER_LOAD },
-    { name: 'gate', testMatch: /\.(spec|local)\.ts$/, grep: /@gate/, use: ON_LOCAL_SITE },
+    { name: 'gate', testMatch: LONG, grep: /@gate/, use: ON_LOCAL_SITE },
+    { name: 'gate', testMatch: /\.(spec|local)\.ts$/, testIgnore: LONG, grep: /@gate/, use: ON_LOCAL_SITE },
     { name: 'load', testMatch: UNDER_LOAD },
     // Orca refuses to run twice.
     { name: 'screen-reader', testMatch: /\.orca\.ts$/, workers: 1 },

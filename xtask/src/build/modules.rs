@@ -6,7 +6,7 @@
 use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Result, anyhow};
+use anyhow::{Result, anyhow, ensure};
 use xshell::Cmd;
 
 use crate::build::progress::{self, Progress};
@@ -20,6 +20,9 @@ pub const QUICK: &str = "serve";
 pub const FAST: &str = "cluster";
 /// The profile of the other modules: optimized for size.
 const SMALL: &str = "wasm";
+
+/// The variable with which the local site's modules keep the names of their functions.
+const KEEP_NAMES: &str = "KUBARIUM_NAMES";
 
 const BINDGEN: &str = "xtask-bindgen";
 /// What takes the place of the script that loads a module's parts, if the module is not cut.
@@ -74,7 +77,8 @@ pub fn build_quickly(report: &(dyn Fn(Progress) + Sync)) -> Result<()> {
 /// # Errors
 /// If a tool fails.
 pub fn build_for_release() -> Result<()> {
-    beside_bindgen(|| [FAST, SMALL].into_iter().try_for_each(|profile| Ok(cargo_build(profile).run()?)))?;
+    // Each profile ends with links that keep one core busy for minutes.
+    beside_bindgen(|| side_by_side(&[FAST, SMALL], |profile| Ok(cargo_build(profile).run()?)))?;
 
     Ok(sh::cargo().args(["run", "--locked", "--package", "xtask-ship"]).run()?)
 }
@@ -84,8 +88,12 @@ pub fn build_for_release() -> Result<()> {
 /// # Errors
 /// The first one.
 pub fn for_each(work: impl Fn(&Module) -> Result<()> + Sync) -> Result<()> {
+    side_by_side(&MODULES, work)
+}
+
+fn side_by_side<T: Sync>(items: &[T], work: impl Fn(&T) -> Result<()> + Sync) -> Result<()> {
     std::thread::scope(|scope| {
-        let threads = MODULES.each_ref().map(|module| scope.spawn(|| work(module)));
+        let threads: Vec<_> = items.iter().map(|item| scope.spawn(|| work(item))).collect();
         threads.into_iter().try_for_each(|thread| thread.join().map_err(|_| anyhow!("preparing a module crashed"))?)
     })
 }
@@ -95,6 +103,9 @@ fn cargo_build(profile: &str) -> Cmd<'static> {
     let mut cargo = sh::cargo().args(["build", "--locked", "--profile", profile, "--target", TARGET]);
     for module in MODULES.iter().filter(|module| profile == QUICK || module.profile == profile) {
         cargo = cargo.args(["--package", module.package, "--bin", module.name]);
+        if std::env::var_os(KEEP_NAMES).is_some() {
+            cargo = cargo.arg(format!("--config=profile.{QUICK}.package.{}.strip=false", module.package));
+        }
     }
     if profile == QUICK {
         cargo = cargo.args(["--features", "uncut"]);
@@ -162,5 +173,8 @@ pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<()> {
         For::Browser => None,
         For::BrowserWithParts => Some("--keep-lld-exports"),
     };
-    Ok(sh::command(bindgen_program()).args(option).arg(name).args([linked, out]).run()?)
+    // It warns about each module without names, so its messages only show if it fails.
+    let output = sh::command(bindgen_program()).args(option).arg(name).args([linked, out]).ignore_status().output()?;
+    ensure!(output.status.success(), "wasm-bindgen has failed: {}", String::from_utf8_lossy(&output.stderr));
+    Ok(())
 }

@@ -4,6 +4,7 @@ pub mod bench;
 pub mod chaos;
 pub mod clients;
 pub mod conformance;
+mod durations;
 pub mod explore;
 pub mod fuzz;
 pub mod labs;

@@ -1,9 +1,11 @@
 //! Runs the steps of a check one after another, and prints a table of their results.
 
+use std::cmp::Reverse;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, anyhow, bail, ensure};
 
+use crate::check::durations::Timed;
 use crate::check::processor;
 use crate::check::scope::Scope;
 use crate::sh;
@@ -13,6 +15,8 @@ use crate::sh;
 pub struct Tally {
     pub passed: u64,
     pub failures: Vec<String>,
+    /// Its tests, if it knows their times.
+    pub timed: Vec<Timed>,
 }
 
 impl Tally {
@@ -77,17 +81,25 @@ impl Report {
     }
 }
 
-/// Runs the steps with these names, and prints the table.
+/// Runs the steps with these names in this order, and prints the table.
 ///
 /// # Errors
-/// If a name is unknown, or a step fails.
+/// If a name is unknown or comes before one that it needs, or if a step fails.
 pub fn main(steps: &[Step], names: &[String]) -> Result<()> {
-    if let Some(unknown) = names.iter().find(|name| !steps.iter().any(|step| step.name == *name)) {
-        let known: Vec<&str> = steps.iter().map(|step| step.name).collect();
-        bail!("there is no step {unknown:?}; there are {}", known.join(", "));
+    let mut chosen = Vec::new();
+    for (position, name) in names.iter().enumerate() {
+        let Some(step) = steps.iter().find(|step| step.name == name) else {
+            let known: Vec<&str> = steps.iter().map(|step| step.name).collect();
+            bail!("there is no step {name:?}; there are {}", known.join(", "));
+        };
+        if let Some(needed) = names[position..].iter().find(|later| step.needs.contains(&later.as_str())) {
+            bail!("{name} needs {needed}, so name that first");
+        }
+        chosen.push(step);
     }
 
-    let reports = run(steps.iter().filter(|step| names.iter().any(|name| name == step.name)));
+    let reports = run(chosen.into_iter());
+    print!("{}", slowest_tests(&reports));
     print!("{}", table(&reports, Scope::get()));
     ensure!(reports.iter().all(Report::is_success), "not everything passed");
     Ok(())
@@ -121,8 +133,26 @@ fn outcome_of(step: &Step, earlier: &[Report]) -> Result<Outcome> {
     }
 }
 
-/// The number of failures of a step that the summary names.
+/// How many failures of a step, and how many slow tests, the summary names.
 const NAMED: usize = 10;
+
+/// A list of the slowest tests of all steps; empty if none was timed.
+fn slowest_tests(reports: &[Report]) -> String {
+    let mut tests = Vec::new();
+    for report in reports {
+        tests.extend(report.tally().timed.into_iter().map(|test| (report.name, test)));
+    }
+    if tests.is_empty() {
+        return String::new();
+    }
+    tests.sort_by_key(|(_, test)| Reverse(test.time));
+
+    let mut text = "\n=== slowest tests\n".to_owned();
+    for (step, Timed { name, time }) in tests.iter().take(NAMED) {
+        text.push_str(&format!("{:>12}  {step}: {name}\n", sh::human(*time)));
+    }
+    text
+}
 
 /// The table of the steps with their wall-clock and processor time, what failed, and the total number of checks.
 fn table(rows: &[Report], scope: Scope) -> String {
@@ -131,7 +161,7 @@ fn table(rows: &[Report], scope: Scope) -> String {
         let mark = if report.is_success() { "ok" } else { "FAILED" };
         let worked = report.worked.map(sh::human).unwrap_or_default();
         let result = match &report.outcome {
-            Ok(Outcome::Done(Tally { passed, failures })) => format!("{passed} passed, {} failed", failures.len()),
+            Ok(Outcome::Done(Tally { passed, failures, .. })) => format!("{passed} passed, {} failed", failures.len()),
             Ok(Outcome::Skipped(reason)) => format!("skipped: {reason}"),
             Err(error) => error.to_string().lines().next().unwrap_or_default().to_string(),
         };
@@ -164,7 +194,7 @@ fn table(rows: &[Report], scope: Scope) -> String {
 mod tests {
     use super::*;
 
-    const DONE: fn() -> Result<Outcome> = || Ok(Outcome::Done(Tally { passed: 2, failures: vec![] }));
+    const DONE: fn() -> Result<Outcome> = || Ok(Outcome::Done(Tally { passed: 2, ..Tally::default() }));
 
     static STEPS: [Step; 5] = [
         step("first", &[], DONE, ""),
@@ -184,6 +214,23 @@ mod tests {
             table.ends_with("\nto repeat: cargo xtask test --seed 7 broken after\n4 passed, 2 failed\n"),
             "{table}"
         );
+    }
+
+    #[test]
+    fn the_slowest_tests_come_first() {
+        let test = |seconds| Timed { name: format!("test {seconds}"), time: Duration::from_secs(seconds) };
+        let tally = Tally { timed: (1..=20).map(test).collect(), ..Tally::default() };
+        let report = Report { name: "rest", outcome: Ok(Outcome::Done(tally)), time: Duration::ZERO, worked: None };
+
+        let list = slowest_tests(&[report]);
+        assert!(list.starts_with("\n=== slowest tests\n      20.0 s  rest: test 20\n"), "{list}");
+        assert!(list.ends_with("      11.0 s  rest: test 11\n"), "{list}");
+    }
+
+    #[test]
+    fn a_step_cannot_be_named_before_one_that_it_needs() {
+        let error = main(&STEPS, &["last".to_string(), "skipped".to_string()]).unwrap_err();
+        assert_eq!(error.to_string(), "last needs skipped, so name that first");
     }
 
     #[test]

@@ -7,6 +7,7 @@
 use std::env::consts::EXE_SUFFIX;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Error, Result, anyhow, ensure};
 use serde_json::Value;
@@ -14,6 +15,7 @@ use xshell::Cmd;
 
 use crate::build::site::{self, Build};
 use crate::build::{local, postbuild, worker};
+use crate::check::durations::{Stopwatch, Timed};
 use crate::check::scope::Scope;
 use crate::check::steps::{self, Outcome, Step, Tally, step};
 use crate::check::{clients, mutants, packages, real_etcd, scripts, size, tidy};
@@ -22,7 +24,7 @@ use crate::setup::installer::{CARGO, CONDA};
 use crate::{setup, sh};
 use static_server::Server;
 
-/// The steps in the order of the table. Each one comes after those that it needs.
+/// The steps in the order of the whole check. Each one comes after those that it needs.
 static STEPS: [Step; 32] = [
     step("format", &[], format, "rustfmt"),
     step("tidy", &[], project_rules, "the rules of this repository"),
@@ -73,6 +75,9 @@ const IN_CHROMIUM: &[&str] = &["build", "chromium"];
 
 pub const BROWSER_TESTS: &str = "tests/browser";
 
+/// The variable with Cargo's folder for intermediate files, in which the gate keeps its libraries.
+const BUILD_DIR: &str = "CARGO_BUILD_BUILD_DIR";
+
 /// The example of `world` that prints its messages to the page.
 const PARITY: &str = "parity";
 /// The example of `provers` that prints answers to steps, with their verdicts.
@@ -83,7 +88,7 @@ const ANSWERS: &str = "answers";
 const BY_NAME: [&str; 3] = ["advisories", "cargo-install", "mutants"];
 
 /// The steps of `cargo xtask check`. None of them needs Node, a browser or a system package.
-const QUICK: [&str; 5] = ["format", "clippy", "tests", "rest", "tidy"];
+const QUICK: [&str; 5] = ["format", "tidy", "clippy", "tests", "rest"];
 
 const USAGE: &str = "\
 usage: cargo xtask test [--all] [--seed N] [--strict] [STEP...]
@@ -131,13 +136,16 @@ fn format() -> Result<Outcome> {
 
 fn clippy() -> Result<Outcome> {
     setup::for_code()?;
-    let clippy = sh::cargo().args(["clippy", "--workspace", "--all-targets", "--locked", "--quiet"]);
-    // In a folder of its own, it does not wait for other builds, nor they for it.
+    let mut clippy = sh::cargo().args(["clippy", "--workspace", "--all-targets", "--locked", "--quiet"]);
+    // In folders of its own, it does not wait for other builds, nor they for it.
+    if let Some(shared) = std::env::var_os(BUILD_DIR) {
+        clippy = clippy.env(BUILD_DIR, Path::new(&shared).join("clippy"));
+    }
     one(clippy.arg("--target-dir").arg(sh::target_dir().join("clippy")).args(["--", "-D", "warnings"]).run())
 }
 
 fn tests() -> Result<Outcome> {
-    cargo_test(&packages::first()?)
+    cargo_test(&[""; 0])
 }
 
 fn rest() -> Result<Outcome> {
@@ -152,10 +160,25 @@ fn tools() -> Result<Outcome> {
 pub fn cargo_test(arguments: &[impl AsRef<OsStr>]) -> Result<Outcome> {
     let mut tally = Tally::default();
     let cargo = sh::cargo().args(["test", "--locked", "--no-fail-fast"]).args(arguments);
-    match sh::run_lines(cargo, |line| add_test(&mut tally, line)) {
+    let (start, mut stopwatch) = (Instant::now(), Stopwatch::new(test_threads()?));
+    let result = sh::run_lines(cargo, |line| {
+        add_test(&mut tally, line);
+        stopwatch.add_line(line, start.elapsed());
+    });
+    tally.timed = stopwatch.tests;
+
+    match result {
         // It failed without a failed test, so there was a compile error or a crash.
         Err(error) if tally.failures.is_empty() => Err(error),
         _ => Ok(Outcome::Done(tally)),
+    }
+}
+
+/// How many tests a test program runs at the same time.
+fn test_threads() -> Result<usize> {
+    match std::env::var("RUST_TEST_THREADS") {
+        Ok(count) => count.parse().context("RUST_TEST_THREADS"),
+        Err(_) => Ok(std::thread::available_parallelism()?.into()),
     }
 }
 
@@ -392,14 +415,20 @@ fn playwright_tally(report: &str) -> Option<Tally> {
     Some(tally)
 }
 
-/// Adds the failures in a suite and the suites in it, with the first line of their errors.
+/// Adds the times of the tests in a suite and in the suites in it, and their failures with the first line of each error.
 fn add_suite(suite: &Value, tally: &mut Tally) {
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
     for spec in list(&suite["specs"]) {
-        for test in list(&spec["tests"]).iter().filter(|test| test["status"] == "unexpected") {
-            let error = test["results"][0]["error"]["message"].as_str().unwrap_or_default();
-            let [file, title] = ["file", "title"].map(|name| spec[name].as_str().unwrap_or_default());
-            tally.failures.push(format!("{file}: {title}: {}", error.lines().next().unwrap_or_default()));
+        let [file, title] = ["file", "title"].map(|name| spec[name].as_str().unwrap_or_default());
+        for test in list(&spec["tests"]) {
+            let result = &test["results"][0];
+            if let Some(millis) = result["duration"].as_u64() {
+                tally.timed.push(Timed { name: format!("{file}: {title}"), time: Duration::from_millis(millis) });
+            }
+            if test["status"] == "unexpected" {
+                let error = result["error"]["message"].as_str().unwrap_or_default();
+                tally.failures.push(format!("{file}: {title}: {}", error.lines().next().unwrap_or_default()));
+            }
         }
     }
     list(&suite["suites"]).iter().for_each(|suite| add_suite(suite, tally));
@@ -417,7 +446,7 @@ pub fn browser_script(name: &str) -> Result<Cmd<'static>> {
 
 #[cfg(test)]
 mod tests {
-    use super::{QUICK, STEPS, Tally, add_test, playwright_tally};
+    use super::{Duration, QUICK, STEPS, Tally, Timed, add_test, playwright_tally};
 
     #[test]
     fn steps_only_need_earlier_steps() {
@@ -440,14 +469,15 @@ mod tests {
         let mut tally = Tally::default();
         let lines = ["running 3 tests", "test one::ok ... ok", "test two::bad ... FAILED", "test three ... ignored"];
         lines.iter().for_each(|line| add_test(&mut tally, line));
-        assert_eq!(tally, Tally { passed: 1, failures: vec!["two::bad".to_string()] });
+        assert_eq!(tally, Tally { passed: 1, failures: vec!["two::bad".to_string()], timed: Vec::new() });
         let report = r#"{"stats": {"expected": 7}, "suites": [{"suites": [{"specs": [
-            {"file": "a.spec.ts", "title": "it works", "tests": [{"status": "expected", "results": [{}]}]},
+            {"file": "a.spec.ts", "title": "it works", "tests": [{"status": "expected", "results": [{"duration": 20}]}]},
             {"file": "a.spec.ts", "title": "it opens", "tests": [
                 {"status": "unexpected", "results": [{"error": {"message": "closed\nCall log"}}]}]}
         ]}]}]}"#;
         let failures = vec!["a.spec.ts: it opens: closed".to_string()];
-        assert_eq!(playwright_tally(report), Some(Tally { passed: 7, failures }));
+        let timed = vec![Timed { name: "a.spec.ts: it works".to_string(), time: Duration::from_millis(20) }];
+        assert_eq!(playwright_tally(report), Some(Tally { passed: 7, failures, timed }));
         assert!(playwright_tally("{}").is_none());
     }
 }

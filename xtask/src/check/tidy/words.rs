@@ -84,7 +84,7 @@ fn has_word(text: &str, word: &str) -> bool {
     // Every second piece between quotes is inside a literal. This is accurate enough for words that no literal should
     // contain anyway.
     let pieces = text.split('"').step_by(2);
-    pieces.flat_map(|piece| piece.split(|c| !part(c))).any(|found| found == word)
+    text.contains(word) && pieces.flat_map(|piece| piece.split(|c| !part(c))).any(|found| found == word)
 }
 
 #[cfg(test)]
