@@ -36,6 +36,8 @@ pub enum Msg {
     Append { path: String, text: String },
     /// To a node's machine: replace a file, or remove it without `content`.
     Write { path: String, content: Option<String> },
+    /// To a node's machine: store the kubelet's missing certificates. `client` is its own, with its key, in PEM format.
+    StoreCertificates { client: Option<String> },
     /// To a node's machine: the sender has another certificate on its port.
     Listening,
     /// To the process that starts others for a client: end or kill the process.
@@ -84,7 +86,7 @@ impl Msg {
             Self::Host(msg) => msg.kind(),
             Self::End { .. } => "end of watch",
             Self::Exec { .. } => "exec",
-            Self::Append { .. } | Self::Write { .. } => "write",
+            Self::Append { .. } | Self::Write { .. } | Self::StoreCertificates { .. } => "write",
             Self::Listening => "listening",
             Self::Launched => "launched",
             Self::Signal { .. } => "signal",
@@ -154,6 +156,10 @@ impl Payload for Msg {
                 digest.str(path);
                 digest.str(text);
             }
+            Self::StoreCertificates { client } => {
+                digest.u8(83);
+                client.iter().for_each(|text| digest.str(text));
+            }
             Self::Write { path, content } => {
                 digest.u8(81);
                 digest.str(path);
@@ -207,7 +213,9 @@ impl Payload for Msg {
             | Self::Listening
             | Self::Signal { .. } => 64,
             Self::Append { text, .. } => text.len() as u64,
-            Self::Write { content, .. } => content.as_ref().map_or(0, String::len) as u64,
+            Self::Write { content, .. } | Self::StoreCertificates { client: content } => {
+                content.as_ref().map_or(0, String::len) as u64
+            }
             Self::Exec { .. } | Self::Printed { .. } | Self::Runtime { .. } | Self::Shim(_) => 256,
         }
     }
@@ -233,6 +241,7 @@ impl fmt::Display for Msg {
             Self::Exec { invocation } => f.write_str(&invocation.arguments.join(" ")),
             Self::Printed { lines } => f.write_str(lines.last().map_or("", String::as_str)),
             Self::Append { path, .. } => write!(f, ">> {path}"),
+            Self::StoreCertificates { .. } => write!(f, "store certificates"),
             Self::Write { path, .. } => write!(f, "> {path}"),
             Self::Runtime { verb, name } => write!(f, "crictl {} {name}", verb.command()),
             Self::Unit { verb, .. } => write!(f, "systemctl {verb:?}"),

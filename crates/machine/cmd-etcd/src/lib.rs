@@ -44,7 +44,7 @@ pub static TOOLS: &[Tool] = &[
 fn run_etcd(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
     let host = environment.host.clone().expect("every machine has services");
     let release = installed::etcd(&process, &environment.release);
-    Box::pin(server::run(process, host, environment.transport.clone(), release))
+    Box::pin(server::run(process, host, environment.transport.clone(), release, environment.revision))
 }
 
 fn run_etcdutl(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {

@@ -8,8 +8,6 @@ use crate::upgrade::numbers;
 
 /// The default registry.
 pub const REPOSITORY: &str = "registry.k8s.io";
-/// The versions for this release (`cmd/kubeadm/app/constants`).
-pub const COREDNS: &str = "v1.14.1";
 
 /// The last minor release of Kubernetes for which newer releases of kubeadm install etcd 3.5.
 const LAST_WITH_ETCD_3_5: u32 = 33;
@@ -29,7 +27,7 @@ pub fn images(repository: &str, version: &str, cli: &Cli) -> Vec<String> {
     // Only the default registry has a directory for CoreDNS.
     let coredns = if repository == REPOSITORY { "coredns/coredns" } else { "coredns" };
     let others = [
-        format!("{repository}/{coredns}:{COREDNS}"),
+        format!("{repository}/{coredns}:{}", cli.revision.coredns_tag()),
         format!("{repository}/pause:{PAUSE}"),
         format!("{repository}/etcd:{}", etcd_tag(cli, version)),
     ];

@@ -80,9 +80,15 @@ fn run(script: &str, cluster: bool) -> Outcome {
     install(&os, program::package!(cmd_openssl::TOOLS), environment(Nobody));
     if cluster {
         let issue = |certificate: &Certificate| host.issue(certificate);
-        for (path, content) in
-            pki::all(&pki::Place { name: "controlplane", address: "172.18.0.10", endpoint: "172.18.0.10:6443" }, &issue)
-        {
+        for (path, content) in pki::all(
+            &pki::Place {
+                name: "controlplane",
+                address: "172.18.0.10",
+                endpoint: "172.18.0.10:6443",
+                revision: protocol::Revision::CURRENT,
+            },
+            &issue,
+        ) {
             let files = os.files();
             assert!(files.mkdir_all(shell::path::parent(&path)).and_then(|()| files.write(&path, content)).is_ok());
         }
@@ -229,7 +235,7 @@ fn init_with_dry_run_does_not_change_the_node() {
 #[test]
 fn phases_of_init_can_run_separately() {
     let found = run(
-        "kubeadm init phase certs && kubeadm init phase etcd && ls /etc/kubernetes/pki /etc/kubernetes/manifests",
+        "kubeadm init phase certs all && kubeadm init phase etcd local && ls /etc/kubernetes/pki /etc/kubernetes/manifests",
         false,
     );
     assert_eq!(found.code, Some(0), "{}", found.stderr);

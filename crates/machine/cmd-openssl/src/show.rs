@@ -50,6 +50,11 @@ fn alternatives(value: &[u8]) -> String {
     let names = SubjectAltName::from_der(value).map(|names| names.0).unwrap_or_default();
     let one = |name: &GeneralName| match name {
         GeneralName::DnsName(host) => format!("DNS:{host}"),
+        GeneralName::IpAddress(address) if address.as_bytes().len() == 16 => {
+            let (groups, _) = address.as_bytes().as_chunks::<2>();
+            let parts: Vec<String> = groups.iter().map(|group| format!("{:X}", u16::from_be_bytes(*group))).collect();
+            format!("IP Address:{}", parts.join(":"))
+        }
         GeneralName::IpAddress(address) => {
             let parts: Vec<String> = address.as_bytes().iter().map(u8::to_string).collect();
             format!("IP Address:{}", parts.join("."))

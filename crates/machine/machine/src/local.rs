@@ -442,6 +442,14 @@ impl Machine for Local {
         let _ = files.mkdir_all(shell::path::parent(path)).and_then(|()| files.append(path, content));
     }
 
+    fn store_kubelet_certificates(&mut self, node: &str, client: Option<&str>) {
+        let nodes = std::iter::once((self.hosting.node(), &self.os)).chain(self.guests.nodes());
+        for (_, os) in nodes.filter(|(name, _)| *name == node) {
+            cmd_kubeadm::identity::store_missing(&os.files(), node, client, os.clock()());
+        }
+        self.changed_files();
+    }
+
     fn remove(&mut self, path: &str) {
         // A file that does not exist does not have to be removed.
         let (files, path) = self.on_node(path);

@@ -51,7 +51,7 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
     }
     if setup.tls && !setup.bare {
         let _ = files.mkdir_all(PKI);
-        for (path, content) in pki::of_node(NAME, ADDRESS, &setup.nodes.endpoint(), false) {
+        for (path, content) in pki::of_node(NAME, ADDRESS, &setup.nodes.endpoint(), false, setup.revision) {
             if path.starts_with(PKI) {
                 let _ = files.write(&path, content);
             }
@@ -109,7 +109,7 @@ pub(crate) fn add_etcd(files: &Files) {
 pub(crate) fn set_up(files: &Files, setup: &Setup, name: &str, address: &str) {
     let is_worker = setup.nodes.index(name) >= Some(setup.nodes.control_planes.into());
     let _ = files.mkdir_all("/root/.kube");
-    for (path, mut content) in pki::of_node(name, address, &setup.nodes.endpoint(), is_worker) {
+    for (path, mut content) in pki::of_node(name, address, &setup.nodes.endpoint(), is_worker, setup.revision) {
         // Only the first node has the emergency account.
         if path == "/etc/kubernetes/super-admin.conf" && name != NAME {
             continue;

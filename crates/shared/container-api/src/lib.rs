@@ -25,7 +25,7 @@ pub use health::Health;
 pub use image::{Base, BuiltIn, Command, Image, Rest, base_name, find, flag, handles_signals, images, rest, short};
 pub use log::{HTTPD_RELEASE, error_line, first_lines, watch_failure};
 pub use net::dns::{Answer, Query, QueryKind, Record, ServiceRecord};
-pub use options::ignored_options;
+pub use options::{has_simulated_command, ignored_options, subcommand};
 pub use packet::{
     CERTIFICATE, CLIENT_CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Reply, SECURED, SOURCE,
     TLS_ALERT, TLS_VERSIONS, is_internal_header,

@@ -50,7 +50,53 @@ const KNOWN: &[(&str, &str)] = &[
     ("whoami", "name port"),
 ];
 
-/// The notice for the options that a program of an image ignores. `is_first` is true for a container's first process.
+/// Programs whose first operand is a subcommand, and those of their subcommands that work. The real program of a row
+/// without any rejects operands.
+const COMMANDS: &[(&str, &str)] = &[
+    ("agnhost", "crd-conversion-webhook grpc-health-checking liveness netexec pause serve-hostname webhook"),
+    ("catalina.sh", "run"),
+    ("coredns http-echo kube-state-metrics node_exporter", ""),
+    ("envoy-gateway", "server"),
+    ("gateway", "controller static-mode"),
+    ("local-path-provisioner", "start"),
+    ("registry", "serve"),
+];
+
+/// The first argument that is neither an option nor, possibly, the value of one.
+pub fn subcommand(arguments: &[String]) -> Option<&str> {
+    let mut words = arguments.iter();
+    while let Some(word) = words.next() {
+        if !word.starts_with('-') {
+            return Some(word);
+        }
+        if !word.contains('=') {
+            words.next();
+        }
+    }
+    None
+}
+
+/// Whether the arguments of a program select one of its [`COMMANDS`].
+pub fn has_simulated_command(program: &str, arguments: &[String]) -> bool {
+    let is_selected = |commands: &str| subcommand(arguments).is_some_and(|word| is_in(commands, word));
+    COMMANDS.iter().any(|(programs, commands)| is_in(programs, program) && is_selected(commands))
+}
+
+/// The notice for a subcommand that a program ignores. `agnhost` knows all of its own, and reports them itself.
+fn ignored_command(program: &str, arguments: &[String]) -> Option<String> {
+    let word = subcommand(arguments)?;
+    let has_commands = program != "agnhost" && COMMANDS.iter().any(|(programs, _)| is_in(programs, program));
+    if !has_commands || has_simulated_command(program, arguments) {
+        return None;
+    }
+    Some(format!(
+        "Kubarium's {program} ignores the argument {word:.100} and starts its server, while the real one runs that \
+         command or fails."
+    ))
+}
+
+/// The notice for the subcommand or the options that a program of an image ignores. `is_first` is true for a
+/// container's first process.
 pub fn ignored_options(image: &str, words: &[String], is_first: bool) -> Option<String> {
     let (program, arguments) = words.split_first()?;
     let (name, image) = (base_name(program), find(image));
@@ -61,6 +107,10 @@ pub fn ignored_options(image: &str, words: &[String], is_first: bool) -> Option<
     if reports || image.programs().all(|own| own != name) {
         return None;
     }
+    if let Some(notice) = ignored_command(name, arguments) {
+        return Some(notice);
+    }
+
     let known = KNOWN.iter().find(|(programs, _)| is_in(programs, name)).map_or("", |(_, known)| known);
     let is_ignored = |word: &&str| {
         let option = word.trim_start_matches('-');

@@ -39,6 +39,7 @@ pub fn hides_server(image: &str, path: &str) -> bool {
 pub(crate) fn must_run(program: &str, arguments: &[String], is_confined: bool) -> bool {
     match program {
         "etcd" => true,
+        "agnhost" => !crate::options::has_simulated_command(program, arguments),
         "nginx" => is_confined || arguments != ["-g", "daemon off;"],
         "httpd-foreground" => is_confined || !arguments.is_empty(),
         "redis-server" | "valkey-server" => {

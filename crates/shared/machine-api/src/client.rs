@@ -372,6 +372,10 @@ impl Machine for MachineClient {
         self.0.tell(Tell::Notice(text));
     }
 
+    fn store_kubelet_certificates(&mut self, node: &str, client: Option<&str>) {
+        self.0.tell(Tell::StoreKubeletCertificates { node: node.to_owned(), client: client.map(str::to_owned) });
+    }
+
     fn remove(&mut self, path: &str) {
         self.0.tell(Tell::Remove(path.to_owned()));
     }

@@ -162,6 +162,10 @@ pub trait Machine {
     /// disk is lost.
     fn append(&mut self, path: &str, content: &[u8]);
 
+    /// Writes the certificates that are missing in the directory of a node's kubelet: a self-signed one for its server,
+    /// and `client`, which is a certificate and its key in PEM format.
+    fn store_kubelet_certificates(&mut self, node: &str, client: Option<&str>);
+
     /// Removes a file, or a directory with its contents, if it exists.
     fn remove(&mut self, path: &str);
 

@@ -332,12 +332,14 @@ pub struct Pod {
     pub namespace: String,
     pub name: String,
     pub uid: String,
+    /// The id of its current sandbox.
+    pub sandbox: String,
 }
 
 impl Pod {
     /// The id of its sandbox.
     pub fn sandbox_id(&self) -> String {
-        self.uid.replace('-', "")
+        self.sandbox.clone()
     }
 
     /// The name of its network namespace.
@@ -347,7 +349,7 @@ impl Pod {
 
     /// The path of the log of one of its containers.
     pub fn log_path(&self, container: &str, attempt: i64) -> String {
-        let Self { namespace, name, uid } = self;
+        let Self { namespace, name, uid, .. } = self;
         format!("/var/log/pods/{namespace}_{name}_{uid}/{container}/{attempt}.log")
     }
 }

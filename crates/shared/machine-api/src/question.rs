@@ -47,6 +47,7 @@ pub(crate) enum Tell {
     Notify { program: u64, event: Event },
     Input(Input),
     Append { path: String, content: Vec<u8> },
+    StoreKubeletCertificates { node: String, client: Option<String> },
     Remove(String),
     Exec { job: u32, script: String, session: SessionId },
     Signal { job: u32, name: String },

@@ -73,6 +73,9 @@ impl Hosted {
             Tell::Append { path, content } => machine.append(&path, &content),
             Tell::Notice(text) => machine.notice(text),
             Tell::SetPower { node, is_on } => machine.set_power(&node, is_on),
+            Tell::StoreKubeletCertificates { node, client } => {
+                machine.store_kubelet_certificates(&node, client.as_deref());
+            }
             Tell::Remove(path) => machine.remove(&path),
             Tell::Exec { job, script, session } => {
                 let started = machine.exec(&script, session);

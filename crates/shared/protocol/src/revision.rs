@@ -48,6 +48,23 @@ pub enum Quirk {
     EarlyEtcdutl,
     /// A kubelet follows another `staticPodPath` as soon as its file is saved. A log may lack the restart.
     LiveStaticPodPath,
+    /// Clusters begin with CoreDNS 1.14.1, with unsorted names in their certificates, and with an API server that asks
+    /// kubelets as an administrator. With other files and keys, no replay would match its stored disks.
+    OlderKubeadmDefaults,
+    /// `kubeadm init phase` runs without a valid sub-phase, overwrites kubeconfig files, and does not check the
+    /// certificates that exist. A log may rely on each.
+    LenientPhases,
+    /// A pod starts without the ConfigMap `kube-root-ca.crt`. A stored cluster may have no controller manager.
+    AssumedRootCa,
+    /// A kubelet does not write the certificates that are missing in its directory. With them, no replay of a kubelet
+    /// that you have set up by hand would match its stored disks.
+    KubeletStoresNothing,
+    /// `agnhost` keeps running with an unknown command. A stored pod may have the arguments `sleep 3600`.
+    LenientAgnhost,
+    /// An `etcd` whose flags contradict each other leaves no data directory. A log may restore a snapshot there.
+    RefusedEtcdLeavesNothing,
+    /// Each sandbox of a pod has the pod's UID as its ID. A log may pass that to `crictl`.
+    SandboxIdIsUid,
 }
 
 impl Quirk {
@@ -66,6 +83,13 @@ impl Quirk {
             Self::ForcedUpgrades | Self::FewerFolders | Self::KeysEndExec => 2,
             Self::ZerosInSnapshots | Self::IndentingNano => 3,
             Self::EarlyEtcdutl | Self::LiveStaticPodPath => 4,
+            Self::OlderKubeadmDefaults
+            | Self::LenientPhases
+            | Self::AssumedRootCa
+            | Self::KubeletStoresNothing
+            | Self::LenientAgnhost
+            | Self::RefusedEtcdLeavesNothing
+            | Self::SandboxIdIsUid => 5,
         }
     }
 }
@@ -106,8 +130,10 @@ impl Revision {
     pub const UNRECORDED: Self = Self(0);
     /// That of release 0.8.
     pub const FIRST: Self = Self(1);
+    /// That of release 0.12.
+    pub const FOURTH: Self = Self(4);
     /// That of new sessions.
-    pub const CURRENT: Self = Self(4);
+    pub const CURRENT: Self = Self(5);
 
     /// Whether its sessions have this quirk.
     pub fn keeps(self, quirk: Quirk) -> bool {
@@ -117,6 +143,11 @@ impl Revision {
     /// The tag of the etcd image that kubeadm writes into a manifest, where the real one writes `real`.
     pub fn etcd_tag(self, real: &'static str) -> &'static str {
         if real == "3.6.8-0" && self.keeps(Quirk::FirstFiles) { "3.6.11-0" } else { real }
+    }
+
+    /// The tag of the CoreDNS image that kubeadm installs (`cmd/kubeadm/app/constants`).
+    pub fn coredns_tag(self) -> &'static str {
+        if self.keeps(Quirk::OlderKubeadmDefaults) { "v1.14.1" } else { "v1.14.2" }
     }
 
     /// The flags in `kubeadm-flags.env` on a node that is set up from the start.

@@ -6,7 +6,7 @@
 
 use super::bootstrap;
 use json::{Value, json};
-use kube_api::kubeadm::{OBJECTS, administrators, backdate};
+use kube_api::kubeadm::{OBJECTS, administrators, backdate, kubelet_client};
 use kube_api::{Patch, Reason, Request, User};
 use kube_runtime::Clock;
 use kube_runtime::client::{Client, Kind, Notification, Settings, kinds};
@@ -154,6 +154,7 @@ fn steps(nodes: Nodes, has_addons: bool, revision: Revision) -> VecDeque<Request
         objects.iter_mut().for_each(|object| name_endpoint(object, &nodes.endpoint()));
     }
     objects.extend(bootstrap::objects(nodes));
+    objects.extend(kubelet_client(revision));
     let create = |object: Value| Some(kind(object["kind"].as_str()?)?.create(object));
     [kinds::CLUSTER_ROLE_BINDINGS.create(administrators()), mark(0)]
         .into_iter()
@@ -184,8 +185,10 @@ pub(crate) fn objects() -> Vec<Value> {
 }
 
 /// The workloads among these objects: CoreDNS and kube-proxy.
-pub fn addons() -> Vec<Value> {
-    objects().into_iter().filter(is_addon).collect()
+pub fn addons(revision: Revision) -> Vec<Value> {
+    let mut addons: Vec<Value> = objects().into_iter().filter(is_addon).collect();
+    addons.iter_mut().for_each(|addon| backdate(addon, revision));
+    addons
 }
 
 fn is_addon(object: &Value) -> bool {
@@ -216,7 +219,7 @@ mod tests {
     fn kubeadm_creates_every_object_of_the_list() {
         let objects = json::from_str(OBJECTS).expect("the list is JSON").into_items();
         let count = objects.len() + bootstrap::objects(Nodes::FEW).len();
-        assert_eq!(steps(Nodes::FEW, true, Revision::CURRENT).len(), count + 2);
-        assert_eq!(steps(Nodes::HIGHLY_AVAILABLE, true, Revision::CURRENT).len(), count + 4);
+        assert_eq!(steps(Nodes::FEW, true, Revision::CURRENT).len(), count + 3);
+        assert_eq!(steps(Nodes::HIGHLY_AVAILABLE, true, Revision::CURRENT).len(), count + 5);
     }
 }

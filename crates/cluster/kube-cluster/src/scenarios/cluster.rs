@@ -49,7 +49,7 @@ fn host_config(index: usize, name: &str) -> host::Config {
 /// A node with the files of kubeadm.
 pub fn kubelet_config(index: u32, name: &str, ip: &str, network: &str) -> kubelet::Config {
     let mut files = Disks::new(protocol::Nodes::FEW, true, protocol::Revision::CURRENT).of(index);
-    for (path, text) in pki::of_node(name, ip, "172.18.0.10", true) {
+    for (path, text) in pki::of_node(name, ip, "172.18.0.10", true, protocol::Revision::CURRENT) {
         files.insert(path, text.into());
     }
     kubelet::Config::new(files, EPOCH, name, ip, network)

@@ -71,7 +71,7 @@ impl Dns {
         let client = options.client("coredns", account(container));
         let mut lines: Vec<String> = config.zones().collect();
         lines.extend(config.has_reload().then(|| config_message(&config)));
-        let version = container.spec.image.rsplit_once(":v").map_or("1.14.1", |(_, version)| version);
+        let version = container.spec.image.rsplit_once(":v").map_or("1.14.2", |(_, version)| version);
         lines.extend([format!("CoreDNS-{version}"), "linux/amd64, go1.25.5, 1db4568".to_owned()]);
         let mut dns = Self { client, config, path, address: container.spec.ip.clone(), files, reload_at: None };
         dns.watch(options.now, out);

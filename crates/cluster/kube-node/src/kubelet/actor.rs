@@ -133,6 +133,7 @@ impl Kubelet {
         self.config.max_pods = self.setup.settings.max_pods;
         self.config.name = self.setup.disk.process.node_name().unwrap_or_else(|| self.config.machine.clone());
         self.client.set_host(&self.config.name);
+        self.store_certificates(out);
         self.open_ports(out);
         self.url_pods.start(now, &self.setup.settings.pod_url);
         if let Some(version) = self.setup.disk.version() {

@@ -10,11 +10,15 @@ use kube_runtime::client::devices::claim_names;
 use kube_runtime::client::volumes::claims;
 use kube_runtime::client::{EventSpec, Kind, Out, kinds};
 use kube_runtime::network_plugins::NetworkPlugin;
+use protocol::Quirk;
 use sim::{Micros, Time};
 use sorted::SortedMap;
 
 /// The interval at which volumes are compared with their sources (`syncFrequency`).
 pub(super) const REFRESH: Micros = Micros::secs(60);
+
+/// The ConfigMap with the cluster's CA, which is part of the volume with a pod's token.
+pub(super) const ROOT_CA: &str = "kube-root-ca.crt";
 
 /// The objects that were read, by kind and name; `None` if they do not exist.
 pub(super) type Read = SortedMap<(Source, String), Option<Object>>;
@@ -91,8 +95,6 @@ fn of_volumes(pod: &Object) -> Vec<(&str, Reference<'_>)> {
         found.extend(own.map(|reference| (name, reference)));
         for source in volume["projected"]["sources"].items() {
             let of_map = reference(Source::ConfigMap, &source["configMap"], "name", None);
-            // The ConfigMap that every pod gets automatically is assumed to exist.
-            let of_map = of_map.filter(|reference| reference.name != "kube-root-ca.crt");
             let all = of_map.into_iter().chain(reference(Source::Secret, &source["secret"], "name", None));
             found.extend(all.map(|reference| (name, reference)));
         }
@@ -112,7 +114,7 @@ pub(super) fn plain(sort: Source, value: &Value) -> Vec<u8> {
 /// The ConfigMaps and Secrets that are mounted in a pod, whose files are kept up to date.
 pub(super) fn mounted(pod: &Object) -> Vec<(Source, String)> {
     let all = of_volumes(pod).into_iter().map(|(_, reference)| (reference.sort, reference.name.to_owned()));
-    all.filter(|(sort, _)| matches!(sort, Source::ConfigMap | Source::Secret)).collect()
+    all.filter(|(sort, name)| matches!(sort, Source::ConfigMap | Source::Secret) && name != ROOT_CA).collect()
 }
 
 /// Whether a pod has files that depend on other objects.
@@ -179,7 +181,9 @@ pub(super) fn volume_errors(read: &Read, pod: &Object) -> Vec<String> {
         let why = missing(read, pod.namespace(), reference)?;
         Some(format!("MountVolume.SetUp failed for volume \"{volume}\" : {why}"))
     };
-    of_volumes(pod).iter().filter_map(error).collect()
+    let was_read =
+        |(_, reference): &&(&str, Reference)| read.contains_key(&(reference.sort, reference.name.to_owned()));
+    of_volumes(pod).iter().filter(was_read).filter_map(error).collect()
 }
 
 /// Why a pod's sandbox cannot be created with its RuntimeClass, if it cannot.
@@ -195,7 +199,13 @@ impl Kubelet {
     /// Reads the ConfigMaps and Secrets of a pod. Returns whether it has to wait for any.
     pub(super) fn read_config(&mut self, now: Time, uid: &str, out: &mut Out) -> bool {
         let Some(worker) = self.workers.get_mut(uid) else { return false };
-        let wanted = required_objects(&worker.pod);
+        let mut wanted = required_objects(&worker.pod);
+
+        // A real kubelet has the CA in its cache, so a container restarts without waiting for the API server.
+        let root_ca = (Source::ConfigMap, ROOT_CA.to_owned());
+        if matches!(worker.read.get(&root_ca), Some(Some(_))) || self.config.revision.keeps(Quirk::AssumedRootCa) {
+            wanted.retain(|object| *object != root_ca);
+        }
         if wanted.is_empty() {
             return false;
         }

@@ -28,7 +28,7 @@ pub(super) fn digest_name(name: &str) -> String {
 
 pub(super) fn pod(uid: &str, sandbox: &Sandbox) -> node::Pod {
     let (namespace, name) = sandbox.pod.clone();
-    node::Pod { namespace, name, uid: uid.to_owned() }
+    node::Pod { namespace, name, uid: uid.to_owned(), sandbox: sandbox.id.clone() }
 }
 
 fn image(image: &str) -> node::Image {

@@ -49,6 +49,7 @@ impl Daemon for Kubelet {
             // A node without its files has to be set up again.
             (self.config.is_set_up, self.setup.certificate) = (false, None);
         } else {
+            self.setup.has_whole_disk = true;
             let files = files.iter().map(|(path, content)| (path.clone(), content.as_slice().into()));
             let before = std::mem::replace(&mut self.setup.disk, Disk::new(files.collect(), &self.config.ip));
             // The runtime reloads the network configuration whenever the directory changes (`go-cni`,

@@ -3,7 +3,12 @@
 
 use super::actor::Kubelet;
 use super::startup::{Failure, Settings, failed};
+use kube_api::kubeadm::kubeconfig::{CURRENT, SERVER_FILES, decode, embedded};
+use kube_runtime::Msg;
+use kube_runtime::addresses::HOST;
+use kube_runtime::client::Out;
 use kube_runtime::kubeconfig::{Kubeconfig, document};
+use protocol::Quirk;
 use sim::Time;
 
 /// How a kubelet reaches the API server.
@@ -47,5 +52,33 @@ impl Kubelet {
         let Some(certificate) = self.setup.certificate.clone() else { return Ok(Identity::Bootstrap(config)) };
         config.identify(certificate);
         Ok(Identity::Own(config))
+    }
+
+    /// Stores the certificates that its directory lacks: the one in its kubeconfig if it rotates that (client-go:
+    /// `util/certificate`, `getCurrentCertificateOrBootstrap`), and a self-signed one for its server (`InitializeTLS`).
+    pub(super) fn store_certificates(&mut self, out: &mut Out) {
+        let (disk, settings) = (&self.setup.disk, &self.setup.settings);
+        let has_other_folder = disk.process.given("cert-dir").is_some();
+        if !self.setup.has_whole_disk || has_other_folder || self.config.revision.keeps(Quirk::KubeletStoresNothing) {
+            return;
+        }
+
+        let mut client = String::new();
+        if settings.all["rotateCertificates"] == true
+            && !disk.has(CURRENT)
+            && let Some(kubeconfig) = disk.process.given("kubeconfig").and_then(|path| disk.file(path))
+        {
+            client =
+                String::from_utf8_lossy(kubeconfig).lines().filter_map(embedded).map(|(_, it)| decode(it)).collect();
+        }
+        let signs_itself = !settings.signs_serving && settings.certificate.is_none();
+        let lacks_server = signs_itself && !SERVER_FILES.iter().any(|path| disk.has(path));
+
+        if !client.is_empty() {
+            self.setup.disk.replace(CURRENT, Some(client.as_bytes()));
+            out.send(HOST, Msg::StoreCertificates { client: Some(client) });
+        } else if lacks_server {
+            out.send(HOST, Msg::StoreCertificates { client: None });
+        }
     }
 }

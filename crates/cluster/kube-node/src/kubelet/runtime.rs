@@ -123,6 +123,7 @@ pub(super) enum Program<'a> {
 /// A pod's network, with its containers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sandbox {
+    pub(super) id: String,
     /// Empty in the node's own network.
     pub(super) ip: String,
     pub(super) is_ready: bool,
@@ -246,14 +247,14 @@ impl Runtime {
     }
 
     /// Creates the sandbox of a pod, with its address; empty if it uses the node's network.
-    pub(super) fn run_sandbox(&mut self, now: Time, pod: &Object, ip: String) {
+    pub(super) fn run_sandbox(&mut self, now: Time, pod: &Object, id: String, ip: String) {
         let name = (pod.namespace().to_owned(), pod.name().to_owned());
         // The containers in a sandbox that somebody has stopped count as earlier attempts.
         let containers = self.sandboxes.remove(pod.uid()).map_or(Vec::new(), |old| old.containers);
         let allocated = Some((specification(pod), None));
         let pid = FIRST_PAUSE_PID + self.sandboxes_made;
         self.sandboxes_made += 1;
-        let sandbox = Sandbox { ip, is_ready: true, made: now, pid, pod: name, containers, allocated };
+        let sandbox = Sandbox { id, ip, is_ready: true, made: now, pid, pod: name, containers, allocated };
         self.sandboxes.insert(pod.uid().to_owned(), sandbox);
 
         // Other pods begin again with their init containers, so each attempt only counts when the next one starts.

@@ -11,7 +11,9 @@ use super::worker::Stage;
 use calendar::micros::SECOND;
 use kube_api::Object;
 use kube_runtime::client::{EventSpec, Out};
+use protocol::Quirk;
 use protocol::decisions::{Obstacle, PodStep};
+use sha2::{Digest, Sha256};
 use sim::{Micros, Time};
 
 /// The interval at which the kubelet checks whether the volumes are mounted.
@@ -78,7 +80,7 @@ impl Kubelet {
         match self.prepare(uid, &pod, out) {
             Ok(ip) => {
                 self.report_missing_dns(now, &pod, out);
-                self.runtime.run_sandbox(now, &pod, ip);
+                self.runtime.run_sandbox(now, &pod, self.sandbox_id(now, uid), ip);
                 self.sync_status(now, uid, out);
                 self.sync_containers(now, uid, out);
             }
@@ -87,6 +89,14 @@ impl Kubelet {
                 self.retry_sandbox(now, uid, pause, *event, out);
             }
         }
+    }
+
+    /// The ID for a new sandbox of a pod. It differs from that of the one that it replaces.
+    fn sandbox_id(&self, now: Time, uid: &str) -> String {
+        if self.config.revision.keeps(Quirk::SandboxIdIsUid) {
+            return uid.replace('-', "");
+        }
+        base16ct::lower::encode_string(&Sha256::digest(format!("{uid} {}", now.0)))
     }
 
     /// Checks that the pod's devices and its runtime are there, and returns its address.

@@ -31,6 +31,8 @@ pub(super) struct Setup {
     pub(super) by_hand: Option<Box<kube_runtime::Invocation>>,
     /// Whether the machine has rebooted since its last start.
     pub(super) has_rebooted: bool,
+    /// Whether its machine has reported the files. Until then, `disk` only has those that a start needs.
+    pub(super) has_whole_disk: bool,
 }
 
 /// A certificate request in progress.

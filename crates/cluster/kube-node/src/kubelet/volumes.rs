@@ -1,7 +1,7 @@
 //! The mounts of containers (`pkg/kubelet/kubelet_pods.go`, `makeMounts`; `pkg/volume`).
 
 use super::actor::Kubelet;
-use super::config::{Read, Source, plain};
+use super::config::{ROOT_CA, Read, Source, plain};
 use super::environment::{PodContext, expanded};
 use super::startup::Settings;
 use super::worker::{PodWorker, Stage};
@@ -94,7 +94,7 @@ fn volume(context: &PodContext, source: &Value, container: &Value) -> Option<(Vo
                 all.push(File { path, content, mode });
             }
         }
-        // The authority's certificate is in a ConfigMap of every namespace.
+        // The node's CA takes the place of a ConfigMap that was not read.
         if let Some(file) = all.iter_mut().find(|file| file.path == "ca.crt" && file.content.is_empty()) {
             file.content.clone_from(&context.settings.authority);
         }
@@ -231,8 +231,8 @@ pub(super) fn keys(read: &Read, source: &Value, mode: u32) -> Files {
             files.push(File { path: path.to_owned(), content: plain(sort, value), mode });
         }
     }
-    // This ConfigMap exists in every namespace.
-    if files.is_empty() && name == "kube-root-ca.crt" {
+    // With `Quirk::AssumedRootCa`, this ConfigMap is not read.
+    if files.is_empty() && name == ROOT_CA {
         files.push(File { path: "ca.crt".to_owned(), content: Vec::new(), mode });
     }
     files

@@ -122,7 +122,8 @@ impl Disks {
         let (nodes, mut files) = (self.nodes, self.shared.clone());
         if self.is_set_up {
             let is_worker = node >= u32::from(nodes.control_planes);
-            let credentials = pki::of_node(&nodes.name(node), &Nodes::address(node), &nodes.endpoint(), is_worker);
+            let credentials =
+                pki::of_node(&nodes.name(node), &Nodes::address(node), &nodes.endpoint(), is_worker, self.revision);
             for (path, text) in credentials.into_iter().chain(of_kubeadm(node, self.revision)) {
                 files.insert(path, text.into());
             }

@@ -27,6 +27,7 @@ pub(crate) fn machine_request(mail: &Mail<Carried>) -> Option<(NodeId, Carried)>
                 | Carried::Signal { .. }
                 | Carried::Append { .. }
                 | Carried::Write { .. }
+                | Carried::StoreCertificates { .. }
                 | Carried::Listening),
         } => Some((*from, msg.clone())),
         _ => None,

@@ -23,9 +23,28 @@ const STALE_CACHES: &str = "Kubarium's API server notices that etcd went back in
 impl World {
     /// Writes a stopped member's disk to its files, and closes them.
     pub(crate) fn save_disk(&mut self, name: &str) {
+        self.remove_unwritten_log(name);
         let Some(member) = self.cluster.find(name).cloned() else { return };
         if let Some(disk) = self.cluster.server(member.node).and_then(|server| server.data_dir().cloned()) {
             self.write_disk(&member, &disk);
+        }
+    }
+
+    /// Removes the log of a server that has stopped before it became a member. etcd only creates its log after the
+    /// other members have accepted it (etcd: server/etcdserver/bootstrap.go, `bootstrapStorage`), and a log that exists
+    /// makes the next start ignore `--initial-cluster`.
+    pub(crate) fn remove_unwritten_log(&mut self, name: &str) {
+        let Some(member) = self.cluster.find(name).cloned() else { return };
+        let disk = self.cluster.server(member.node).and_then(|server| server.data_dir());
+        if !disk.is_some_and(DataDir::is_empty) {
+            return;
+        }
+
+        let path = wal_file(&member);
+        if self.machine.read(&path).is_some_and(|content| self.is_open(&member, &path, &content)) {
+            self.members.open_files.retain(|(_, known, _)| *known != path);
+            let is_own_folder = member.wal_dir == machine_api::wal_dir(&member.data_dir);
+            self.machine.remove(if is_own_folder { &member.wal_dir } else { &path });
         }
     }
 

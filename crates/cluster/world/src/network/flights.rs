@@ -34,6 +34,7 @@ pub fn kind(msg: &Msg) -> Option<WireKind> {
         | Msg::Printed { .. }
         | Msg::Append { .. }
         | Msg::Write { .. }
+        | Msg::StoreCertificates { .. }
         | Msg::Listening
         | Msg::Unit { .. }
         | Msg::Runtime { .. }

@@ -42,6 +42,7 @@ impl World {
         let data = self.directory_on_node(node, invocation, &settings.data_dir);
         let wal =
             settings.wal_dir().map_or_else(|| wal_dir(&data), |dir| self.directory_on_node(node, invocation, dir));
+        self.remove_unwritten_log(node);
         let has_log = self.machine.read(&format!("{wal}/{WAL_FILE}")).is_some();
 
         let Some(member) = self.cluster.find_mut(node) else { return Ok(()) };

@@ -159,6 +159,9 @@ impl World {
         self.cluster.run_until(self.now());
         match ordered {
             Msg::Write { path, content } => return self.write_for_kubelet(kubelet, &node, path, content.as_deref()),
+            Msg::StoreCertificates { client } => {
+                return self.machine.store_kubelet_certificates(&node, client.as_deref());
+            }
             Msg::Listening => return self.publish_ports(kubelet),
             Msg::Exec { invocation } => {
                 self.start_etcd_pod(&node, kubelet, invocation);

@@ -36,7 +36,7 @@ impl SwitchedOff {
 fn install(world: &mut World, nodes: Nodes) {
     place(world, Layout { has_addons: false, ..Layout::of(nodes) });
 
-    for addon in kube_cluster::addons() {
+    for addon in kube_cluster::addons(world.cluster.setup().revision) {
         let path = format!("{PARKED}/{}.yaml", addon["metadata"]["name"].text());
         world.machine.write(&path, yaml::write(&addon).as_bytes());
     }

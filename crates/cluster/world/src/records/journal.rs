@@ -56,8 +56,8 @@ impl World {
         let revision = self.cluster.setup().revision;
         let initial = || {
             let mut all = kube_runtime::files::of(nodes, index, is_set_up, revision);
-            let credentials =
-                pki::of_node(node, &Nodes::address(index), &nodes.endpoint(), index >= nodes.control_planes.into());
+            let is_worker = index >= nodes.control_planes.into();
+            let credentials = pki::of_node(node, &Nodes::address(index), &nodes.endpoint(), is_worker, revision);
             for (path, text) in
                 credentials.into_iter().filter(|(path, _)| is_set_up && (index == 0 || !path.contains("super-admin")))
             {

@@ -144,3 +144,44 @@ fn another_static_pod_path_waits_for_a_restart() {
     assert_eq!(old.lines_of(0, line), ["0"]);
     assert_eq!(new.lines_of(0, line), ["1"]);
 }
+
+#[test]
+fn a_session_of_release_0_12_keeps_its_defaults_and_what_was_lenient() {
+    let session = Session::fresh(5, Setup::AtWork(Nodes::FEW));
+    let mut old = Page::open(session.clone().with_revision(Revision::FOURTH));
+    let mut new = Page::open(session);
+    let mut check = |line: &str, expected: [&str; 2]| {
+        let [before, now] = [&mut old, &mut new].map(|page| page.lines_of(0, line).pop().unwrap_or_default());
+        assert_eq!([before, now], expected, "{line}");
+    };
+
+    check("kubectl -n kube-system get deployment coredns -o yaml | grep -o 'v1[.].*'", ["v1.14.1", "v1.14.2"]);
+    check(
+        "openssl x509 -in /etc/kubernetes/pki/apiserver-kubelet-client.crt -noout -subject",
+        [
+            "subject=O=kubeadm:cluster-admins, CN=kube-apiserver-kubelet-client",
+            "subject=CN=kube-apiserver-kubelet-client",
+        ],
+    );
+    check("kubeadm init phase certs &> /dev/null; echo $?", ["0", "1"]);
+    check(
+        "etcd --name a --initial-cluster b=http://localhost:2380 --listen-peer-urls http://localhost:4011 \
+           --listen-client-urls http://localhost:4001 --advertise-client-urls http://localhost:4001 &> /dev/null; \
+           test -d a.etcd; echo $?",
+        ["1", "0"],
+    );
+    check(
+        "ssh worker1 'cd /var/lib/kubelet/pki; rm kubelet.*; systemctl restart kubelet; sleep 5; ls | wc -l'",
+        ["2", "4"],
+    );
+
+    let phase = "sleep 20; kubectl get pod -o jsonpath='{.status.phase}{\"\\n\"}'";
+    let image = "registry.k8s.io/e2e-test-images/agnhost:2.53";
+    check(&format!("kubectl run a --image={image} --restart=Never -- sleep 600; {phase} a"), ["Running", "Failed"]);
+    check(
+        "mv /etc/kubernetes/manifests/kube-controller-manager.yaml /root; sleep 30; \
+         kubectl delete configmap kube-root-ca.crt -o name",
+        ["configmap/kube-root-ca.crt"; 2],
+    );
+    check(&format!("kubectl run b --image=nginx; {phase} b"), ["Running", "Pending"]);
+}

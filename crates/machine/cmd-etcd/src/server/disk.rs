@@ -73,6 +73,22 @@ pub fn create(process: &Process, dir: &str) -> Result<(), String> {
     }
 }
 
+/// Creates the directories and an empty database, which etcd does before it checks its initial cluster.
+///
+/// # Errors
+/// As for [`create`].
+pub fn create_database(process: &Process, dir: &str) -> Result<(), String> {
+    create(process, dir)?;
+    let (files, data) = (process.fs(), process.path(dir));
+    let database = datadir::database(&data);
+    if !files.exists(&database) {
+        // On a full disk, the start fails with the error of the check all the same.
+        let _ = files.mkdir_all(&datadir::snap_dir(&data)).and_then(|()| files.write(&database, ""));
+        datadir::protect(&files, &database);
+    }
+    Ok(())
+}
+
 /// Opens the database and reads the log, and reports errors.
 pub async fn open(
     run: &Run,

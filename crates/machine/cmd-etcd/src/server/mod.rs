@@ -19,6 +19,7 @@ pub use help::{complete, declare};
 use program::host::{Event, Exit, Host, Launch, Listen, Member};
 use program::transport::Transport;
 use program::{Feature, Release};
+use protocol::{Quirk, Revision};
 use report::Report;
 
 use crate::facts::StartFailure;
@@ -37,14 +38,20 @@ mod code {
 }
 
 /// Runs the program of a release on a machine.
-pub async fn run(process: Process, host: Rc<dyn Host>, transport: Rc<dyn Transport>, release: Release) -> i32 {
+pub async fn run(
+    process: Process,
+    host: Rc<dyn Host>,
+    transport: Rc<dyn Transport>,
+    release: Release,
+    revision: Revision,
+) -> i32 {
     match process.args.get(1).map(String::as_str) {
         Some("gateway" | "grpc-proxy") if host.is_container() => {
             process.notice("Kubarium does not run etcd's gateway or proxy in a container: it ends; run it on a node.");
             code::FAILED
         }
         Some("gateway" | "grpc-proxy") => proxy::run(&process, &transport).await,
-        _ => Run { process, host, release }.main().await,
+        _ => Run { process, host, release, revision }.main().await,
     }
 }
 
@@ -52,6 +59,7 @@ struct Run {
     process: Process,
     host: Rc<dyn Host>,
     release: Release,
+    revision: Revision,
 }
 
 /// Why the program ends early.
@@ -254,9 +262,12 @@ impl Run {
 
         self.say_settings(settings, report, initialized).await;
         disk::open(self, settings, report, &data, &wal, initialized).await?;
-        if !initialized {
-            let checked = settings.check_bootstrap(&members).inspect_err(|_| self.record_mismatch(settings, &members));
-            checked.map_err(Ending::Failed)?;
+        if !initialized && let Err(error) = settings.check_bootstrap(&members) {
+            self.record_mismatch(settings, &members);
+            if !self.revision.keeps(Quirk::RefusedEtcdLeavesNothing) {
+                disk::create_database(&self.process, &settings.data_dir).map_err(Ending::Failed)?;
+            }
+            return Err(Ending::Failed(error));
         }
         disk::create(&self.process, &settings.data_dir).map_err(Ending::Failed)?;
 

@@ -120,7 +120,7 @@ fn write(cli: &Cli, paper: &Paper, cluster: &Value) -> Result<(), Failure> {
     let known = files.read(&path).map(|text| String::from_utf8_lossy(&text).into_owned()).unwrap_or_default();
     let own = format!("{address}:6443");
     let endpoint = kubeconfig::endpoint_of(&known).unwrap_or(&own);
-    let at = Place { name: &name, address: &address, endpoint };
+    let at = Place { name: &name, address: &address, endpoint, revision: cli.revision };
     for (path, content) in paper.files(&at, &authority, &issue) {
         files.write(&path, content).map_err(|why| Failure::plain(format!("open {path}: {why}")))?;
     }

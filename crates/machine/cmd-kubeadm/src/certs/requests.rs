@@ -23,7 +23,7 @@ fn generate(cli: &Cli) -> Result<(), Failure> {
     let node = cli.node.as_ref().ok_or_else(|| Failure::plain("this machine is no node"))?;
     let settings = Settings::of(cli, &**node)?;
     let endpoint = settings.outside();
-    let place = Place { name: &settings.name, address: &settings.address, endpoint: &endpoint };
+    let place = Place { name: &settings.name, address: &settings.address, endpoint: &endpoint, revision: cli.revision };
     let files = cli.process.fs();
     for (flag, papers) in [("cert-dir", &CERTIFICATES[..]), ("kubeconfig-dir", &USERS)] {
         let folder = cli.flags.text(flag);
@@ -50,7 +50,7 @@ fn generate(cli: &Cli) -> Result<(), Failure> {
 
 /// The request in PEM format, and the file with its key: for a user, a kubeconfig file without certificates.
 fn request(cli: &Cli, settings: &Settings, paper: &Paper, place: &Place) -> Result<(String, String), Failure> {
-    let wanted = settings.named(paper, &paper.certificate(place));
+    let wanted = settings.certificate(paper, place);
     let made = cmd_openssl::request_of_kubeadm(&wanted, cli.process.random());
     let (request, key) = made.ok_or_else(|| Failure::plain(format!("failed to generate a CSR for {}", paper.name)))?;
     match paper.is_user() {

@@ -26,7 +26,7 @@ const KINDS: [(&str, &str, &str); 9] = [
 
 pub async fn install(init: &Init) -> Result<(), Failure> {
     for (part, shown) in [("coredns", "CoreDNS"), ("kube-proxy", "kube-proxy")] {
-        if !init.is_wanted("addon", part) {
+        if !init.begin("addon", part) {
             continue;
         }
         if init.cli.flags.bool("print-manifest") {

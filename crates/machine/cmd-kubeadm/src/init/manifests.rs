@@ -20,7 +20,7 @@ pub fn path(name: &str) -> String {
 }
 
 pub async fn etcd(init: &Init) -> Result<(), Failure> {
-    if !init.is_wanted("etcd", "local") {
+    if !init.begin("etcd", "local") {
         return Ok(());
     }
     init.say(format_args!("[etcd] Creating static Pod manifest for local etcd in \"{DIR}\""));
@@ -28,8 +28,8 @@ pub async fn etcd(init: &Init) -> Result<(), Failure> {
 }
 
 pub async fn control_plane(init: &Init) -> Result<(), Failure> {
-    init.say(format_args!("[control-plane] Using manifest folder \"{DIR}\""));
-    for name in NAMES[..3].iter().filter(|name| init.is_wanted("control-plane", name.trim_start_matches("kube-"))) {
+    init.announce(format_args!("[control-plane] Using manifest folder \"{DIR}\""));
+    for name in NAMES[..3].iter().filter(|name| init.begin("control-plane", name.trim_start_matches("kube-"))) {
         init.say(format_args!("[control-plane] Creating static Pod manifest for \"{name}\""));
         write(init, name).await?;
     }

@@ -2,6 +2,7 @@
 //! phases, which you can skip or run separately.
 
 mod addons;
+mod commands;
 pub(super) mod files;
 pub(super) mod manifests;
 mod rbac;
@@ -9,12 +10,13 @@ mod settings;
 pub(super) mod upload;
 pub(super) mod wait;
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use crate::connection::of_file;
 use crate::copycerts;
 use crate::kubeconfig::ADMIN;
-use crate::pki::{AUTHORITIES, CERTIFICATES, Place, USERS};
+use crate::pki::Place;
 use crate::registration::{self, Registration};
 use crate::{options, preflight, token};
 use kube_client::cli::Cli;
@@ -24,6 +26,7 @@ use kube_client::failure::Failure;
 use kube_client::kubeconfig::KubeConfig;
 use program::Node;
 use program::transport::LocalBoxFuture;
+use protocol::Quirk;
 pub(super) use settings::Settings;
 
 pub use files::of_kubelet;
@@ -80,7 +83,7 @@ static PHASE_FLAGS: [Flag; 3] = [
 ];
 
 pub static INIT: Command = Command {
-    children: &[&PHASE],
+    children: &[&commands::PHASE],
     ..Command::leaf(
         "init",
         "[flags]",
@@ -135,52 +138,6 @@ static PHASES: [Phase; 14] = [
     phase("show-join-command", |init| Box::pin(show_join_command(init))),
 ];
 
-const fn alone(name: &'static str, short: &'static str) -> Command {
-    Command::leaf(name, "[flags]", short, ALL_FLAGS, run_alone)
-}
-
-static PREFLIGHT: Command = alone("preflight", "Run pre-flight checks");
-static CERTS: Command = alone("certs", "Certificate generation");
-static KUBECONFIG: Command =
-    alone("kubeconfig", "Generate all kubeconfig files necessary to establish the control plane and the admin");
-static ETCD: Command = alone("etcd", "Generate static Pod manifest file for local etcd");
-static CONTROL_PLANE: Command =
-    alone("control-plane", "Generate all static Pod manifest files necessary to establish the control plane");
-static KUBELET_START: Command = alone("kubelet-start", "Write kubelet settings and (re)start the kubelet");
-static KUBELET_FINALIZE: Command =
-    alone("kubelet-finalize", "Updates settings relevant to the kubelet after TLS bootstrap");
-static WAIT: Command = alone("wait-control-plane", "Wait for the control plane to start");
-static UPLOAD_CERTS: Command = alone("upload-certs", "Upload certificates to kubeadm-certs");
-static UPLOAD_CONFIG: Command = alone("upload-config", "Upload the kubeadm and kubelet configuration to ConfigMaps");
-static MARK: Command = alone("mark-control-plane", "Mark a node as a control-plane");
-static BOOTSTRAP_TOKEN: Command =
-    alone("bootstrap-token", "Generates bootstrap tokens used to join a node to a cluster");
-static ADDON: Command = alone("addon", "Install required addons for passing conformance tests");
-static SHOW_JOIN: Command = alone("show-join-command", "Show the join command for control-plane and worker node");
-
-static PHASE: Command = Command::group(
-    "phase",
-    "",
-    "Use this command to invoke single phase of the \"init\" workflow",
-    &[
-        &ADDON,
-        &BOOTSTRAP_TOKEN,
-        &CERTS,
-        &CONTROL_PLANE,
-        &ETCD,
-        &KUBECONFIG,
-        &KUBELET_FINALIZE,
-        &KUBELET_START,
-        &MARK,
-        &PREFLIGHT,
-        &SHOW_JOIN,
-        &UPLOAD_CERTS,
-        &UPLOAD_CONFIG,
-        &WAIT,
-    ],
-)
-.persistent(&PHASE_FLAGS);
-
 /// The state of `init`, or of `join`, which shares some of the phases.
 pub(super) struct Init {
     pub(super) cli: Rc<Cli>,
@@ -192,6 +149,10 @@ pub(super) struct Init {
     certificate_key: String,
     /// Whether the node joins an existing control plane.
     joins: bool,
+    /// The only sub-phase to run, as in `kubeadm init phase certs apiserver`.
+    only_part: Option<String>,
+    /// The phase or sub-phase that is running, such as `certs/apiserver`. An error begins with its name.
+    running: RefCell<String>,
 }
 
 impl Init {
@@ -208,7 +169,8 @@ impl Init {
             "" => copycerts::new_key(&cli.process),
             key => key.to_owned(),
         };
-        Self { cli: cli.clone(), node: node.clone(), settings, outside, certificate_key, joins }
+        let (cli, node) = (cli.clone(), node.clone());
+        Self { cli, node, settings, outside, certificate_key, joins, only_part: None, running: RefCell::default() }
     }
 
     /// The phases to leave out. The flag takes precedence over the file.
@@ -219,17 +181,41 @@ impl Init {
         }
     }
 
-    /// Whether to run a part of a phase, such as `certs apiserver`.
-    fn is_wanted(&self, phase: &str, part: &str) -> bool {
-        match self.cli.args().first().filter(|_| self.cli.command.name == phase) {
-            Some(word) => word == "all" || word == part,
-            None => !self.skipped().contains(&format!("{phase}/{part}")),
+    /// Begins a sub-phase, such as `certs apiserver`. Returns false if it has to be left out.
+    fn begin(&self, phase: &str, part: &str) -> bool {
+        let name = format!("{phase}/{part}");
+        let is_wanted = match &self.only_part {
+            Some(only) => only == part,
+            None => !self.skipped().contains(&name),
+        };
+        self.running.replace(name);
+        is_wanted
+    }
+
+    /// Prints the line of a phase itself, which a single sub-phase does not run (`phases/workflow/runner.go`,
+    /// `computePhaseRunFlags`).
+    fn announce(&self, line: impl std::fmt::Display) {
+        if self.only_part.is_none() {
+            self.say(line);
         }
+    }
+
+    async fn run(&self, phase: &Phase) -> Result<(), Failure> {
+        self.running.replace(phase.name.to_owned());
+        (phase.run)(self).await.map_err(|failure| match failure {
+            Failure::Silent(code) => Failure::Silent(code),
+            failure => failure.because(format_args!("error execution phase {}: ", self.running.borrow())),
+        })
+    }
+
+    fn is_lenient(&self) -> bool {
+        self.cli.revision.keeps(Quirk::LenientPhases)
     }
 
     /// The node's properties for certificates and kubeconfig files.
     fn place(&self) -> Place<'_> {
-        Place { name: &self.settings.name, address: &self.settings.address, endpoint: &self.outside }
+        let Settings { name, address, .. } = &self.settings;
+        Place { name, address, endpoint: &self.outside, revision: self.cli.revision }
     }
 
     pub(super) fn say(&self, words: impl std::fmt::Display) {
@@ -274,48 +260,53 @@ async fn init(cli: &Rc<Cli>) -> Result<(), Failure> {
     }
     let init = Init::new(cli)?;
     let skipped = init.skipped();
-    if let Some(unknown) = skipped.iter().find(|name| !is_phase(name)) {
+    if let Some(unknown) = skipped.iter().find(|name| !commands::is_phase(name)) {
         return Err(Failure::plain(format!("invalid phase name: {unknown}")));
     }
     init.say(format_args!("[init] Using Kubernetes version: {}", init.settings.version));
     for phase in &PHASES {
         let is_part = |name: &String| name == phase.name;
         if !skipped.iter().any(is_part) {
-            (phase.run)(&init).await.map_err(|failure| failed(phase, failure))?;
+            init.run(phase).await?;
         }
     }
     Ok(())
 }
 
-/// You can also skip parts of phases (`addon/kube-proxy`).
-fn is_phase(name: &str) -> bool {
-    let (first, part) = name.split_once('/').unwrap_or((name, ""));
-    match first {
-        _ if part.is_empty() => PHASES.iter().any(|phase| phase.name == first),
-        "addon" => matches!(part, "coredns" | "kube-proxy"),
-        "certs" => part == "sa" || AUTHORITIES.iter().chain(&CERTIFICATES).any(|paper| paper.name == part),
-        "control-plane" => matches!(part, "apiserver" | "controller-manager" | "scheduler"),
-        "etcd" => part == "local",
-        "kubeconfig" => USERS.iter().any(|user| user.name.trim_end_matches(".conf") == part),
-        _ => false,
-    }
-}
-
-fn failed(phase: &Phase, failure: Failure) -> Failure {
-    match failure {
-        Failure::Silent(code) => Failure::Silent(code),
-        failure => failure.because(format_args!("error execution phase {}: ", phase.name)),
-    }
-}
-
+/// Runs a single phase or sub-phase.
 fn run_alone(cli: Rc<Cli>) -> RunFuture {
     Box::pin(async move {
-        let init = Init::new(&cli)?;
-        match PHASES.iter().find(|phase| phase.name == cli.command.name) {
-            Some(phase) => (phase.run)(&init).await.map_err(|failure| failed(phase, failure)),
+        if !cli.revision.keeps(Quirk::LenientPhases) {
+            check_words(&cli)?;
+        }
+
+        // The words after `kubeadm init phase`.
+        let mut names = cli.path.split(' ').skip(3).chain(cli.args().iter().map(String::as_str));
+        let (name, part) = (names.next(), names.next());
+        let mut init = Init::new(&cli)?;
+        if part != Some("all") {
+            init.only_part = part.map(str::to_owned);
+        }
+
+        match PHASES.iter().find(|phase| Some(phase.name) == name) {
+            Some(phase) => init.run(phase).await,
             None => Ok(()),
         }
     })
+}
+
+/// Refuses an unknown sub-phase, and a phase that needs one (`phases/workflow/runner.go`, `BindToCommand`).
+fn check_words(cli: &Cli) -> Result<(), Failure> {
+    if let [word, ..] = cli.args() {
+        return Err(Failure::plain(format!("unknown command {} for \"{}\"", go_compat::quote(word), cli.path)));
+    }
+    if cli.command.children.is_empty() {
+        return Ok(());
+    }
+
+    let words: Vec<String> = cli.path.split(' ').skip(1).map(str::to_owned).collect();
+    cli.print(crate::help::help(&kube_client::cmdline::find(&crate::ROOT, &words)));
+    Err(Failure::plain("\nerror: subcommand is required"))
 }
 
 async fn preflight(init: &Init) -> Result<(), Failure> {

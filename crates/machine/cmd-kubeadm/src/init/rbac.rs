@@ -37,11 +37,16 @@ const RULES: [(&str, &str, &str, &str); 4] = [
 ];
 
 pub async fn bootstrap_token(init: &Init) -> Result<(), Failure> {
-    let shown = if init.cli.flags.bool("skip-token-print") { "<value withheld>" } else { &init.settings.token };
-    init.say(format_args!("[bootstrap-token] Using token: {shown}"));
+    if !init.cli.flags.bool("skip-token-print") {
+        init.say(format_args!("[bootstrap-token] Using token: {}", init.settings.token));
+    }
     init.say("[bootstrap-token] Configuring bootstrap tokens, cluster-info ConfigMap, RBAC Roles");
     for (what, ..) in RULES {
         init.say(format_args!("[bootstrap-token] Configured RBAC rules {what}"));
+    }
+    let kubelet_client = kube_api::kubeadm::kubelet_client(init.cli.revision);
+    if kubelet_client.is_some() {
+        init.say("[bootstrap-token] Configured RBAC rules to allow the API server kubelet client certificate to access the kubelet API");
     }
     init.say("[bootstrap-token] Creating the \"cluster-info\" ConfigMap in the \"kube-public\" namespace");
     if init.settings.dry_run {
@@ -66,6 +71,9 @@ pub async fn bootstrap_token(init: &Init) -> Result<(), Failure> {
             &binding("ClusterRoleBinding", json!({ "name": name }), "ClusterRole", role, "Group", group),
         )
         .await?;
+    }
+    if let Some(binding) = kubelet_client {
+        put(&client, CLUSTER_BINDINGS, &binding).await?;
     }
     cluster_info(init).await
 }

@@ -2,7 +2,7 @@
 
 use crate::configuration::{File, merge, texts};
 use crate::images::{REPOSITORY, version};
-use crate::pki::Paper;
+use crate::pki::{Paper, Place, sort_hosts};
 use crate::registration::{Registration, current_name};
 use crate::{invalid, token};
 use json::{Value, json};
@@ -169,9 +169,9 @@ impl Settings {
         super::files::address(&self.service_subnet, 1)
     }
 
-    /// Adds the names of this cluster to the API server's certificate.
-    pub fn named(&self, paper: &Paper, certificate: &Certificate) -> Certificate {
-        let mut certificate = certificate.clone();
+    /// The content of a certificate, with the names of this cluster if it is the API server's.
+    pub fn certificate(&self, paper: &Paper, place: &Place) -> Certificate {
+        let mut certificate = paper.certificate(place);
         if paper.name == "apiserver" {
             let first = self.first_service();
             certificate.hosts.iter_mut().filter(|host| *host == "10.96.0.1").for_each(|host| host.clone_from(&first));
@@ -182,6 +182,9 @@ impl Settings {
             let new: Vec<String> =
                 self.names.iter().filter(|name| !certificate.hosts.contains(name)).cloned().collect();
             certificate.hosts.extend(new);
+            if !place.revision.keeps(protocol::Quirk::OlderKubeadmDefaults) {
+                sort_hosts(&mut certificate.hosts);
+            }
         }
         certificate
     }

@@ -23,13 +23,17 @@ const LABELS: [&str; 2] =
 
 pub async fn configuration(init: &Init) -> Result<(), Failure> {
     super::wait::bind_administrators(init).await?;
-    init.say("[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \"kube-system\" Namespace");
-    if !init.settings.dry_run {
-        config_map(init, "kubeadm-config", "ClusterConfiguration", &cluster_configuration(init)).await?;
+    if init.begin("upload-config", "kubeadm") {
+        init.say("[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \"kube-system\" Namespace");
+        if !init.settings.dry_run {
+            config_map(init, "kubeadm-config", "ClusterConfiguration", &cluster_configuration(init)).await?;
+        }
     }
-    init.say("[kubelet] Creating a ConfigMap \"kubelet-config\" in namespace kube-system with the configuration for the kubelets in the cluster");
-    if !init.settings.dry_run {
-        config_map(init, "kubelet-config", "kubelet", &kubelet_config(init)).await?;
+    if init.begin("upload-config", "kubelet") {
+        init.say("[kubelet] Creating a ConfigMap \"kubelet-config\" in namespace kube-system with the configuration for the kubelets in the cluster");
+        if !init.settings.dry_run {
+            config_map(init, "kubelet-config", "kubelet", &kubelet_config(init)).await?;
+        }
     }
     Ok(())
 }

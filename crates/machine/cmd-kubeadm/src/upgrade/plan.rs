@@ -3,7 +3,7 @@
 use super::policy::{latest, numbers, targets};
 use super::{check_health, cluster_version, etcd_tag_in, read_configuration};
 use crate::connection::client;
-use crate::images::{COREDNS, etcd_tag};
+use crate::images::etcd_tag;
 use crate::table::table;
 use kube_client::cli::Cli;
 use kube_client::failure::Failure;
@@ -48,7 +48,8 @@ pub(super) async fn plan(cli: &Cli) -> Result<(), Failure> {
             rows.extend(controls.map(|member| row([name, &member.name, &cluster, version])));
         }
         rows.push(row(["kube-proxy", "", cluster.trim_start_matches('v'), version]));
-        rows.push(row(["CoreDNS", "", COREDNS, COREDNS]));
+        let coredns = cli.revision.coredns_tag();
+        rows.push(row(["CoreDNS", "", coredns, coredns]));
         for pod in etcd_pods["items"].items() {
             rows.push(row(["etcd", pod["spec"]["nodeName"].text(), etcd_tag_in(pod), etcd_tag(cli, version)]));
         }

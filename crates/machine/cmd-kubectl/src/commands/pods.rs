@@ -84,7 +84,11 @@ pub async fn pods_of(cli: &Cli, info: &Info) -> Result<Vec<Info>, Failure> {
         let version = info.resource.version.as_str();
         let kind = format!("*{version}.{}", info.resource.kind);
         let doing = if cli.command.name == "logs" { "get the logs from" } else { "attach to" };
-        return Err(Failure::plain(format!("cannot {doing} {kind}: selector for {kind} not implemented")));
+        let why = match info.resource.kind.as_str() {
+            "Service" => format!("invalid service '{}': Service is defined without a selector", info.name),
+            _ => format!("selector for {kind} not implemented"),
+        };
+        return Err(Failure::plain(format!("cannot {doing} {kind}: {why}")));
     }
     let wanted = Wanted { label_selector: labels, ..Wanted::default() };
     let resource = std::rc::Rc::new(known("", "v1", "pods", "Pod", true));

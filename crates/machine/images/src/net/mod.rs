@@ -16,6 +16,7 @@ use program::transport::{
 };
 use program::transport::{Request, Response};
 use program::web::Web;
+use protocol::Revision;
 use shell::Files;
 use sorted::SortedMap;
 use std::any::Any;
@@ -92,10 +93,11 @@ pub struct PodNet {
     on_host_network: bool,
     /// The web servers outside of the cluster.
     web: Option<Web>,
+    pub(crate) revision: Revision,
 }
 
 impl PodNet {
-    pub fn new(spec: &Spec, files: &Files, node: &(impl NodeNetwork + Clone + 'static)) -> Self {
+    pub fn new(spec: &Spec, files: &Files, node: &(impl NodeNetwork + Clone + 'static), revision: Revision) -> Self {
         let web = node.web();
         let node = Rc::new(node.clone());
         let image = spec.image.as_str().into();
@@ -111,12 +113,13 @@ impl PodNet {
             node,
             on_host_network: spec.on_host_network,
             web,
+            revision,
         }
     }
 
     /// The network for a copy of the container. It ignores responses to requests of the original.
     pub fn copy(&self, spec: &Spec, files: &Files, node: &(impl NodeNetwork + Clone + 'static)) -> Self {
-        let copy = Self::new(spec, files, node);
+        let copy = Self::new(spec, files, node, self.revision);
         let State { last, bound, loaded, wiring, visits, .. } = &*self.state.borrow();
         let (wiring, visits) = (wiring.clone(), visits.as_ref().map(|open| visits::Visits::on(open.ports.clone())));
         let (bound, loaded, is_inherited) = (bound.clone(), loaded.clone(), loaded.is_some());
@@ -459,7 +462,10 @@ impl Transport for PodNet {
         Box::pin(self.clone().open_grpc(command, to.clone()))
     }
 
-    fn dial(&self, _command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
+    fn dial(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
+        if let Some(net) = self.node_network(to) {
+            return net.dial(command, to);
+        }
         let (net, to) = (self.clone(), to.clone());
         Box::pin(async move {
             let address = net.address(&to).await?;
@@ -471,7 +477,10 @@ impl Transport for PodNet {
         })
     }
 
-    fn talk(&self, _command: u64, to: &Endpoint, text: String) -> LocalBoxFuture<'static, Result<String, CallError>> {
+    fn talk(&self, command: u64, to: &Endpoint, text: String) -> LocalBoxFuture<'static, Result<String, CallError>> {
+        if let Some(net) = self.node_network(to) {
+            return net.talk(command, to, text);
+        }
         let (net, to) = (self.clone(), to.clone());
         Box::pin(async move {
             let address = net.address(&to).await?;

@@ -385,7 +385,7 @@ impl Container {
         os.set_limits(Limits { cpu: spec.cpu, memory: spec.memory });
         files::control_group(&os, &spec.image);
         let node_net = net.of_node(setup.nodes, &spec.node);
-        let net = PodNet::new(&spec, &files, &node_net);
+        let net = PodNet::new(&spec, &files, &node_net, setup.revision);
         let host = ContainerHost::new(&spec, setup.nodes, &net, &node_net, None);
         let tools = files::install(&os, &spec, (&net, &host), setup, code);
         files::hide_server(&files, &mut spec);

@@ -15,6 +15,10 @@ const DRAIN_WORKER2: &str =
 const NO_PROBE: &str = "sed -i '/livenessProbe:/,/timeoutSeconds:/d' /etc/kubernetes/manifests/kube-apiserver.yaml && \
                         sleep 60";
 
+/// The recorded cluster lacked this binding of kubeadm. Only the cases that list bindings delete it, because
+/// `kubectl logs` needs it.
+const NO_KUBELET_BINDING: &str = "kubectl delete clusterrolebinding kubeadm:apiserver-kubelet-client";
+
 /// What had been done to the recorded cluster. worker1 had been drained, so the CoreDNS pods were on worker2 and the
 /// control plane. The cluster had been set up without the objects that `kubeadm` adds for other nodes to join, and its
 /// configuration had been applied with `kubectl`.
@@ -36,11 +40,13 @@ const HISTORY: &[&str] = &[
 
 /// What had also been done before single cases.
 const HISTORY_OF_CASES: &[(&str, &[&str])] = &[
+    ("clusterrole", &[NO_KUBELET_BINDING]),
     ("cordoned-daemonset", &[DRAIN_WORKER2]),
     ("describe-node", &[DRAIN_WORKER2]),
     ("drain", &[DRAIN_WORKER2]),
     ("etcd-down", &[NO_PROBE]),
     ("events-basic", &[DRAIN_WORKER2, DRAIN_WORKER1, DRAIN_WORKER2]),
+    ("system-sa-and-roles", &[NO_KUBELET_BINDING]),
 ];
 
 /// The recorded cluster at rest. It was older than the retention period of events.

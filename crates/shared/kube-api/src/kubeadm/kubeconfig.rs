@@ -80,6 +80,9 @@ pub fn decode(data: &str) -> String {
 /// A link to a kubelet's client certificate with its key. After each renewal, it leads to a new file.
 pub const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
 
+/// The certificate that a kubelet signs for its own server, and its key.
+pub const SERVER_FILES: [&str; 2] = ["/var/lib/kubelet/pki/kubelet.crt", "/var/lib/kubelet/pki/kubelet.key"];
+
 /// The PEM data in a line of a kubeconfig file, with the name of the field that refers to a file instead.
 pub fn embedded(line: &str) -> Option<(&'static str, &str)> {
     let (name, data) = line.trim_start().split_once(": ")?;

@@ -24,6 +24,12 @@ pub fn backdate(object: &mut json::Value, revision: protocol::Revision) {
         let cache_options = " {\n       disable success cluster.local\n       disable denial cluster.local\n    }";
         *text = text.replace(cache_options, "").into();
     }
+
+    if let Some(json::Value::String(image)) = object.pointer_mut("/spec/template/spec/containers/0/image")
+        && let Some((repository, _)) = image.split_once("/coredns:")
+    {
+        *image = format!("{repository}/coredns:{}", revision.coredns_tag()).into();
+    }
 }
 
 /// A CA certificate as PEM in the short form that new worlds use (`Certificate::short`).
@@ -41,4 +47,20 @@ pub fn administrators() -> json::Value {
         "subjects": [{ "kind": "Group", "apiGroup": group, "name": name }],
         "roleRef": { "apiGroup": group, "kind": "ClusterRole", "name": "cluster-admin" },
     })
+}
+
+/// The ClusterRoleBinding that lets the API server use the kubelets' API, as for `kubectl logs`
+/// (`cmd/kubeadm/app/phases/bootstraptoken/node`, `AllowAPIServerToAccessKubeletAPI`). Earlier revisions have none.
+pub fn kubelet_client(revision: protocol::Revision) -> Option<json::Value> {
+    if revision.keeps(protocol::Quirk::OlderKubeadmDefaults) {
+        return None;
+    }
+
+    let group = "rbac.authorization.k8s.io";
+    Some(json::json!({
+        "kind": "ClusterRoleBinding", "apiVersion": format!("{group}/v1"),
+        "metadata": { "name": "kubeadm:apiserver-kubelet-client" },
+        "subjects": [{ "kind": "User", "apiGroup": group, "name": "kube-apiserver-kubelet-client" }],
+        "roleRef": { "apiGroup": group, "kind": "ClusterRole", "name": "system:kubelet-api-admin" },
+    }))
 }

@@ -2,11 +2,15 @@
 //! their names, CAs and paths.
 
 use certificate::Certificate;
+use protocol::{Quirk, Revision};
 
 use super::kubeconfig;
 
 /// The directory of certificates.
 pub const DIR: &str = "/etc/kubernetes/pki";
+
+/// The group of `admin.conf`.
+const ADMINISTRATORS: &str = "kubeadm:cluster-admins";
 
 /// A CA, or a certificate that a CA has signed.
 #[derive(Debug)]
@@ -56,16 +60,13 @@ pub static AUTHORITIES: [Paper; 3] = [
 /// The signed certificates, in the order in which `kubeadm init` creates them.
 pub static CERTIFICATES: [Paper; 7] = [
     paper("apiserver", "apiserver", "kube-apiserver", "ca", "certificate for serving the Kubernetes API"),
-    Paper {
-        group: "kubeadm:cluster-admins",
-        ..paper(
-            "apiserver-kubelet-client",
-            "apiserver-kubelet-client",
-            "kube-apiserver-kubelet-client",
-            "ca",
-            "certificate for the API server to connect to kubelet",
-        )
-    },
+    paper(
+        "apiserver-kubelet-client",
+        "apiserver-kubelet-client",
+        "kube-apiserver-kubelet-client",
+        "ca",
+        "certificate for the API server to connect to kubelet",
+    ),
     paper(
         "front-proxy-client",
         "front-proxy-client",
@@ -95,7 +96,7 @@ pub static CERTIFICATES: [Paper; 7] = [
 /// `/etc/kubernetes`.
 pub static USERS: [Paper; 5] = [
     Paper {
-        group: "kubeadm:cluster-admins",
+        group: ADMINISTRATORS,
         ..paper(
             "admin.conf",
             "admin.conf",
@@ -147,6 +148,23 @@ pub struct Place<'a> {
     pub address: &'a str,
     /// `--control-plane-endpoint` with its port, or the node's own API server.
     pub endpoint: &'a str,
+    pub revision: Revision,
+}
+
+/// Puts the hosts of a certificate into kubeadm's order: the sorted names, and then the addresses as they came
+/// (`cmd/kubeadm/app/util/pkiutil`, `RemoveDuplicateAltNames`).
+pub fn sort_hosts(hosts: &mut Vec<String>) {
+    let is_address = |host: &String| host.parse::<std::net::IpAddr>().is_ok();
+    let (addresses, mut sorted): (Vec<String>, Vec<String>) = hosts.drain(..).partition(is_address);
+    sorted.sort_unstable();
+    sorted.dedup();
+
+    for address in addresses {
+        if !sorted.contains(&address) {
+            sorted.push(address);
+        }
+    }
+    *hosts = sorted;
 }
 
 /// Creates a certificate and its key in PEM format.
@@ -155,28 +173,18 @@ pub type Issue<'a> = &'a dyn Fn(&Certificate) -> (String, String);
 impl Paper {
     /// The content of the certificate on this node.
     pub fn certificate(&self, at: &Place) -> Certificate {
-        let Place { name: node, address, endpoint } = *at;
         let signer = AUTHORITIES.iter().find(|authority| authority.name == self.authority);
         let subject = match (self.subject, self.file) {
-            ("", "kubelet.conf") => format!("system:node:{node}"),
-            ("", _) => node.to_owned(),
+            ("", "kubelet.conf") => format!("system:node:{}", at.name),
+            ("", _) => at.name.to_owned(),
             (subject, _) => subject.to_owned(),
         };
-        let is_etcd = matches!(self.name, "etcd-server" | "etcd-peer");
-        let own = [node, "localhost", "127.0.0.1", address].map(str::to_owned).to_vec();
-        let services = [
-            "kubernetes",
-            "kubernetes.default",
-            "kubernetes.default.svc",
-            "kubernetes.default.svc.cluster.local",
-            "10.96.0.1",
-        ];
-        let mut hosts = if is_etcd { own } else { Vec::new() };
-        if self.name == "apiserver" {
-            hosts.extend([node, address].map(str::to_owned));
-            hosts.extend(services.map(str::to_owned));
-            let outer = endpoint.rsplit_once(':').map_or(endpoint, |(host, _)| host);
-            hosts.extend((outer != address).then(|| outer.to_owned()));
+        let is_older = at.revision.keeps(Quirk::OlderKubeadmDefaults);
+        let group = if is_older && self.name == "apiserver-kubelet-client" { ADMINISTRATORS } else { self.group };
+
+        let mut hosts = self.hosts(at);
+        if !is_older {
+            sort_hosts(&mut hosts);
         }
         Certificate {
             subject,
@@ -187,9 +195,33 @@ impl Paper {
                 Some(name) => name.to_owned(),
                 None => format!("kubernetes-{}", self.name),
             },
-            groups: [self.group].iter().filter(|group| !group.is_empty()).map(|group| (*group).to_owned()).collect(),
+            groups: [group].iter().filter(|group| !group.is_empty()).map(|group| (*group).to_owned()).collect(),
             ..Default::default()
         }
+    }
+
+    /// The names and addresses of a server (`cmd/kubeadm/app/util/pkiutil`, `GetAPIServerAltNames`, `getAltNames`).
+    fn hosts(&self, at: &Place) -> Vec<String> {
+        let Place { name: node, address, endpoint, revision } = *at;
+        let is_older = revision.keeps(Quirk::OlderKubeadmDefaults);
+
+        let hosts = match self.name {
+            "etcd-server" | "etcd-peer" if is_older => vec![node, "localhost", "127.0.0.1", address],
+            "etcd-server" | "etcd-peer" => vec![node, "localhost", address, "127.0.0.1", "::1"],
+            "apiserver" => {
+                let mut hosts = vec![node, "kubernetes", "kubernetes.default", "kubernetes.default.svc"];
+                hosts.extend(["kubernetes.default.svc.cluster.local", "10.96.0.1"]);
+                hosts.insert(if is_older { 1 } else { hosts.len() }, address);
+
+                let outer = endpoint.rsplit_once(':').map_or(endpoint, |(host, _)| host);
+                if outer != address {
+                    hosts.push(outer);
+                }
+                hosts
+            }
+            _ => Vec::new(),
+        };
+        hosts.into_iter().map(str::to_owned).collect()
     }
 
     /// The path of the certificate, or of the kubeconfig file that contains it.
@@ -235,8 +267,15 @@ pub fn service_accounts(issue: Issue) -> Vec<(String, String)> {
 
 /// The credentials on a node of a prepared world, in the short form. A worker only has the CA's certificate and the
 /// kubeconfig of its kubelet, which names the endpoint of the cluster instead of a local API server.
-pub fn of_node(name: &str, address: &str, endpoint: &str, is_worker: bool) -> Vec<(String, String)> {
-    let at = Place { name, address: if is_worker { endpoint } else { address }, endpoint: &format!("{endpoint}:6443") };
+pub fn of_node(
+    name: &str,
+    address: &str,
+    endpoint: &str,
+    is_worker: bool,
+    revision: Revision,
+) -> Vec<(String, String)> {
+    let address = if is_worker { endpoint } else { address };
+    let at = Place { name, address, endpoint: &format!("{endpoint}:6443"), revision };
     if !is_worker {
         return all(&at, &Certificate::short);
     }

@@ -124,7 +124,7 @@ impl Object for Sandbox {
     }
 
     fn json(&self, process: &Process) -> Value {
-        let Pod { namespace, name, uid } = &self.pod;
+        let Pod { namespace, name, uid, .. } = &self.pod;
         let state = if self.is_ready { "SANDBOX_READY" } else { "SANDBOX_NOTREADY" };
         let mut labels = labels(&self.pod);
         for (key, value) in &self.labels {
@@ -199,7 +199,7 @@ fn is_match(pattern: &str, text: &str) -> bool {
 }
 
 /// The labels with which the kubelet marks the objects of a pod.
-fn labels(Pod { namespace, name, uid }: &Pod) -> Value {
+fn labels(Pod { namespace, name, uid, .. }: &Pod) -> Value {
     json!({ "io.kubernetes.pod.name": name, "io.kubernetes.pod.namespace": namespace, "io.kubernetes.pod.uid": uid })
 }
 

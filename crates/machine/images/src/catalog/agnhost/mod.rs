@@ -3,12 +3,49 @@
 mod webhook;
 
 use super::plain::BEHAVIOUR as PLAIN;
-use crate::behaviour::Behaviour;
+use crate::behaviour::{Behaviour, listen};
+use crate::net::PodNet;
 use crate::server::{Context, Outcome, parameter, path, stateless, text};
 use container_api::flag;
 use net::HttpRequest;
+use protocol::Quirk;
+use shell::Process;
 
-pub(super) const BEHAVIOUR: Behaviour = Behaviour { server: || stateless(answer), ..PLAIN };
+pub(super) const BEHAVIOUR: Behaviour = Behaviour {
+    programs: &[("agnhost", |process, net| Box::pin(run(process, net)))],
+    server: || stateless(answer),
+    ..PLAIN
+};
+
+/// The commands of the real program that Kubarium does not simulate (`test/images/agnhost/agnhost.go`).
+const OTHER_COMMANDS: &str = "audit-proxy completion connect dns-server-list dns-suffix entrypoint-tester etc-hosts \
+    external-metrics fake-gitserver fake-registry-server guestbook help inclusterclient logs-generator mounttest \
+    mtlsclient mtlsserver net nettest no-snat-test no-snat-test-proxy nonewprivs podcertificatesigner \
+    port-forward-tester porter resource-consumer-controller stress tcp-reset test-service-account-issuer-discovery \
+    test-webserver";
+
+async fn run(process: Process, net: PodNet) -> i32 {
+    let arguments = process.args.get(1..).unwrap_or_default();
+    if container_api::has_simulated_command("agnhost", arguments) {
+        return listen(process, net).await;
+    }
+
+    let command = container_api::subcommand(arguments);
+    if let Some(word) = command
+        && !OTHER_COMMANDS.split(' ').any(|known| known == word)
+        && !net.revision.keeps(Quirk::LenientAgnhost)
+    {
+        process.eprint(format!("Error: unknown command {word:?} for \"app\"\n"));
+        return 1;
+    }
+
+    let what = command.map_or("without a command".to_owned(), |word| format!("with the command {word:.100}"));
+    process.notice(format!(
+        "Kubarium does not simulate agnhost {what}: it only waits, as with pause; for a server, use netexec or \
+         serve-hostname."
+    ));
+    listen(process, net).await
+}
 
 fn answer(context: &Context, request: &HttpRequest) -> Outcome {
     let host = context.spec.hostname.as_str();
