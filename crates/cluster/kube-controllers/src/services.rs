@@ -4,7 +4,7 @@ use crate::controller::{Enqueued, View};
 use json::{Map, Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Change, Key, Kind, key, kinds, matches};
-use kube_types::{ContainerPort, Typed, non_empty};
+use kube_types::Typed;
 use sim::Micros;
 
 /// A port of a Service, resolved for a pod.
@@ -44,28 +44,16 @@ pub(super) fn ports(service: &Object, pod: &Object) -> Option<Vec<Port>> {
     let wanted = service.as_service().spec().ports();
     let mut ports = Vec::new();
     for port in wanted {
-        let protocol = non_empty(port.protocol()).unwrap_or("TCP");
-        let number = match port.target_port() {
-            Value::Number(number) => number.as_i64(),
-            Value::String(name) => named(pod, name, protocol),
-            _ => Some(port.port()),
-        };
         // The pod does not define this named port.
-        let Some(number) = number else { continue };
+        let Some(number) = kube_api::ports::target(port.json(), &pod["spec"]) else { continue };
         ports.push(Port {
             name: port.name().to_owned(),
             number,
-            protocol: protocol.to_owned(),
+            protocol: kube_api::ports::protocol(port.json()).to_owned(),
             app_protocol: port.app_protocol().map(str::to_owned),
         });
     }
     (wanted.is_empty() || !ports.is_empty()).then_some(ports)
-}
-
-fn named(pod: &Object, name: &str, protocol: &str) -> Option<i64> {
-    let mut ports = pod.as_pod().spec().containers().iter().flat_map(|container| container.ports());
-    let is_it = |port: &ContainerPort| port.name() == name && non_empty(port.protocol()).unwrap_or("TCP") == protocol;
-    ports.find(is_it).map(ContainerPort::container_port)
 }
 
 /// Enqueues the Services that a change affects: the changed Service, or those that select the pod before or after the

@@ -6,6 +6,9 @@ use crate::members::{current, works};
 use crate::verdict::{Fault, Verdict};
 use crate::{Member, Refusal, control_plane, restores};
 
+/// The default of `--initial-advertise-peer-urls`, in the server and in a restore.
+const DEFAULT_PEER_URL: &str = "http://localhost:2380";
+
 /// About the servers that an [`Etcdctl`] reaches.
 pub enum Cause {
     HandshakeFails {
@@ -27,6 +30,8 @@ pub enum Cause {
         port: u16,
         listed: String,
     },
+    /// That URL is the default.
+    DefaultPeerUrl,
     /// The names of the servers in each cluster, the address of one, and the node from which only that address works.
     Separate {
         clusters: Vec<Vec<String>>,
@@ -131,9 +136,35 @@ pub fn moved(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
         let listed = server.unused_peer_url?;
         Some(Cause::Moved { member: server.name, id: server.view.id, port: server.peer_port, listed })
     })?;
+    add_move(case, etcdctl, cause);
+    Some(Verdict::PeersRefused)
+}
+
+/// Names the member that the error of a refused join mentions, if its peer port differs from its own member list.
+pub fn unmatched(case: &mut Case, error: &str) {
+    let found = working(case).into_iter().find_map(|server| {
+        let (id, port) = (server.view.id, server.peer_port);
+        let own = server.view.members.iter().find(|listed| listed.id == id)?;
+        let listed = own.peer_urls.first()?.clone();
+
+        let is_mentioned = error.contains(&format!("no match found for existing member ({id:x},"));
+        let has_port = own.peer_urls.iter().any(|url| url.ends_with(&format!(":{port}")));
+        let cause = Cause::Moved { member: server.name, id, port, listed };
+        (is_mentioned && !has_port).then_some((server.client_url, cause))
+    });
+    if let Some((url, cause)) = found {
+        let etcdctl = Etcdctl::of_cluster(case, false).at(&url);
+        add_move(case, &etcdctl, cause);
+    }
+}
+
+fn add_move(case: &mut Case, etcdctl: &Etcdctl, cause: Cause) {
+    let is_default = matches!(&cause, Cause::Moved { listed, .. } if listed == DEFAULT_PEER_URL);
 
     case.about(etcdctl, cause);
-    Some(Verdict::PeersRefused)
+    if is_default {
+        case.about(etcdctl, Cause::DefaultPeerUrl);
+    }
 }
 
 /// Explains why the members of kubeadm's control plane nodes no longer form one cluster, if a restore has divided them.

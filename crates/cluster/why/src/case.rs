@@ -34,6 +34,11 @@ pub trait Link {
         self.purpose() == Purpose::Unhindered
     }
 
+    /// Whether it leaves no other cause to look for: undoing another change would only be a way around it.
+    fn is_settled(&self) -> bool {
+        false
+    }
+
     /// The slug of the note that teaches it.
     fn note(&self) -> Option<&'static str> {
         None

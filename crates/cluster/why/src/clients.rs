@@ -17,6 +17,7 @@ use machine_api::tips::{Comparison, Setback, TypedLine};
 /// What stands in the way of a client.
 pub enum Cause {
     Compacted,
+    BareDeletion(String),
     WrongPassword {
         user: String,
     },
@@ -138,6 +139,10 @@ fn explain(case: &mut Case, line: &TypedLine, setback: &Setback) -> Fault {
     match setback {
         Setback::NoLogin { user } => login(case, user)?,
         Setback::Compacted => compacted(case),
+        Setback::BareDeletion(key) => {
+            add(case, Cause::BareDeletion(key.clone()));
+            return Some(Verdict::CommandSurprises(line.text.clone()));
+        }
         Setback::Comparisons { all, revision } => false_comparisons(case, all, *revision)?,
         Setback::Denied { user, key } => {
             add(case, Cause::Denied { user: user.clone(), key: key.clone() });

@@ -117,7 +117,7 @@ fn working(case: &Case, role: Role) -> Option<Component> {
 }
 
 /// Explains why a program works on none of its nodes.
-fn everywhere(case: &mut Case, role: Role) -> Fault {
+pub fn everywhere(case: &mut Case, role: Role) -> Fault {
     match &instances(case, role)[..] {
         [] => units::absent(case, role),
         all => all.iter().fold(None, |fault, it| component(case, role, &it.node).or(fault)),

@@ -4,7 +4,7 @@
 use crate::case::{Case, Visit};
 use crate::last_command::RECENT;
 use crate::verdict::{Fault, Verdict};
-use crate::{Journal, Member};
+use crate::{Journal, Member, agreement};
 use machine_api::by_hand::{Exit, Phase};
 
 const EXITS_MAX: usize = 16;
@@ -87,5 +87,6 @@ fn quote(case: &mut Case, matters: &dyn Fn(&Cause) -> bool) -> bool {
     if let Some(old) = old_data(&case.scene.members(), cause) {
         case.add(old);
     }
+    agreement::unmatched(case, &cause.exit.fields);
     true
 }

@@ -66,6 +66,8 @@ pub enum Cause {
         error: String,
     },
     OtherKubeconfigWorks,
+    /// The certificate that kubeadm has made for the API server lacks the host of the command.
+    UnlistedHost,
     /// A tool has failed, and no rule finds a cause. Without a code, it was interrupted.
     Unexplained {
         at: u64,
@@ -333,6 +335,11 @@ fn server_side(case: &mut Case, line: &TypedLine, connection: &FailedConnection)
             if is_checked && case.scene.connection_error().is_none() {
                 case.add(Cause::OtherKubeconfigWorks);
             }
+        }
+        ConnectionCause::WrongServerName
+            if connection.port == API_PORT && case.scene.nodes().is_some_and(|nodes| !nodes.is_plain()) =>
+        {
+            case.add(Cause::UnlistedHost);
         }
         _ => {}
     }

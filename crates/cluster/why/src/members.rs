@@ -16,6 +16,10 @@ use protocol::{Fault as Press, Subject};
 pub enum Cause {
     NoServer,
     Fine,
+    /// The same for the members that vote, if a learner was never started.
+    VotersFine,
+    /// No server has joined for the learner with this peer URL.
+    UnstartedLearner(String),
     DataUnchecked,
     /// The names of stopped servers that are not on the member list.
     Outsiders(Vec<String>),
@@ -96,7 +100,17 @@ pub fn fine(case: &mut Case) {
     let outsiders: Vec<String> =
         case.scene.members().into_iter().filter(is_outsider).map(|server| server.name).collect();
 
-    case.about(etcdctl, Cause::Fine);
+    let listed = members.iter().max_by_key(|member| member.view.applied).map_or(&[][..], |it| &it.view.members);
+    let unstarted: Vec<String> = listed
+        .iter()
+        .filter(|entry| entry.is_learner && members.iter().all(|member| member.view.id != entry.id))
+        .map(|entry| entry.peer_urls.join(","))
+        .collect();
+
+    case.about(etcdctl, if unstarted.is_empty() { Cause::Fine } else { Cause::VotersFine });
+    for url in unstarted {
+        case.about(etcdctl, Cause::UnstartedLearner(url));
+    }
     if !outsiders.is_empty() {
         case.about(etcdctl, Cause::Outsiders(outsiders));
     }
@@ -209,7 +223,7 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     if !case.enter(Visit::Etcd) {
         return Some(verdict);
     }
-    let absent = voters.saturating_sub(members.len());
+    let absent = voters.saturating_sub(members.len() - learners.len());
     if absent > 0 {
         case.about(etcdctl, Cause::NotStarted { members: absent });
         if !exits::of_removed(case) {

@@ -3,7 +3,7 @@
 use crate::case::{Answer, Case};
 use crate::fields::{SPEC, conditions, field, labels};
 use crate::objects::{Named, parse};
-use crate::processes::CONTROLLER_MANAGER;
+use crate::processes::{CONTROLLER_MANAGER, SCHEDULER};
 use crate::restores;
 use crate::verdict::{BadQuestion, Fault, State, Verdict};
 use crate::{
@@ -27,6 +27,9 @@ const GOOD: [&str; 10] = [
     "ScalingActive",
     "Synced",
 ];
+
+/// The names of the ComponentStatuses that the API server lists.
+const COMPONENT_STATUSES: [&str; 3] = ["scheduler", "controller-manager", "etcd-0"];
 
 /// About an object of any kind.
 pub enum Cause {
@@ -60,7 +63,15 @@ pub enum ReadCause {
     NoEtcd,
     Outdated,
     Encrypted,
-    Absent { object: Named, namespace: String, plural: String },
+    /// A ComponentStatus is the result of a health check.
+    NotStored,
+    Absent {
+        object: Named,
+        namespace: String,
+        plural: String,
+    },
+    /// The controller manager creates such an object in each namespace.
+    Automatic,
     NoRecordOfDeletion,
     Similar(Vec<Object>),
 }
@@ -78,6 +89,9 @@ pub fn subject<'a>(case: &mut Case, subject: &'a Subject) -> Result<Answer, BadQ
         _ if !has_store => {
             unreadable(case);
             verdict(State::Unreadable)
+        }
+        _ if kind == "ComponentStatus" && COMPONENT_STATUSES.contains(&name.as_str()) => {
+            component_status(case, name).unwrap_or_else(|| verdict(State::Fine))
         }
         Some(found) => {
             let fault = fault(case, &found).or_else(|| origin(case, &found));
@@ -101,6 +115,16 @@ pub fn subject<'a>(case: &mut Case, subject: &'a Subject) -> Result<Answer, BadQ
         }
     };
     Ok(case.close(subject.clone(), verdict))
+}
+
+/// The fault of the component whose health a ComponentStatus shows.
+fn component_status(case: &mut Case, name: &str) -> Fault {
+    case.add(ReadCause::NotStored);
+    match name {
+        "scheduler" => control_plane::everywhere(case, SCHEDULER),
+        "controller-manager" => control_plane::everywhere(case, CONTROLLER_MANAGER),
+        _ => control_plane::etcd(case),
+    }
 }
 
 /// The fault of an object that you ask about.
@@ -170,10 +194,21 @@ fn origin(case: &mut Case, object: &Object) -> Option<Verdict> {
     None
 }
 
-/// Says that an object does not exist, and names its deletion. Returns whether the journal has that.
+/// Says that an object does not exist, and names its deletion or why it is not created. Returns whether that is known.
 pub fn deleted(case: &mut Case, kind: &str, namespace: &str, name: &str) -> bool {
     let plural = case.resource(kind).map_or(kind, |resource| &resource.plural).to_owned();
     case.add(ReadCause::Absent { object: Named::new(kind, name), namespace: namespace.into(), plural });
+
+    let is_automatic = matches!((kind, name), ("ServiceAccount", "default") | ("ConfigMap", "kube-root-ca.crt"));
+    if is_automatic && case.exists("Namespace", "", namespace) {
+        let stalled = case.suspect(&mut |case| {
+            case.add(ReadCause::Automatic);
+            control_plane::leader(case, CONTROLLER_MANAGER)
+        });
+        if stalled.is_some() {
+            return true;
+        }
+    }
     case.blame_deletion(kind, namespace, name)
 }
 

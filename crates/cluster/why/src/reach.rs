@@ -49,7 +49,7 @@ pub fn open_ports(scene: &dyn Scene, pod: &Object) -> Vec<u16> {
 
 /// The port of a pod to which the first port of a Service leads.
 pub fn target_port(service: &Object, pod: &Object) -> Option<u16> {
-    routes::number(pod, service.at("/spec/ports/0/targetPort"))
+    u16::try_from(kube_api::ports::target(service.at("/spec/ports/0"), &pod["spec"])?).ok()
 }
 
 fn party(case: &Case, pod: &Object, direction: Direction) -> Party {

@@ -36,7 +36,7 @@ pub fn route(case: &Case, node: &str, source: &str, (to, port): (&str, u16), is_
     }
 }
 
-/// The number of a pod's port that is given by its number or its name.
+/// The number of a pod's port that a probe gives by its number or its name.
 pub fn number(pod: &Object, port: &Value) -> Option<u16> {
     let named = || {
         let mut ports = pod.as_pod().spec().containers().iter().flat_map(|container| container.ports());

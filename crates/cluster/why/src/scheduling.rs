@@ -7,11 +7,13 @@ use crate::logs::between;
 use crate::objects::parse;
 use crate::processes::SCHEDULER;
 use crate::verdict::{Fault, State};
-use crate::{calls, control_plane, nodes, storage};
+use crate::{calls, control_plane, nodes, storage, workloads};
 use json::Value;
 use kube_api::{Object, quantity, selector};
-use kube_runtime::client::pods::{is_done, tolerates};
+use kube_runtime::client::pods::{is, is_active, is_done, tolerates};
+use kube_runtime::client::selects;
 use kube_types::{Condition, Container, Entries, List, NodeSelectorTerm, PodSpec, Taint, Typed};
+use std::collections::BTreeSet;
 
 /// The most nodes whose taints are explained.
 const NODES_MAX: usize = 3;
@@ -44,7 +46,11 @@ pub enum Cause {
     NodeAffinity,
     PodAntiAffinity,
     PodAffinity,
+    /// Only the old pods of this Deployment are in the way, and its strategy keeps them until new ones are ready.
+    WaitsForOwnPods(Object),
     TopologySpread,
+    /// These nodes repel the pod, but count as empty domains of its constraint.
+    SpreadCountsTainted(Vec<Object>),
     ClaimInUse,
     HostPort,
 }
@@ -140,9 +146,80 @@ fn constraint(case: &mut Case, pod: &Object, reason: &str) -> bool {
         ("free ports", field!(Pod.spec.containers), Cause::HostPort),
     ];
     let Some((_, field, cause)) = all.into_iter().find(|(words, ..)| reason.contains(words)) else { return false };
+    let stuck_rollout = stuck_rollout(case, pod, &cause);
+    let counted = if matches!(cause, Cause::TopologySpread) { counted_tainted_nodes(case, pod) } else { Vec::new() };
+
     case.about(pod, cause);
-    case.blame_pod(pod, field);
+    if !counted.is_empty() {
+        case.about(pod, Cause::SpreadCountsTainted(counted));
+    }
+    if let Some(deployment) = stuck_rollout {
+        case.about(pod, Cause::WaitsForOwnPods(deployment.clone()));
+        case.blame(&deployment, field!(Deployment.spec.strategy));
+    } else {
+        case.blame_pod(pod, field);
+    }
     true
+}
+
+/// The Deployment of a pod, if one of its old pods has the place that the pod needs, and the rollout may stop none.
+fn stuck_rollout(case: &Case, pod: &Object, cause: &Cause) -> Option<Object> {
+    let deployment = case.workload(pod);
+    let rolling_update = deployment.at("/spec/strategy/rollingUpdate");
+    let replicas = deployment.number("/spec/replicas")?;
+    // A percentage is rounded down.
+    let may_stop_one = match rolling_update["maxUnavailable"].as_str() {
+        Some(percent) => percent.trim_end_matches('%').parse::<i64>().ok()?.saturating_mul(replicas) >= 100,
+        None => rolling_update["maxUnavailable"].as_i64()? > 0,
+    };
+    if deployment.kind() != "Deployment" || may_stop_one || rolling_update["maxSurge"] == 0 {
+        return None;
+    }
+
+    let host_ports = |pod: &Object| -> Vec<i64> {
+        kube_api::ports::declared(&pod["spec"]).filter_map(|port| port["hostPort"].as_i64()).collect()
+    };
+    let terms = pod.list("/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution");
+    let is_in_the_way = |old: &Object| match cause {
+        Cause::PodAntiAffinity => terms.iter().any(|term| selects(&term["labelSelector"], labels(old))),
+        Cause::HostPort => host_ports(old).iter().any(|port| host_ports(pod).contains(port)),
+        _ => false,
+    };
+    let is_old = |other: &Object| other.controller() != pod.controller() && is(other, "Ready") && is_active(other);
+
+    // With fewer nodes than replicas, another strategy would not help.
+    let pods = workloads::pods_of(case, &deployment);
+    let nodes: BTreeSet<&str> = pods.iter().map(node_of).filter(|node| !node.is_empty()).collect();
+    let has_room = usize::try_from(replicas).is_ok_and(|replicas| nodes.len() >= replicas);
+
+    (has_room && pods.iter().any(|other| is_old(other) && is_in_the_way(other))).then_some(deployment)
+}
+
+/// The nodes that a pod's topology spread counts as domains without pods, because it ignores their taints
+/// (`pkg/scheduler/framework/plugins/podtopologyspread`, `matchNodeInclusionPolicies`).
+fn counted_tainted_nodes(case: &Case, pod: &Object) -> Vec<Object> {
+    let (spec, nodes) = (pod.as_pod().spec(), case.list("Node", ""));
+    let mut counted = Vec::new();
+
+    for constraint in pod.list("/spec/topologySpreadConstraints") {
+        if constraint["whenUnsatisfiable"] != "DoNotSchedule" || constraint["nodeTaintsPolicy"] == "Honor" {
+            continue;
+        }
+        let key = constraint["topologyKey"].text();
+        let is_open =
+            |domain: &str| nodes.iter().any(|it| it.label(key) == Some(domain) && repelling(spec, it).is_none());
+        let is_counted = |node: &Object| {
+            constraint["nodeAffinityPolicy"] == "Ignore"
+                || required_terms(spec).is_empty() && selector::matches(spec.node_selector().json(), labels(node))
+        };
+
+        for node in nodes.iter() {
+            if node.label(key).is_some_and(|domain| !is_open(domain)) && is_counted(node) && !counted.contains(node) {
+                counted.push(node.clone());
+            }
+        }
+    }
+    counted
 }
 
 fn amount<'a>(all: Entries<'a, &'a Value>, resource: &str) -> i128 {

@@ -32,6 +32,8 @@ pub enum Cause {
     NoExternalIp,
     Endpoints(usize),
     NoEndpoints,
+    /// One of its several ports has none.
+    NoEndpointsFor(i64),
     /// It still counts as ready, although its node has no power.
     DeadEndpoint {
         pod: Object,
@@ -63,6 +65,22 @@ pub enum Cause {
     NoNamedPort {
         pod: Object,
     },
+    /// The pod declares the named port, but not for the protocol that the Service wants.
+    NamedPortProtocol {
+        pod: Object,
+        declared: String,
+        wanted: String,
+    },
+    /// The Endpoints or the EndpointSlice that you have made has only other ports than this one of the Service.
+    UnmatchedPort {
+        source: Object,
+        wanted: Value,
+        found: Vec<Value>,
+    },
+    /// Such an object has the port, but no ready address.
+    NoReadyAddress(Object),
+    /// Endpoints with its name exist, but no EndpointSlice has their content.
+    NotMirrored(Object),
     Stray {
         serving: Object,
         stray: Object,
@@ -85,12 +103,13 @@ pub enum Cause {
 /// The ready endpoints for a port of a Service, as kube-proxy sees them. The name of an only port can be empty.
 pub fn endpoints(case: &Case, service: &Object, port_name: &str) -> Vec<Endpoint> {
     let namespace = service.namespace();
-    let slices = case
-        .select("EndpointSlice", namespace, &|slice| slice.label("kubernetes.io/service-name") == Some(service.name()));
+    let own = ports(service).iter().find(|port| port.name() == port_name);
+    let protocol = own.map_or("TCP", |port| kube_api::ports::protocol(port.json()));
+
     let mut all = Vec::new();
-    for slice in slices.iter().map(|slice| slice.as_endpoint_slice()) {
-        let target = slice.ports().iter().find(|one| one.name().unwrap_or("") == port_name);
-        let Some(port) = target.and_then(|target| u16::try_from(target.port()?).ok()) else { continue };
+    for slice in slices(case, service) {
+        let Some(port) = kube_api::ports::in_slice(&slice, port_name, protocol) else { continue };
+        let slice = slice.as_endpoint_slice();
         for endpoint in slice.endpoints().iter().filter(|endpoint| endpoint.conditions().ready() != Some(false)) {
             let examined = endpoint.target_ref().if_set().filter(|_| all.len() < EXAMINED_MAX);
             let pod = examined.and_then(|pod| case.get("Pod", namespace, pod.name()));
@@ -98,6 +117,11 @@ pub fn endpoints(case: &Case, service: &Object, port_name: &str) -> Vec<Endpoint
         }
     }
     all
+}
+
+fn slices(case: &Case, service: &Object) -> Vec<Object> {
+    let is_own = |slice: &Object| slice.label("kubernetes.io/service-name") == Some(service.name());
+    case.select("EndpointSlice", service.namespace(), &is_own)
 }
 
 /// The faults of a Service for any client in the cluster.
@@ -213,7 +237,8 @@ fn selected(case: &Case, service: &Object) -> Vec<Object> {
 pub fn unreachable(case: &mut Case, service: &Object, port: ServicePort, client: Option<&Object>) -> bool {
     let ready = endpoints(case, service, port.name());
     if ready.is_empty() {
-        case.about(service, Cause::NoEndpoints);
+        let has_others = ports(service).iter().any(|other| !endpoints(case, service, other.name()).is_empty());
+        case.about(service, if has_others { Cause::NoEndpointsFor(port.port()) } else { Cause::NoEndpoints });
         if case.enter(Visit::of(service)) {
             no_endpoints(case, service, port);
         } else {
@@ -275,16 +300,28 @@ fn blocked_neighbor(case: &Case, service: &Object, server: &Object, port: u16, i
 fn wrong_port(case: &mut Case, service: &Object, port: ServicePort, pod: &Object) -> bool {
     case.confirm(&mut |case| {
         case.about(service, Cause::TargetPort { port: port.port(), target: port.target_port().clone() });
-        match routes::number(pod, port.target_port()) {
+        match kube_api::ports::target(port.json(), &pod["spec"]).and_then(|number| u16::try_from(number).ok()) {
             Some(number) if !routes::closed(case, pod, number, port.protocol() == "UDP") => return false,
             Some(_) => {}
-            None => case.about(service, Cause::NoNamedPort { pod: pod.clone() }),
+            None => case.about(service, missing_name(port, pod)),
         }
         if !stray(case, service, port, pod) && !case.blame_mention(pod, "127.0.0.1") {
             case.blame(service, field!(Service.spec.ports));
         }
         true
     })
+}
+
+/// Why the named `targetPort` of a port matches none of a pod.
+fn missing_name(port: ServicePort, pod: &Object) -> Cause {
+    match kube_api::ports::declared(&pod["spec"]).find(|declared| declared["name"] == *port.target_port()) {
+        Some(declared) => Cause::NamedPortProtocol {
+            pod: pod.clone(),
+            declared: kube_api::ports::protocol(declared).into(),
+            wanted: kube_api::ports::protocol(port.json()).into(),
+        },
+        None => Cause::NoNamedPort { pod: pod.clone() },
+    }
 }
 
 /// Says that a pod does not belong to the workload that serves a port. Returns whether that is so.
@@ -307,8 +344,7 @@ fn stray(case: &mut Case, service: &Object, port: ServicePort, pod: &Object) -> 
 fn no_endpoints(case: &mut Case, service: &Object, port: ServicePort) {
     let matching = selected(case, service);
     if !has_selector(service) {
-        case.about(service, Cause::NoSelector);
-        case.blame(service, field!(Service.spec.selector));
+        hand_made(case, service, port);
     } else if let Some(pod) = matching.iter().find(|pod| is(pod, "Ready")) {
         case.about(service, Cause::MatchesReady { pod: pod.clone() });
         if !wrong_port(case, service, port, pod)
@@ -323,6 +359,49 @@ fn no_endpoints(case: &mut Case, service: &Object, port: ServicePort) {
         pods::worst(case, &matching);
     } else {
         no_match(case, service, port);
+    }
+}
+
+/// Explains why a Service without a selector gets no endpoint for a port from the objects that you have made for it.
+fn hand_made(case: &mut Case, service: &Object, port: ServicePort) {
+    let (name, protocol) = (port.name(), kube_api::ports::protocol(port.json()));
+    let mut sources = slices(case, service);
+    // The controller manager copies Endpoints to EndpointSlices, which they then own.
+    sources.retain(|slice| slice.controller().is_none());
+    sources.extend(case.get("Endpoints", service.namespace(), service.name()));
+
+    let lists = |source: &Object| -> Vec<Value> {
+        let subsets = source.list("/subsets").iter().flat_map(|subset| subset["ports"].items());
+        source.list("/ports").iter().chain(subsets).cloned().collect()
+    };
+    // What the controller has left after the removal of a selector is empty.
+    sources.retain(|source| !source.list("/subsets").is_empty() || !source.list("/endpoints").is_empty());
+    let with_port = sources.iter().find(|source| kube_api::ports::find(&lists(source), name, protocol).is_some());
+
+    match (with_port, sources.first()) {
+        (Some(source), _) if source.list("/subsets").iter().any(|subset| !subset["addresses"].items().is_empty()) => {
+            case.about(service, Cause::NotMirrored(source.clone()));
+            if control_plane::leader(case, CONTROLLER_MANAGER).is_none() {
+                case.blame(source, "/metadata");
+            }
+        }
+        (Some(source), _) => {
+            case.about(service, Cause::NoReadyAddress(source.clone()));
+            case.blame(source, if source.kind() == "Endpoints" { "/subsets" } else { "/endpoints" });
+        }
+        (None, Some(source)) => {
+            let (wanted, found) = (port.json().clone(), lists(source));
+            case.about(service, Cause::UnmatchedPort { source: source.clone(), wanted, found });
+            if !case.blame_edit(service, field!(Service.spec.ports), &|it| {
+                it.at("/spec/ports") == service.at("/spec/ports")
+            }) {
+                case.blame(source, if source.kind() == "Endpoints" { "/subsets" } else { "/ports" });
+            }
+        }
+        (None, None) => {
+            case.about(service, Cause::NoSelector);
+            case.blame(service, field!(Service.spec.selector));
+        }
     }
 }
 

@@ -98,3 +98,13 @@ fn questions() {
 fn lines_from_courses_with_the_alias() {
     check("courses", front_page());
 }
+
+#[test]
+fn reports() {
+    check("reports", kubernetes());
+}
+
+#[test]
+fn reports_of_etcd() {
+    check("reports-of-etcd", etcd());
+}

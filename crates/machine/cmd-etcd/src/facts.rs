@@ -1,7 +1,7 @@
 //! What `etcdctl` and `etcdutl` record about a run, for tips. They also record each `Status` with which a member
 //! refuses a request.
 
-use etcd::rpc::{Member, Request, Response, Status, errors};
+use etcd::rpc::{Member, Permission, Request, Response, Status, errors};
 use machine_api::tips::Setback;
 use protocol::store::ToolReport;
 
@@ -112,6 +112,8 @@ pub enum Reply {
     TimeToLive(i64),
     /// Of users or roles.
     Names(Vec<String>),
+    /// Of a role.
+    Permissions(Vec<Permission>),
     Other,
 }
 
@@ -130,6 +132,7 @@ impl Reply {
             Response::LeaseTimeToLive(lease) => Self::TimeToLive(lease.ttl),
             Response::UserList(list) => Self::Names(list.users.clone()),
             Response::RoleList(list) => Self::Names(list.roles.clone()),
+            Response::RoleGet(role) => Self::Permissions(role.perm.clone()),
             _ => Self::Other,
         }
     }

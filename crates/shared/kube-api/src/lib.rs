@@ -14,6 +14,7 @@ mod object;
 pub mod patch;
 mod path;
 pub mod pods;
+pub mod ports;
 pub mod protobuf;
 pub mod quantity;
 pub mod quota;

@@ -71,6 +71,8 @@ pub enum Setback {
         all: Vec<Comparison>,
         revision: i64,
     },
+    /// A watch has shown the deletion of this key, without its last value.
+    BareDeletion(String),
 }
 
 /// A condition of a transaction.

@@ -103,14 +103,7 @@ fn endpoints(node: &str, port: &Port, slices: &[&Object]) -> Vec<Endpoint> {
     let short = port.name.split_once(':').map_or("", |(_, name)| name);
     let mut found: SortedMap<String, Endpoint> = SortedMap::new();
     for slice in slices {
-        let known = slice.list("/ports").iter().find(|known| {
-            known["name"].as_str().unwrap_or_default() == short
-                && known["protocol"].as_str().unwrap_or("TCP").eq_ignore_ascii_case(port.protocol)
-        });
-        let Some(number) = known.and_then(|known| known["port"].as_u64()).and_then(|port| u16::try_from(port).ok())
-        else {
-            continue;
-        };
+        let Some(number) = kube_api::ports::in_slice(slice, short, port.protocol) else { continue };
         for endpoint_value in slice.list("/endpoints") {
             let Some(ip) = endpoint_value["addresses"][0].as_str() else { continue };
             let condition = |name: &str, unknown: bool| endpoint_value["conditions"][name].as_bool().unwrap_or(unknown);

@@ -117,8 +117,8 @@ impl Search {
         trials.extend(groups.iter().filter_map(|group| trial(Aim::Suspects(group.clone()), group)));
 
         // If a cause is on record and cannot be undone, whatever else ends the symptom is only a way around it.
-        let is_settled =
-            answer.blamed().any(|it| is_on_record(it) && it.position.is_some_and(|it| !suspects.contains(&it)));
+        let is_settled = answer.chain.iter().any(|link| link.is_settled())
+            || answer.blamed().any(|it| is_on_record(it) && it.position.is_some_and(|it| !suspects.contains(&it)));
         trials.extend(others.take(if is_settled { 0 } else { OTHERS_MAX }));
 
         (trials.len() > 1 || answer.may_pass()).then(|| Self {

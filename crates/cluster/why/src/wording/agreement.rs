@@ -44,6 +44,11 @@ impl Link for (Etcdctl, Cause) {
                 ),
                 format!("{etcdctl} member list -w table"),
             ),
+            Cause::DefaultPeerUrl => show(
+                "That URL is the default. A snapshot restore, like a first start, writes it into the list unless it \
+                 gets --initial-advertise-peer-urls and --initial-cluster.",
+                "etcdutl snapshot restore --help",
+            ),
             Cause::Separate { clusters, endpoint, node } => {
                 let which = match clusters.iter().all(|names| names.len() == 1) {
                     true => format!(" of one member each: {}", listed(&clusters.concat())),

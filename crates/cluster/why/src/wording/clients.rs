@@ -13,6 +13,7 @@ impl Link for (Etcdctl, Cause) {
     fn purpose(&self) -> Purpose {
         match &self.1 {
             Cause::Denied { .. }
+            | Cause::BareDeletion(_)
             | Cause::Queued { .. }
             | Cause::Value { .. }
             | Cause::EmptyRange { .. }
@@ -36,6 +37,11 @@ impl Link for (Etcdctl, Cause) {
             Cause::Compacted => {
                 say("It asks for a revision from before the last compaction, and etcd no longer has that.")
             }
+            Cause::BareDeletion(key) => say(format!(
+                "The DELETE event for {} has no value, because an event only has the key as it is afterward. That is \
+                 the same for del and for the end of a lease. With --prev-kv, watch also shows the last value.",
+                quote(key)
+            )),
             Cause::WrongPassword { user } => {
                 let text = format!("The user {user} exists, so the client has sent another password than etcd has.");
                 // The list of users needs the password of root.

@@ -57,6 +57,12 @@ impl Link for Cause {
                  {}, so capitals and slashes count, and only --prefix finds longer keys.",
                 quote(key)
             )),
+            Self::UnlistedHost => show(
+                "kubeadm keeps a certificate that exists, and a renewal keeps its names. To add a name or an address, \
+                 move apiserver.crt and apiserver.key away, and run kubeadm init phase certs apiserver with \
+                 --apiserver-cert-extra-sans.",
+                "openssl x509 -in /etc/kubernetes/pki/apiserver.crt -noout -ext subjectAltName",
+            ),
             Self::OtherKubeconfigWorks => show(
                 "With the CA in admin.conf, a client does connect. kubeadm init creates a new CA, so a kubeconfig from \
                  before a reset has to be copied again.",
@@ -96,7 +102,7 @@ fn reason(cause: ConnectionCause) -> &'static str {
         ConnectionCause::UntrustedServer => {
             "The client does not trust the server's certificate: another CA has signed it, or it has expired."
         }
-        ConnectionCause::WrongServerName => "The server's certificate is not for that host.",
+        ConnectionCause::WrongServerName => "The server's certificate is not for the host in the URL.",
         ConnectionCause::NoClientCertificate => "The server requires a client certificate, but got none.",
         ConnectionCause::RejectedClientCertificate => "The server rejected the client's certificate.",
     }

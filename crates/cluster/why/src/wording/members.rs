@@ -77,6 +77,19 @@ impl Link for (Etcdctl, Cause) {
                     .into(),
                 OVERVIEW,
             ),
+            Cause::VotersFine => (
+                "Kubarium has checked that the voting members run and reach each other, that they have a leader, and \
+                 that no alarm is raised."
+                    .into(),
+                MEMBERS,
+            ),
+            Cause::UnstartedLearner(url) => (
+                format!(
+                    "The learner at {url} is unstarted: you have added it to the member list, but no server has joined \
+                     for it. It does not count for the quorum."
+                ),
+                MEMBERS,
+            ),
             Cause::DataUnchecked => (
                 "That does not cover your keys, leases and permissions. To go on, list the keys.".into(),
                 "get '' --prefix --keys-only",

@@ -137,8 +137,8 @@ fn checked(object: &Object) -> Step {
 impl Link for ReadCause {
     fn purpose(&self) -> Purpose {
         match self {
-            Self::Outdated | Self::NoRecordOfDeletion => Purpose::Aside,
-            Self::Similar(_) => Purpose::Detail,
+            Self::Outdated | Self::NotStored | Self::NoRecordOfDeletion => Purpose::Aside,
+            Self::Automatic | Self::Similar(_) => Purpose::Detail,
             _ => Purpose::Fact,
         }
     }
@@ -148,6 +148,10 @@ impl Link for ReadCause {
             Self::NoEtcd => say("Kubarium cannot read any object, because no member of etcd is running."),
             Self::Outdated => say("This is the last stored state. \
                  It does not change, and kubectl cannot show it, until the API server answers."),
+            Self::NotStored => show(
+                "A ComponentStatus is not stored: the API server checks the component's health for each request.",
+                "kubectl get componentstatuses",
+            ),
             Self::Encrypted => {
                 say("It exists, but Kubarium cannot read it, because it is encrypted or damaged in etcd.")
             }
@@ -158,6 +162,7 @@ impl Link for ReadCause {
                     format!("kubectl get {plural}{}", within(namespace)),
                 )
             }
+            Self::Automatic => say("The controller manager creates it in each namespace."),
             Self::NoRecordOfDeletion => say("Kubarium has no record of a command that deleted it."),
             Self::Similar(all) => {
                 let all: Vec<String> =

@@ -27,6 +27,10 @@ impl Link for (Object, Cause) {
         }
     }
 
+    fn is_settled(&self) -> bool {
+        matches!(self.1, Cause::WaitsForOwnPods(_))
+    }
+
     fn note(&self) -> Option<&'static str> {
         match self.1 {
             Cause::Insufficient { .. } => Some(notes::LIMITS),
@@ -78,6 +82,22 @@ impl Link for (Object, Cause) {
             Cause::PodAntiAffinity => show("Its podAntiAffinity rules out the nodes near certain other pods.", yaml),
             Cause::PodAffinity => show("Its podAffinity requires a node near certain other pods.", yaml),
             Cause::TopologySpread => show("Its topologySpreadConstraints rule out the remaining nodes.", yaml),
+            Cause::WaitsForOwnPods(deployment) => show(
+                format!(
+                    "The old pods of {} are in the way, and its strategy stops none before a new one is ready, so any \
+                     change of the template gets stuck. With maxUnavailable: 1, an old pod goes first.",
+                    title(deployment)
+                ),
+                describe(deployment),
+            ),
+            Cause::SpreadCountsTainted(nodes) => show(
+                format!(
+                    "They also count {}, where a taint lets no such pod run, and no other place may be more than \
+                     maxSkew pods ahead. With nodeTaintsPolicy: Honor, tainted nodes do not count.",
+                    names(nodes)
+                ),
+                describe(&nodes[0]),
+            ),
             Cause::ClaimInUse => show("Its claim is ReadWriteOncePod, and another pod uses it.", yaml),
             Cause::HostPort => show("It asks for a hostPort, which only one pod on each node can have.", yaml),
         }

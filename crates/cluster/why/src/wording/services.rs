@@ -1,12 +1,13 @@
 //! Services.
 
 use super::notes;
-use super::words::{count, describe, get, listed, plain, title, titles, within};
+use super::words::{count, describe, get, listed, plain, title, titles, within, yaml};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::fields::{node_of, ports, selector_of};
 use crate::objects::subject;
 use crate::services::{Cause, pod_of};
+use json::Value;
 use kube_api::Object;
 use kube_api::selector::show_labels;
 use kube_types::Typed;
@@ -25,6 +26,7 @@ impl Link for (Object, Cause) {
             | Cause::NoExternalIp
             | Cause::Endpoints(_)
             | Cause::NoEndpoints
+            | Cause::NoEndpointsFor(_)
             | Cause::NoPort { .. }
             | Cause::OtherProtocol { .. }
             | Cause::NodePort(_)
@@ -78,6 +80,7 @@ impl Link for (Object, Cause) {
             ),
             Cause::Endpoints(ready) => show(format!("{it} has {}.", count(ready, "ready endpoint")), details),
             Cause::NoEndpoints => show(format!("{it} has no ready endpoints."), details),
+            Cause::NoEndpointsFor(port) => show(format!("{it} has no ready endpoints for its port {port}."), details),
             Cause::DeadEndpoint { pod } => show(
                 format!(
                     "{} is on {}, so the requests that go to this endpoint get no answer.",
@@ -122,6 +125,35 @@ impl Link for (Object, Cause) {
             Cause::NoNamedPort { pod } => {
                 show(format!("No container of {} has a port with this name.", title(pod)), describe(pod))
             }
+            Cause::NamedPortProtocol { pod, declared, wanted } => show(
+                format!(
+                    "The port with this name in {} is for {declared}, but the Service's is for {wanted}. A named port \
+                     only matches with the same protocol.",
+                    title(pod)
+                ),
+                describe(pod),
+            ),
+            Cause::UnmatchedPort { source, wanted, found } => {
+                let found: Vec<String> = found.iter().map(port_words).collect();
+                let has = if found.is_empty() { "no port".to_owned() } else { format!("only {}", listed(&found)) };
+                let text = format!(
+                    "Ports are matched by name and protocol, not by number. The Service has {}, but {} has {has}.",
+                    port_words(wanted),
+                    title(source)
+                );
+                show(text, yaml(source))
+            }
+            Cause::NoReadyAddress(source) => {
+                show(format!("It has no selector, and {} lists no ready address.", title(source)), yaml(source))
+            }
+            Cause::NotMirrored(source) => show(
+                format!(
+                    "{} has an address, but kube-proxy only reads EndpointSlices, and the controller manager has not \
+                     copied it to one.",
+                    title(source)
+                ),
+                slices,
+            ),
             Cause::Stray { serving, stray } => {
                 let both = format!("{} and {}", title(serving), title(stray));
                 show(format!("The selector {labels} matches both {both}, so only some requests fail."), selected)
@@ -145,5 +177,13 @@ impl Link for (Object, Cause) {
             }
             Cause::SecondFault => say("The Service has a second fault."),
         }
+    }
+}
+
+fn port_words(port: &Value) -> String {
+    let protocol = kube_api::ports::protocol(port);
+    match port["name"].text() {
+        "" => format!("a {protocol} port without a name"),
+        name => format!("a {protocol} port with the name {name}"),
     }
 }

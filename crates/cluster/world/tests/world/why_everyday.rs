@@ -31,7 +31,7 @@ fn it_starts_from_the_program_that_has_run() {
 #[test]
 fn an_error_that_it_can_only_quote_is_no_clean_result() {
     let world = &mut etcd();
-    let line = "etcdctl member add four --peer-urls=http://host";
+    let line = "etcdctl member add four --peer-urls=ftp://host:2380";
     let answer = check(world, line, "it reported|does not know the cause|etcdctl endpoint status|etcdctl --help");
     assert!(!answer.contains("has checked"));
 }

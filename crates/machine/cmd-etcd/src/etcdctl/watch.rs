@@ -3,6 +3,7 @@
 use sorted::SortedMap;
 
 use etcd::rpc::{EventType, WatchCreateRequest, WatchResponse};
+use machine_api::tips::Setback;
 use shell::{ExitStatus, Reader};
 
 use crate::client::{ClientError, WatchStream, Watched, from_key, prefix_end};
@@ -109,6 +110,9 @@ pub async fn show_watched(
     };
     if !ended && response.events.is_empty() && response.header.revision != 0 {
         invocation.println(format_args!("progress notify: {}", response.header.revision));
+    }
+    if let Some(event) = response.events.last().filter(|it| it.r#type == EventType::Delete && it.prev_kv.is_none()) {
+        invocation.process.record_fact(|| Setback::BareDeletion(event.kv.key.to_lossy()));
     }
     show(invocation, format, &WatchShown(&response))?;
     invocation.process.stdout.flush().await;

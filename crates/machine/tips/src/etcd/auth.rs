@@ -8,6 +8,8 @@ use etcd_api::rpc::errors;
 use machine_api::tips::Topic;
 
 const PERMISSIONS: &str = "read write readwrite";
+const NO_EXCEPTIONS: &str = "A permission has no exceptions, so to exclude a key, grant the ranges before and after it, \
+                             or keep it under another prefix.";
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let operands = call.operands();
@@ -83,6 +85,9 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
                 call.with_operands(&[role, permission, key]),
             )
         }
+        [_, word, ..] if is_grant && is_among(&word.to_lowercase(), "deny none") => {
+            Some(say!("etcd has no permission that denies. {NO_EXCEPTIONS}").at(word))
+        }
         [_, word, ..] if is_grant && !is_among(&word.to_lowercase(), PERMISSIONS) => {
             Some(say!("After the role comes the type of permission: `read`, `write` or `readwrite`.").at(word))
         }
@@ -90,11 +95,25 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
             say!("`revoke-permission` accepts only the role and the key, without a type.").at(word),
             call.args.replace(word, &[]),
         ),
+        [role, key, ..] if is(errors::permission_not_granted()) && is_inside_a_range(call, role, key) => Some(say!(
+            "`{key}` is inside a wider permission of this role, and you can only revoke a permission as a whole. \
+             {NO_EXCEPTIONS}"
+        )),
         _ if is(errors::permission_not_granted()) => Some(say!(
             "The role has no permission for exactly this range. Name it as you have granted it, including `--prefix`."
         )),
         _ => None,
     }
+}
+
+/// Whether a role has a permission for a range that begins before a key and includes it.
+fn is_inside_a_range(call: &Call<'_>, role: &str, key: &str) -> bool {
+    let reply = query(call, &["role", "get", role]);
+    let Some(Reply::Permissions(all)) = reply.as_deref() else { return false };
+
+    let key = key.as_bytes();
+    let has_no_end = |end: &[u8]| end == [0];
+    all.iter().any(|it| &it.key[..] < key && (key < &it.range_end[..] || has_no_end(&it.range_end)))
 }
 
 /// A user or a role that does not exist.

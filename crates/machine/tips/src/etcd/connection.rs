@@ -94,7 +94,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     if is_refused || call.run.fact::<Reply>().is_some() && call.verb() != "endpoint" {
         return None;
     }
-    address(call).or_else(|| match failure {
+    let is_retrying = failure.is_some() && call.verb() == "watch" && call.is_stuck();
+    let finding = address(call).or_else(|| match failure {
         Some(failure) if matches!(failure.cause, ConnectionCause::Refused | ConnectionCause::NoSuchHost) => {
             failed_connection(call, &failure)
         }
@@ -103,7 +104,13 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
             Some(finding) => Some(about_certificates(call, finding)),
             None => Some(silence(call).or_else(|| without_leader(call))?.or_see("quorum-and-raft")),
         },
-    })
+    })?;
+
+    if !is_retrying {
+        return Some(finding);
+    }
+    let text = format!("{} A watch has no timeout, so it keeps trying without printing an error.", finding.text);
+    Some(Finding { text, ..finding })
 }
 
 /// Finding the certificates is part of an exercise, so its first failed `etcdctl` gets no line that has found them.

@@ -28,6 +28,11 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         _ if !urls.is_empty() && !urls.contains("://") => {
             Some(say!("A peer URL begins with `http://` or `https://`.").at(urls))
         }
+        _ if let Some(url) = urls.split(',').find(|url| lacks_port(url)) => call.offer_target(
+            say!("A peer URL needs a port, because etcd adds no default. Members usually talk to each other on 2380.")
+                .at(url),
+            call.with_flag("peer-urls", &urls.replacen(url, &format!("{}:2380", url.trim_end_matches('/')), 1)),
+        ),
         _ if is_refused(call, errors::peer_url_exist()) || is_taken(call, urls) => Some(
             say!("Another member already has this peer URL. `etcdctl member list` shows the URLs in use.").at(urls),
         ),
@@ -55,6 +60,11 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         }
         _ => None,
     }
+}
+
+fn lacks_port(url: &str) -> bool {
+    let is_valid = |url: &str| etcd_api::flags::urls::check(url).is_ok();
+    !is_valid(url) && is_valid(&format!("{}:2380", url.trim_end_matches('/')))
 }
 
 /// Whether a new member has the URL of another. etcd only tests this while the cluster is healthy.

@@ -144,6 +144,12 @@ fn not_admitted(status: &json::Value) -> Option<Finding> {
              which belong in `securityContext`."
         )
         .see("pod-security")
+    } else if has("serviceaccount \"default\" not found") {
+        say!(
+            "This namespace has no ServiceAccount `default`, which a pod gets unless it names another. The controller \
+             manager creates one in each namespace, so if this lasts, check that it runs."
+        )
+        .see("roles-and-rights")
     } else if has("error looking up service account") {
         say!("The pod's ServiceAccount does not exist in this namespace. It has to be there before the pod.")
             .see("roles-and-rights")
@@ -153,12 +159,26 @@ fn not_admitted(status: &json::Value) -> Option<Finding> {
 }
 
 fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
-    let resource = super::resource(call, status["details"]["kind"].as_str()?)?;
-    let plural = &resource.plural;
     let user = call.flags.text("as");
-    let here = super::namespace(call);
     if user.is_empty() {
         return None;
+    }
+    if status["message"].text().ends_with("cannot get path \"/api\"") {
+        return Some(say!(
+            "`{user}` may not even ask which resources exist, as kubectl does unless it has cached them. By default, \
+             only the group `system:authenticated` may."
+        ));
+    }
+
+    let resource = super::resource(call, status["details"]["kind"].as_str()?)?;
+    let plural = &resource.plural;
+    let here = super::namespace(call);
+    if plural.starts_with("selfsubject") {
+        return Some(say!(
+            "`{user}` may not even ask, so this error says nothing about its other permissions. The question is itself \
+             a request for `{plural}`, which by default only the group `system:authenticated` may send. To test what \
+             `{user}` can do, run that command itself with `--as`."
+        ));
     }
 
     let all = super::objects(call, "rolebindings,clusterrolebindings,roles")?;

@@ -4,7 +4,7 @@ mod layout;
 pub mod schema;
 
 use crate::declared::Call;
-use crate::finding::{Finding, closest, say};
+use crate::finding::{Finding, closest, is_number, say};
 use crate::kubectl::{resources, status};
 use json::Value;
 use kube_client::client::Resource;
@@ -186,6 +186,15 @@ pub fn invalid_field(status: &Value, object: &Value) -> Option<Problem> {
             ("Invalid", "port" | "containerPort") => {
                 format!("`{last}` is required, and has to be between 1 and 65535.")
             }
+            ("Invalid", "targetPort") if value.as_str().is_some_and(is_number) => format!(
+                "In quotes, `{0}` is a string, and a `targetPort` that is a string is the name of a port. Write \
+                 `targetPort: {0}` without quotes.",
+                value.text()
+            ),
+            ("Forbidden", "rollingUpdate") => "Only the type `RollingUpdate` can have `rollingUpdate`, whose defaults \
+                                               stay when you change the type. Remove it in the same change, in a patch \
+                                               with `\"rollingUpdate\":null`."
+                .to_owned(),
             ("Invalid", "labels") if field == "metadata.labels" => {
                 "A label can only have letters, digits, `-`, `_` and `.`, without spaces.".to_owned()
             }

@@ -5,6 +5,7 @@ use super::cluster::Cluster;
 use super::containers::default_port;
 use crate::finding::{Finding, closest, listed, only, say};
 use json::Value;
+use kube_api::ports;
 use kube_api::selector::{matches, show, show_labels};
 
 const POLICIES: &str = "pod-network";
@@ -116,7 +117,7 @@ fn service(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
         ));
     }
 
-    spec["ports"].items().iter().find_map(|port| target_port(&port["targetPort"], selected))
+    spec["ports"].items().iter().find_map(|port| target_port(port, selected))
 }
 
 fn is_meant(application: &Value, service: &str, selector: &Value) -> bool {
@@ -130,15 +131,25 @@ fn is_meant(application: &Value, service: &str, selector: &Value) -> bool {
         || entries(selector).any(is_close)
 }
 
-fn target_port(target: &Value, application: &Value) -> Option<Finding> {
-    let mut declared = containers(application).iter().flat_map(|container| container["ports"].items());
+fn target_port(port: &Value, application: &Value) -> Option<Finding> {
+    let (target, spec) = (&port["targetPort"], &template(application)["spec"]);
     if let Some(target) = target.as_str() {
-        return declared.all(|port| port["name"] != target).then(|| {
-            say!(
+        if ports::target(port, spec).is_some() {
+            return None;
+        }
+        return Some(match ports::declared(spec).find(|declared| declared["name"] == target) {
+            Some(declared) => say!(
+                "`{}` declares the port `{target}` for {}, but this Service is for {}. A named port only matches with \
+                 the same protocol, so the Service has nowhere to forward to.",
+                name(application),
+                ports::protocol(declared),
+                ports::protocol(port)
+            ),
+            None => say!(
                 "`targetPort: {target}` is the name of a port, but no container of `{}` has a port with this name, so \
                  the Service has nowhere to forward to.",
                 name(application)
-            )
+            ),
         });
     }
 

@@ -2,7 +2,7 @@
 
 use super::change::{Change, containers, controller, entries, kind, name, template};
 use super::cluster::Cluster;
-use crate::finding::{Finding, is_among, say};
+use crate::finding::{Finding, is_among, listed, say};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use json::Value;
 
@@ -146,7 +146,8 @@ fn outdated(cluster: &Cluster<'_>, change: &Change, pod: &Value, how: Use) -> Fi
 pub fn of_change(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
     let has = |wanted: &str| cluster.line.runs().iter().any(|run| run.args.iter().any(|word| word == wanted));
     let restarts = has("restart");
-    of_component(change, restarts || has("delete")).or_else(|| file_as_variables(cluster, change)).or_else(|| {
+    let of_source = || file_as_variables(cluster, change).or_else(|| missing_sub_path(cluster, change));
+    of_component(change, restarts || has("delete")).or_else(of_source).or_else(|| {
         let (pod, how) = outdated_pods(cluster, change)?.into_iter().find(|(_, how)| *how != Use::Files)?;
         let is_replaced = cluster.workload(&pod).is_some_and(|workload| is_rolling(&workload));
         (!restarts && !is_replaced).then(|| outdated(cluster, change, &pod, how))
@@ -166,6 +167,13 @@ pub fn of_look(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
     let has = |programs: &str| inner.args.words().iter().flat_map(|it| it.split(' ')).any(|it| is_among(it, programs));
     let operands = cluster.operands();
     let target = operands.first()?.rsplit('/').next()?;
+
+    if cluster.has_failed()
+        && target.starts_with(&change.name)
+        && let Some(finding) = missing_sub_path(cluster, change)
+    {
+        return Some(finding);
+    }
 
     let (pod, how) = outdated_pods(cluster, change)?.into_iter().find(|(pod, _)| {
         name(pod) == target || cluster.workload(pod).is_some_and(|it| name(&it) == target && !is_rolling(&it))
@@ -238,6 +246,39 @@ fn file_as_variables(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> 
         let finding = say!(
             "`envFrom` makes one variable of each key, and `{source}` has a whole file in the key `{key}`. To get a \
              key for each line, create it with `--from-env-file`."
+        );
+        Some(finding.see(NOTE))
+    })
+}
+
+/// A `subPath` that you have just added, and that is no file in the volume of its ConfigMap.
+fn missing_sub_path(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
+    fn mounts(object: &Value) -> impl Iterator<Item = &Value> {
+        containers(object).iter().flat_map(|container| container["volumeMounts"].items())
+    }
+    let is_known = change.is_new || !template(&change.before).is_null();
+    let volumes = template(&change.after)["spec"]["volumes"].items();
+
+    let mut added = mounts(&change.after).filter(|mount| is_known && mounts(&change.before).all(|old| old != *mount));
+    added.find_map(|mount| {
+        let sub_path = mount["subPath"].as_str()?;
+        let source = &volumes.iter().find(|volume| volume["name"] == mount["name"])?["configMap"];
+        let map = cluster.find("ConfigMap", &change.namespace, source["name"].as_str()?)?;
+
+        let files: Vec<&str> = match source["items"].as_array() {
+            Some(items) => items.iter().map(|item| item["path"].text()).collect(),
+            None => entries(&map["data"]).chain(entries(&map["binaryData"])).map(|(key, _)| key).collect(),
+        };
+        if files.iter().any(|file| *file == sub_path || file.starts_with(&format!("{sub_path}/"))) {
+            return None;
+        }
+
+        let finding = say!(
+            "`subPath: {sub_path}` is no file in the volume of the ConfigMap `{}`, so the kubelet mounts an empty \
+             directory at `{}`. The volume has {}.",
+            name(&map),
+            mount["mountPath"].text(),
+            listed(&files, "and")
         );
         Some(finding.see(NOTE))
     })
