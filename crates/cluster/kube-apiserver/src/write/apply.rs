@@ -6,6 +6,7 @@
 //! have none until another client changes them, because nobody inspects the managers of thousands of pods.
 
 use json::{Map, Value, json};
+use std::collections::BTreeMap;
 
 use crate::context::Context;
 use crate::custom;
@@ -214,13 +215,11 @@ pub(super) fn track_update(
 /// Removes fields from the tree that do not exist in the object.
 fn retain_existing(tree: &mut Value, value: &Value) {
     let Some(fields) = tree.as_object_mut() else { return };
+    let mut items = KeyedItems::new(value.items());
     fields.retain_mut(|name, inner| {
         let found = match name.split_once(':') {
             Some(("f", field)) => value.get(field),
-            Some(("k", keys)) => {
-                let keys: Value = json::from_str(keys).unwrap_or_default();
-                value.as_array().and_then(|items| items.iter().find(|item| has_keys(item, &keys)))
-            }
+            Some(("k", keys)) => items.find(&json::from_str(keys).unwrap_or_default()),
             Some((_, text)) => {
                 value.as_array().and_then(|items| items.iter().find(|item| item.to_string().as_str() == text))
             }
@@ -233,6 +232,36 @@ fn retain_existing(tree: &mut Value, value: &Value) {
         set_member(fields, is_kept);
         is_kept || !fields.is_empty()
     });
+}
+
+/// The items of a list, to find them by their keys.
+struct KeyedItems<'a> {
+    items: &'a [Value],
+    /// The names of the keys of the last search, and the first item for each of their values.
+    names: Vec<json::Key>,
+    by_values: BTreeMap<Vec<String>, &'a Value>,
+}
+
+impl<'a> KeyedItems<'a> {
+    fn new(items: &'a [Value]) -> Self {
+        Self { items, names: Vec::new(), by_values: BTreeMap::new() }
+    }
+
+    /// The first item with the fields of `keys`.
+    fn find(&mut self, keys: &Value) -> Option<&'a Value> {
+        let names: Vec<json::Key> = keys.as_object().into_iter().flat_map(Map::keys).cloned().collect();
+        let values =
+            |item: &Value| -> Vec<String> { names.iter().map(|name| key_of(item, name).to_string()).collect() };
+
+        if self.by_values.is_empty() || self.names != names {
+            self.by_values.clear();
+            for item in self.items {
+                self.by_values.entry(values(item)).or_insert(item);
+            }
+            self.names.clone_from(&names);
+        }
+        self.by_values.get(&values(keys)).copied()
+    }
 }
 
 /// Whether an item of a list has these keys.
@@ -390,10 +419,13 @@ fn items_changed(place: Place, list: List, before: &Value, items: &[Value], name
     if is_new {
         tree.insert(".", json!({}));
     }
-    let known = before.items();
+    let mut known = BTreeMap::new();
+    for item in before.items() {
+        known.entry(item_key(list, item)).or_insert(item);
+    }
     for item in items {
         let Some(key) = item_key(list, item) else { return json!({}) };
-        let same = known.iter().find(|known| item_key(list, known).as_ref() == Some(&key));
+        let same = known.get(&Some(key.clone())).copied();
         let inner = match item {
             Value::Object(_) => changed(place, same.unwrap_or(&Value::Null), item, name, same.is_none()),
             _ => json!({}),

@@ -8,6 +8,7 @@ use super::startup::Settings;
 use json::Value;
 use kube_api::Object;
 use kube_runtime::client::{milli, units};
+use std::collections::BTreeMap;
 
 /// The length from which Linux starts no program with a variable (`MAX_ARG_STRLEN`).
 pub(super) const TOO_LONG: usize = 128 << 10;
@@ -37,9 +38,9 @@ impl PodContext<'_> {
         spec: &Value,
         services: impl Iterator<Item = &'s Object>,
     ) -> Vec<(String, String)> {
-        let mut env: Vec<(String, String)> = Vec::new();
+        let mut env = Variables::default();
         for service in services {
-            of_service(service, &mut |name, value| set(&mut env, name, value));
+            of_service(service, &mut |name, value| env.set(name, value));
         }
         let text = |sort: Source, value: &Value| String::from_utf8_lossy(&plain(sort, value)).into_owned();
         let data = |sort: Source, name: &str| self.read.get(&(sort, name.to_owned()))?.as_ref()?.map("/data");
@@ -48,7 +49,7 @@ impl PodContext<'_> {
             for (sort, field) in [(Source::ConfigMap, "configMapRef"), (Source::Secret, "secretRef")] {
                 let found = source[field]["name"].as_str().and_then(|name| data(sort, name));
                 for (key, value) in found.into_iter().flatten() {
-                    set(&mut env, &format!("{prefix}{key}"), text(sort, value));
+                    env.set(&format!("{prefix}{key}"), text(sort, value));
                 }
             }
         }
@@ -60,7 +61,7 @@ impl PodContext<'_> {
                 Some(text(sort, value))
             };
             // The value can refer to variables that are defined before it.
-            let value = variable["value"].as_str().map(|text| expanded(text, &env));
+            let value = variable["value"].as_str().map(|text| expand(text, &|name| env.get(name)));
             let value = value
                 .or_else(|| key(Source::ConfigMap, "configMapKeyRef"))
                 .or_else(|| key(Source::Secret, "secretKeyRef"))
@@ -70,10 +71,10 @@ impl PodContext<'_> {
             // A variable without a value is defined, but empty.
             let value = value.or_else(|| from.is_null().then(String::new));
             if let Some(value) = value {
-                set(&mut env, name, value);
+                env.set(name, value);
             }
         }
-        env
+        env.into_list()
     }
 
     /// A field of the pod (`pkg/fieldpath`).
@@ -123,16 +124,43 @@ impl PodContext<'_> {
     }
 }
 
-/// Sets a variable, and replaces an earlier one with the same name.
-fn set(env: &mut Vec<(String, String)>, name: &str, value: String) {
-    env.retain(|(known, _)| known != name);
-    env.push((name.to_owned(), value));
+/// The variables of a container so far.
+#[derive(Default)]
+struct Variables {
+    /// All definitions in their order.
+    all: Vec<(String, String)>,
+    /// The position of the latest definition of each name.
+    latest: BTreeMap<String, usize>,
+}
+
+impl Variables {
+    /// Sets a variable, and replaces an earlier one with the same name.
+    fn set(&mut self, name: &str, value: String) {
+        if let Some(earlier) = self.latest.insert(name.to_owned(), self.all.len()) {
+            self.all[earlier].1 = String::new();
+        }
+        self.all.push((name.to_owned(), value));
+    }
+
+    fn get(&self, name: &str) -> Option<&str> {
+        Some(&self.all[*self.latest.get(name)?].1)
+    }
+
+    fn into_list(self) -> Vec<(String, String)> {
+        let Self { all, latest } = self;
+        let current = all.into_iter().enumerate().filter(|(at, (name, _))| latest.get(name) == Some(at));
+        current.map(|(_, variable)| variable).collect()
+    }
 }
 
 /// Replaces `$(NAME)` with the value of the variable; `$$(NAME)` is an escaped `$(NAME)`
 /// (`third_party/forked/golang/expansion`). It stops at a length that is of no use, because each variable can double
 /// the one before it.
 pub(super) fn expanded(text: &str, env: &[(String, String)]) -> String {
+    expand(text, &|name| env.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str()))
+}
+
+fn expand<'a>(text: &str, value_of: &dyn Fn(&str) -> Option<&'a str>) -> String {
     let (mut done, mut rest) = (String::new(), text);
     while let Some(at) = rest.find('$').filter(|_| done.len() < TOO_LONG) {
         done.push_str(&rest[..at]);
@@ -142,8 +170,8 @@ pub(super) fn expanded(text: &str, env: &[(String, String)]) -> String {
             done.push('$');
             rest = after;
         } else if let Some((name, after)) = inside {
-            match env.iter().find(|(known, _)| known == name) {
-                Some((_, value)) => done.push_str(value),
+            match value_of(name) {
+                Some(value) => done.push_str(value),
                 None => done.push_str(&format!("$({name})")),
             }
             rest = after;

@@ -4,6 +4,7 @@ use super::change::{containers, entries, kind, template};
 use crate::finding::{Finding, is_among, say};
 use json::Value;
 use kube_api::quantity::{milli_of, units_of};
+use std::collections::BTreeMap;
 
 const SHELLS: &str = "sh bash ash dash";
 /// Less memory than this, in bytes, means that the unit is missing.
@@ -116,18 +117,23 @@ fn command(container: &Value) -> Option<Finding> {
 }
 
 fn variables(container: &Value) -> Option<Finding> {
-    let all = container["env"].items();
-    let finding = all.iter().enumerate().find_map(|(position, variable)| {
+    // The position of the first definition of each name.
+    let mut first = BTreeMap::new();
+    for (position, name) in variable_names(container).enumerate() {
+        first.entry(name).or_insert(position);
+    }
+
+    let finding = container["env"].items().iter().enumerate().find_map(|(position, variable)| {
         let own = variable["name"].text();
         let value = variable["value"].text();
-        let earlier = || variable_names(container).take(position);
-        let mut later = variable_names(container).skip(position + 1);
+        let is_earlier = |name: &str| first.get(name).is_some_and(|at| *at < position);
+        let is_later = |name: &str| first.get(name).is_some_and(|at| *at > position);
 
-        if earlier().any(|name| name == own) && !value.contains(&format!("$({own})")) {
+        if is_earlier(own) && !value.contains(&format!("$({own})")) {
             return Some(say!("`env` has `{own}` twice, and the container only gets the last value."));
         }
-        if let Some(name) = later.find(|name| value.contains(&format!("$({name})")) && earlier().all(|it| it != *name))
-        {
+        let mut references = value.split("$(").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
+        if let Some(name) = references.find(|name| is_later(name)) {
             return Some(say!(
                 "`$({name})` stays as it is in `{own}`, because Kubernetes only replaces variables that come earlier \
                  in `env`. Move `{name}` up."
@@ -140,7 +146,8 @@ fn variables(container: &Value) -> Option<Finding> {
             ));
         }
 
-        let name = earlier().find(|name| has_shell_reference(value, name) && !value.contains(' '))?;
+        let mut words = value.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+        let name = words.find(|name| is_earlier(name) && has_shell_reference(value, name) && !value.contains(' '))?;
         Some(say!("`${name}` stays as it is in `{own}`. Kubernetes only replaces the form `$({name})`."))
     });
     finding.map(|finding| finding.see("settings-and-secrets"))

@@ -2,6 +2,7 @@
 //! `pkg/api/service`).
 
 use json::Value;
+use std::collections::BTreeSet;
 
 use crate::{Resource, quantity};
 
@@ -63,9 +64,9 @@ fn container(container: &Value, place: &str, all: &mut Vec<String>) {
             }
         }
     }
-    let variables = container["env"].items();
-    for (at, variable) in variables.iter().enumerate() {
-        if variables[..at].iter().any(|other| other["name"] == variable["name"]) {
+    let mut names = BTreeSet::new();
+    for (at, variable) in container["env"].items().iter().enumerate() {
+        if !names.insert(variable["name"].text()) {
             let why = "which may be dropped when using apply";
             all.push(format!("{place}.env[{at}]: hides previous definition of {}, {why}", variable["name"]));
         }

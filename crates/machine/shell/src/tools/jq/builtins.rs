@@ -80,7 +80,7 @@ pub fn call(machine: &Machine, name: &str, arguments: &[Filter], scope: &Scope, 
         }),
         ("setpath", [path, new]) => machine.values(path, scope, value, &mut |path| {
             let Value::Array(keys) = &path else { return error("Path must be specified as an array") };
-            machine.values(new, scope, value, &mut |new| give(&mut *out, paths::set(value, keys, new)?))
+            machine.values(new, scope, value, &mut |new| give(&mut *out, paths::set(value.clone(), keys, new)?))
         }),
         ("delpaths", [list]) => machine.values(list, scope, value, &mut |list| {
             let Value::Array(all) = &list else { return error("Paths must be specified as an array") };

@@ -1,5 +1,6 @@
 //! Evaluates filters. Each node passes its outputs one by one to the next filter.
 
+use super::operators::apply_in_place;
 use super::parse::{Filter, Function, Node, Pattern, Piece};
 use super::paths::{index, slice};
 use super::value::{DEEPEST, Value};
@@ -175,6 +176,30 @@ impl Machine {
         self.eval(filter, scope, Item::plain(input.clone()), &mut |item| out(item.value))
     }
 
+    /// Passes on each output of a filter together with the filter's input. The last call gets the input itself instead
+    /// of a shared copy, and so can change it in place. To tell the last output, each one waits for the next.
+    fn values_with_input(
+        &self,
+        filter: &Filter,
+        scope: &Scope,
+        input: Item,
+        out: &mut dyn FnMut(Value, Item) -> Step,
+    ) -> Step {
+        let mut waiting = None;
+        let step = self.values(filter, scope, &input.value, &mut |value| {
+            if let Some(earlier) = waiting.take() {
+                out(earlier, input.clone())?;
+            }
+            waiting = Some(value);
+            Ok(())
+        });
+
+        if let Some(last) = waiting {
+            out(last, input)?;
+        }
+        step
+    }
+
     fn node(&self, filter: &Filter, scope: &Scope, input: Item, out: Out) -> Step {
         match &**filter {
             Node::Identity => out(input),
@@ -233,9 +258,9 @@ impl Machine {
                 Value::Number(number) => out(Item::plain(Value::Number(-number))),
                 other => error(format!("{} ({}) cannot be negated", other.kind(), other.brief())),
             }),
-            Node::Binary(operator, left, right) => self.values(right, scope, &input.value, &mut |right| {
-                self.values(left, scope, &input.value, &mut |left| {
-                    out(Item::plain(super::operators::apply(operator, &left, &right)?))
+            Node::Binary(operator, left, right) => self.values_with_input(right, scope, input, &mut |right, input| {
+                self.eval(left, scope, Item::plain(input.value), &mut |left| {
+                    out(Item::plain(apply_in_place(operator, left.value, &right)?))
                 })
             }),
             Node::And(left, right) => self.logic(left, right, false, scope, &input.value, out),
@@ -256,12 +281,12 @@ impl Machine {
                     (step, None) => step,
                 }
             }
-            Node::Assign(operator, left, right) => self.assign(operator, left, right, scope, &input.value, out),
+            Node::Assign(operator, left, right) => self.assign(operator, left, right, scope, input, out),
             Node::If(test, then, otherwise) => {
-                self.values(test, scope, &input.value, &mut |value| match (value.is_true(), otherwise) {
-                    (true, _) => self.eval(then, scope, input.clone(), &mut *out),
-                    (false, Some(otherwise)) => self.eval(otherwise, scope, input.clone(), &mut *out),
-                    (false, None) => out(input.clone()),
+                self.values_with_input(test, scope, input, &mut |value, input| match (value.is_true(), otherwise) {
+                    (true, _) => self.eval(then, scope, input, &mut *out),
+                    (false, Some(otherwise)) => self.eval(otherwise, scope, input, &mut *out),
+                    (false, None) => out(input),
                 })
             }
             Node::Array(None) => out(Item::plain(Value::array(Vec::new()))),
@@ -298,9 +323,10 @@ impl Machine {
                 self.values(source, scope, &input.value, &mut |value| {
                     let scope = self.bind(pattern, &value, scope)?;
                     let old = std::mem::replace(&mut state, Value::Null);
-                    let new = self.collect(update, &scope, &old)?;
-                    state = new.into_iter().next_back().unwrap_or(Value::Null);
-                    Ok(())
+                    self.eval(update, &scope, Item::plain(old), &mut |new| {
+                        state = new.value;
+                        Ok(())
+                    })
                 })?;
                 out(Item::plain(state))
             }),
@@ -479,35 +505,29 @@ impl Machine {
         Ok(paths)
     }
 
-    fn assign(&self, operator: &str, left: &Filter, right: &Filter, scope: &Scope, input: &Value, out: Out) -> Step {
+    fn assign(&self, operator: &str, left: &Filter, right: &Filter, scope: &Scope, input: Item, out: Out) -> Step {
         if operator == "|=" {
-            let mut result = input.clone();
-            let mut gone = Vec::new();
-            for path in self.paths(left, scope, input)? {
+            let paths = self.paths(left, scope, &input.value)?;
+            let (mut result, mut gone) = (input.value, Vec::new());
+            for path in paths {
                 let old = super::paths::get(&result, &path)?;
                 match self.collect(right, scope, &old)?.into_iter().next() {
-                    Some(new) => result = super::paths::set(&result, &path, new)?,
+                    Some(new) => result = super::paths::set(result, &path, new)?,
                     None => gone.push(path),
                 }
             }
             return out(Item::plain(super::paths::delete(result, gone)?));
         }
-        self.values(right, scope, input, &mut |right| {
-            let mut result = input.clone();
-            for path in self.paths(left, scope, input)? {
-                let old = super::paths::get(&result, &path)?;
-                let new = match operator {
-                    "=" => right.clone(),
-                    "//=" => {
-                        if old.is_true() {
-                            old
-                        } else {
-                            right.clone()
-                        }
-                    }
-                    _ => super::operators::apply(operator.trim_end_matches('='), &old, &right)?,
-                };
-                result = super::paths::set(&result, &path, new)?;
+
+        self.values_with_input(right, scope, input, &mut |right, input| {
+            let paths = self.paths(left, scope, &input.value)?;
+            let mut result = input.value;
+            for path in paths {
+                result = super::paths::update(result, &path, &mut |old| match operator {
+                    "//=" if old.is_true() => Ok(old),
+                    "=" | "//=" => Ok(right.clone()),
+                    _ => apply_in_place(operator.trim_end_matches('='), old, &right),
+                })?;
             }
             out(Item::plain(result))
         })

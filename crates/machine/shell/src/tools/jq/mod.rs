@@ -8,6 +8,7 @@ mod lexer;
 mod literals;
 mod operators;
 mod parse;
+mod parts;
 mod paths;
 mod simple;
 mod text;

@@ -1,9 +1,9 @@
 //! Arithmetic and comparison of values.
 
 use super::eval::{Stop, error};
+use super::parts::{Field, Parts};
 use super::value::Value::{self, Array, Bool, Null, Number, Object, Text};
 use crate::os::meter::{self, Work};
-use std::rc::Rc;
 
 /// The maximum length of a string or array that an operator returns.
 const MAX_LENGTH: usize = 16 << 20;
@@ -26,8 +26,7 @@ pub fn apply(operator: &str, left: &Value, right: &Value) -> Result<Value, Stop>
         ("+", Null, other) | ("+", other, Null) => Ok(other.clone()),
         ("+", Number(a), Number(b)) => Ok(Number(a + b)),
         ("+", Text(a), Text(b)) if a.len() + b.len() < MAX_LENGTH => Ok(Value::text(format!("{a}{b}"))),
-        ("+", Array(a), Array(b)) => Ok(Value::array([a.as_slice(), b.as_slice()].concat())),
-        ("+", Object(a), Object(b)) => Ok(merge(a, b, false)),
+        ("+", Array(_), Array(_)) | ("+", Object(_), Object(_)) => apply_in_place(operator, left.clone(), right),
         ("+", ..) => both("added"),
         ("-", Number(a), Number(b)) => Ok(Number(a - b)),
         ("-", Array(a), Array(b)) => Ok(difference(a, b)),
@@ -43,7 +42,7 @@ pub fn apply(operator: &str, left: &Value, right: &Value) -> Result<Value, Stop>
             }
             Ok(Value::text(text.repeat(times)))
         }
-        ("*", Object(a), Object(b)) => Ok(merge(a, b, true)),
+        ("*", Object(a), Object(b)) => Ok(merge(a.clone(), b, true)),
         ("*", ..) => both("multiplied"),
         ("/", Number(_), Number(0.0)) => both("divided because the divisor is zero"),
         ("/", Number(a), Number(b)) => Ok(Number(a / b)),
@@ -82,22 +81,30 @@ pub fn split(text: &str, separator: &str) -> Value {
     Value::array(text.split(separator).map(Value::text).collect())
 }
 
-fn merge(a: &[(Rc<str>, Value)], b: &[(Rc<str>, Value)], deep: bool) -> Value {
-    let mut out = a.to_vec();
-    for (key, value) in b {
-        meter::count(Work::Transfer, out.len());
+/// Like [`apply`], but an array or an object that is not shared grows without a copy.
+pub fn apply_in_place(operator: &str, left: Value, right: &Value) -> Result<Value, Stop> {
+    match (operator, left, right) {
+        ("+", Array(mut items), Array(more)) => {
+            items.append(more);
+            Ok(Array(items))
+        }
+        ("+", Object(fields), Object(more)) => Ok(merge(fields, more, false)),
+        (_, left, _) => apply(operator, &left, right),
+    }
+}
+
+fn merge(mut fields: Parts<Field>, more: &[Field], deep: bool) -> Value {
+    for (key, value) in more {
+        meter::count(Work::Scan, 1);
         if meter::is_exceeded() {
             break;
         }
-        match out.iter_mut().find(|(own, _)| own == key) {
-            Some((_, old)) => {
-                *old = match (&*old, value) {
-                    (Object(x), Object(y)) if deep => merge(x, y, true),
-                    _ => value.clone(),
-                };
-            }
-            None => out.push((key.clone(), value.clone())),
-        }
+        let at = fields.entry(key);
+        let merged = match (fields.take(at), value) {
+            (Object(old), Object(new)) if deep => merge(old, new, true),
+            _ => value.clone(),
+        };
+        fields.put(at, merged);
     }
-    Value::object(out)
+    Object(fields)
 }

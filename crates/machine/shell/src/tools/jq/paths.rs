@@ -1,6 +1,7 @@
 //! Accesses values by index, slice and path, and changes them.
 
 use super::eval::{Stop, error};
+use super::parts::Parts;
 use super::value::Value;
 use crate::limits::Limit;
 use std::rc::Rc;
@@ -78,30 +79,47 @@ pub fn get(value: &Value, path: &[Value]) -> Result<Value, Stop> {
     Ok(value)
 }
 
-pub fn set(value: &Value, path: &[Value], new: Value) -> Result<Value, Stop> {
-    let Some((key, rest)) = path.split_first() else { return Ok(new) };
-    if path.len() + new.depth() > super::value::DEEPEST {
-        Limit::Jq.report();
-        return error("the value nests too deeply");
-    }
-    match (value, key) {
-        (Value::Object(_) | Value::Null, Value::Text(name)) => {
-            let child = set(&index(value, key)?, rest, new)?;
-            let mut items = match value {
-                Value::Object(items) => (**items).clone(),
-                _ => Vec::new(),
-            };
-            match items.iter_mut().find(|(own, _)| own == name) {
-                Some(entry) => entry.1 = child,
-                None => items.push((name.clone(), child)),
-            }
-            Ok(Value::object(items))
+/// Replaces the value at a path. Whatever is not shared on the way there changes in place.
+pub fn set(value: Value, path: &[Value], new: Value) -> Result<Value, Stop> {
+    update(value, path, &mut |_| Ok(new.clone()))
+}
+
+/// Like [`set`], with a function that gets the old value.
+pub fn update(
+    value: Value,
+    path: &[Value],
+    change: &mut dyn FnMut(Value) -> Result<Value, Stop>,
+) -> Result<Value, Stop> {
+    let check = |depth: usize| {
+        if path.len() + depth <= super::value::DEEPEST {
+            return Ok(());
         }
-        (Value::Array(_) | Value::Null, Value::Number(number)) => {
-            let mut items = match value {
-                Value::Array(items) => (**items).clone(),
-                _ => Vec::new(),
-            };
+        Limit::Jq.report();
+        error("the value nests too deeply")
+    };
+
+    check(0)?;
+    descend(value, path, &mut |old| {
+        let new = change(old)?;
+        if !path.is_empty() {
+            check(new.depth())?;
+        }
+        Ok(new)
+    })
+}
+
+fn descend(value: Value, path: &[Value], change: &mut dyn FnMut(Value) -> Result<Value, Stop>) -> Result<Value, Stop> {
+    let Some((key, rest)) = path.split_first() else { return change(value) };
+    match (value, key) {
+        (Value::Null, Value::Text(_)) => descend(Value::object(Vec::new()), path, change),
+        (Value::Null, Value::Number(_)) => descend(Value::array(Vec::new()), path, change),
+        (Value::Object(mut fields), Value::Text(name)) => {
+            let at = fields.entry(name);
+            let child = descend(fields.take(at), rest, change)?;
+            fields.put(at, child);
+            Ok(Value::Object(fields))
+        }
+        (Value::Array(mut items), Value::Number(number)) => {
             let Some(at) = position(*number, items.len()) else {
                 return error("Out of bounds negative array index");
             };
@@ -109,69 +127,90 @@ pub fn set(value: &Value, path: &[Value], new: Value) -> Result<Value, Stop> {
                 Limit::Jq.report();
                 return error("Array index too large");
             }
-            let child = set(items.get(at).unwrap_or(&Value::Null), rest, new)?;
             if at >= items.len() {
-                items.resize(at + 1, Value::Null);
+                items.append(&vec![Value::Null; at + 1 - items.len()]);
             }
-            items[at] = child;
-            Ok(Value::array(items))
+            if at >= items.len() {
+                return error("the filter takes too long");
+            }
+            let child = descend(items.take(at), rest, change)?;
+            items.put(at, child);
+            Ok(Value::Array(items))
         }
-        (Value::Array(_) | Value::Null, Value::Object(_)) => {
-            let items = match value {
-                Value::Array(items) => (**items).clone(),
-                _ => Vec::new(),
-            };
+        (value @ (Value::Array(_) | Value::Null), Value::Object(_)) => {
+            let items: &[Value] = if let Value::Array(items) = &value { items } else { &[] };
             let bound = |name| key.get(name).cloned().unwrap_or(Value::Null);
             let (from, to) = bounds(&bound("start"), &bound("end"), items.len())?;
-            let old = slice(value, &bound("start"), &bound("end"))?;
-            let Value::Array(middle) = set(&old, rest, new)? else {
+            let old = slice(&value, &bound("start"), &bound("end"))?;
+            let Value::Array(middle) = descend(old, rest, change)? else {
                 return error("A slice of an array can only be assigned another array");
             };
             Ok(Value::array([&items[..from], &middle, &items[to..]].concat()))
         }
-        (_, Value::Text(name)) => error(format!("Cannot index {} with string \"{name}\"", value.kind())),
-        _ => error(format!("Cannot index {} with {}", value.kind(), key.kind())),
+        (value, Value::Text(name)) => error(format!("Cannot index {} with string \"{name}\"", value.kind())),
+        (value, _) => error(format!("Cannot index {} with {}", value.kind(), key.kind())),
     }
 }
 
-/// Deletes the values at these paths. It begins with the last, so that indices stay valid.
+/// Deletes the values at these paths. Their indices refer to the value before any deletion.
 pub fn delete(value: Value, mut paths: Vec<Rc<Vec<Value>>>) -> Result<Value, Stop> {
-    crate::order::sort_by(&mut paths, |a, b| Value::array(b.to_vec()).order(&Value::array(a.to_vec())));
-    let mut value = value;
-    for path in paths {
-        value = delete_one(&value, &path)?;
+    if paths.is_empty() {
+        return Ok(value);
     }
-    Ok(value)
+    crate::order::sort_by(&mut paths, |a, b| Value::array(a.to_vec()).order(&Value::array(b.to_vec())));
+    delete_sorted(value, &paths.iter().map(|path| path.as_slice()).collect::<Vec<_>>())
 }
 
-fn delete_one(value: &Value, path: &[Value]) -> Result<Value, Stop> {
-    let Some((key, rest)) = path.split_first() else { return Ok(Value::Null) };
-    if *value == Value::Null {
+/// Deletes what is inside of the children first, and then all children at once (jq: `src/jv_aux.c`, `delpaths_sorted`).
+fn delete_sorted(mut value: Value, paths: &[&[Value]]) -> Result<Value, Stop> {
+    if value == Value::Null || paths.iter().any(|path| path.is_empty()) {
         return Ok(Value::Null);
     }
-    if !rest.is_empty() {
-        let child = index(value, key)?;
-        if child == Value::Null {
-            return Ok(value.clone());
+
+    let mut keys = Vec::new();
+    for group in paths.chunk_by(|a, b| a[0] == b[0]) {
+        let key = &group[0][0];
+        if group[0].len() == 1 {
+            keys.push(key);
+        } else if index(&value, key)? != Value::Null {
+            let inner: Vec<&[Value]> = group.iter().map(|path| &path[1..]).collect();
+            value = descend(value, std::slice::from_ref(key), &mut |child| delete_sorted(child, &inner))?;
         }
-        return set(value, std::slice::from_ref(key), delete_one(&child, rest)?);
     }
-    match (value, key) {
-        (Value::Object(items), Value::Text(name)) => {
-            Ok(Value::object(items.iter().filter(|(own, _)| own != name).cloned().collect()))
-        }
-        (Value::Array(items), Value::Number(number)) => {
-            let mut items = (**items).clone();
-            if let Some(at) = position(*number, items.len()).filter(|at| *at < items.len()) {
-                items.remove(at);
+    if keys.is_empty() { Ok(value) } else { without(&value, &keys) }
+}
+
+/// An array or an object without the children with these keys.
+fn without(value: &Value, keys: &[&Value]) -> Result<Value, Stop> {
+    fn kept<T: super::parts::Part>(all: &[T], is_deleted: &[bool]) -> Parts<T> {
+        Parts::new(
+            all.iter().zip(is_deleted).filter(|(_, is_deleted)| !**is_deleted).map(|(it, _)| it.clone()).collect(),
+        )
+    }
+
+    let length = match value {
+        Value::Array(items) => items.len(),
+        Value::Object(fields) => fields.len(),
+        _ => 0,
+    };
+    let mut is_deleted = vec![false; length];
+    for key in keys {
+        let single = |at: Option<usize>| at.filter(|at| *at < length).map_or((0, 0), |at| (at, at + 1));
+        let (from, to) = match (value, key) {
+            (Value::Object(fields), Value::Text(name)) => single(fields.position(name)),
+            (Value::Array(_), Value::Number(number)) => single(position(*number, length)),
+            (Value::Array(_), Value::Object(_)) => {
+                let bound = |name| key.get(name).cloned().unwrap_or(Value::Null);
+                bounds(&bound("start"), &bound("end"), length)?
             }
-            Ok(Value::array(items))
-        }
-        (Value::Array(items), Value::Object(_)) => {
-            let bound = |name| key.get(name).cloned().unwrap_or(Value::Null);
-            let (from, to) = bounds(&bound("start"), &bound("end"), items.len())?;
-            Ok(Value::array([&items[..from], &items[to..]].concat()))
-        }
-        _ => error(format!("Cannot delete field at {} index of {}", key.kind(), value.kind())),
+            _ => return error(format!("Cannot delete field at {} index of {}", key.kind(), value.kind())),
+        };
+        is_deleted[from..to].fill(true);
     }
+
+    Ok(match value {
+        Value::Array(items) => Value::Array(kept(items, &is_deleted)),
+        Value::Object(fields) => Value::Object(kept(fields, &is_deleted)),
+        other => other.clone(),
+    })
 }

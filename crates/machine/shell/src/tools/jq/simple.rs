@@ -72,7 +72,7 @@ pub fn to_entries(value: &Value) -> Result1 {
 }
 
 pub fn from_entries(value: &Value) -> Result1 {
-    let mut out: Vec<(Rc<str>, Value)> = Vec::new();
+    let mut out = super::parts::Parts::new(Vec::new());
     for entry in items(value)? {
         let field = |names: &[&str]| {
             names.iter().find_map(|name| entry.get(name).filter(|v| **v != Null && **v != Bool(false)))
@@ -91,12 +91,9 @@ pub fn from_entries(value: &Value) -> Result1 {
         };
         let names = ["value", "v", "Value", "V"];
         let value = names.iter().find_map(|name| entry.get(name)).cloned().unwrap_or(Null);
-        match out.iter_mut().find(|(own, _)| *own == key) {
-            Some(old) => old.1 = value,
-            None => out.push((key, value)),
-        }
+        out.insert(&key, value);
     }
-    Ok(Value::object(out))
+    Ok(Object(out))
 }
 
 pub fn has(place: &Value, key: &Value) -> Result1 {
@@ -198,9 +195,8 @@ pub fn call(name: &str, value: &Value, arguments: &[Value]) -> Option<Result1> {
         ("has", [key]) => has(value, key),
         ("contains", [part]) => contains(value, part),
         ("from_entries", []) => from_entries(value),
-        ("add", []) => {
-            items(value).and_then(|all| all.iter().try_fold(Null, |sum, item| operators::apply("+", &sum, item)))
-        }
+        ("add", []) => items(value)
+            .and_then(|all| all.iter().try_fold(Null, |sum, item| operators::apply_in_place("+", sum, item))),
         ("type", []) => Ok(Value::text(value.kind())),
         ("sort", []) => array(value, name).map(|mut all| {
             crate::order::sort_by(&mut all, Value::order);

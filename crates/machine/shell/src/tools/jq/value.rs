@@ -1,5 +1,6 @@
 //! Parses, prints and compares JSON values.
 
+use super::parts::{ITEM, Parts};
 use crate::os::meter::{self, Work};
 use std::cmp::Ordering;
 use std::rc::Rc;
@@ -11,8 +12,6 @@ pub const LONGEST: usize = 64 << 20;
 const MAX_DEPTH: u32 = 200;
 /// The same for a value that a filter builds.
 pub const DEEPEST: usize = 400;
-/// The bytes of an item of an array or object, without its content.
-const ITEM: usize = 24;
 
 #[derive(Debug, Clone, PartialEq)]
 pub enum Value {
@@ -25,22 +24,6 @@ pub enum Value {
     Object(Parts<(Rc<str>, Value)>),
 }
 
-/// The shared content of an array or an object. It knows its depth, so a filter can stop before the stack is too small
-/// to print, compare or free a value.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Parts<T> {
-    all: Rc<Vec<T>>,
-    depth: usize,
-}
-
-impl<T> std::ops::Deref for Parts<T> {
-    type Target = Vec<T>;
-
-    fn deref(&self) -> &Vec<T> {
-        &self.all
-    }
-}
-
 use Value::{Array, Bool, Null, Number, Object, Text};
 
 impl Value {
@@ -50,15 +33,11 @@ impl Value {
     }
 
     pub fn array(items: Vec<Value>) -> Self {
-        meter::count(Work::Copy, items.len() * ITEM);
-        let depth = items.iter().map(Value::depth).max().unwrap_or(0) + 1;
-        Array(Parts { all: Rc::new(items), depth })
+        Array(Parts::new(items))
     }
 
     pub fn object(items: Vec<(Rc<str>, Value)>) -> Self {
-        meter::count(Work::Copy, items.len() * ITEM);
-        let depth = items.iter().map(|(_, value)| value.depth()).max().unwrap_or(0) + 1;
-        Object(Parts { all: Rc::new(items), depth })
+        Object(Parts::new(items))
     }
 
     /// The number of arrays and objects around its innermost part.
@@ -74,10 +53,8 @@ impl Value {
         ITEM as u64
             + match self {
                 Text(text) if Rc::strong_count(text) == 1 => text.len() as u64,
-                Array(items) if Rc::strong_count(&items.all) == 1 => items.iter().map(Self::own_size).sum(),
-                Object(items) if Rc::strong_count(&items.all) == 1 => {
-                    items.iter().map(|(_, item)| item.own_size()).sum()
-                }
+                Array(items) if !items.is_shared() => items.iter().map(Self::own_size).sum(),
+                Object(items) if !items.is_shared() => items.iter().map(|(_, item)| item.own_size()).sum(),
                 _ => 0,
             }
     }
@@ -99,7 +76,7 @@ impl Value {
 
     pub fn get(&self, key: &str) -> Option<&Value> {
         match self {
-            Object(items) => items.iter().find(|(own, _)| &**own == key).map(|(_, value)| value),
+            Object(items) => items.position(key).map(|at| &items[at].1),
             _ => None,
         }
     }
@@ -343,12 +320,11 @@ impl<'a> Reader<'a> {
             }
             Some(b'{') => {
                 self.at += 1;
-                let mut items: Vec<(Rc<str>, Value)> = Vec::new();
+                let mut fields = Parts::new(Vec::new());
                 self.blank();
                 if self.accept(b'}') {
-                    return Ok(Value::object(items));
+                    return Ok(Object(fields));
                 }
-                let mut seen = sorted::SortedMap::new();
                 loop {
                     self.blank();
                     if self.peek() != Some(b'"') {
@@ -364,19 +340,10 @@ impl<'a> Reader<'a> {
                         return self.fail_after_token("Expected separator between values");
                     }
                     let value = self.value(depth + 1)?;
-                    match seen.get(&key) {
-                        Some(place) => {
-                            let place: &usize = place;
-                            items[*place].1 = value;
-                        }
-                        None => {
-                            seen.insert(key.clone(), items.len());
-                            items.push((key, value));
-                        }
-                    }
+                    fields.insert(&key, value);
                     self.blank();
                     if self.accept(b'}') {
-                        return Ok(Value::object(items));
+                        return Ok(Object(fields));
                     }
                     self.separator("Expected separator between values")?;
                 }
