@@ -10,6 +10,7 @@ mod outline;
 mod read;
 mod scalar;
 mod write;
+pub mod yq;
 
 pub use edit::{Edit, EditError};
 pub use encoding::text;

@@ -8,10 +8,14 @@ use saphyr_parser::{Event, Parser, ScalarStyle, StrInput};
 
 use super::lenient::repaired;
 use super::scalar::resolve;
+use super::yq::{Place, Quoted, is_old_boolean};
 
-/// The maximum nesting depth of collections, and the most values that aliases can stand for.
+/// The maximum nesting depth of collections.
 pub(crate) const MAX_DEPTH: usize = 200;
-const MAX_VALUES: usize = 200_000;
+/// The most values that aliases can stand for.
+const MAX_ALIASED: usize = 200_000;
+/// The most keys and values that a document can spell out.
+const MAX_VALUES: usize = 1_000_000;
 
 /// Parses the documents of a stream and skips empty ones. JSON objects can follow each other without a separator.
 ///
@@ -27,14 +31,23 @@ pub fn documents(text: &str) -> Result<Vec<Value>, String> {
 
 /// Parses the documents before the first invalid one, and returns its error, too; otherwise like [`documents`].
 pub fn stream(text: &str) -> (Vec<Value>, Option<String>) {
+    read_stream(text, None)
+}
+
+/// Like [`stream`]. With `quoted`, it reads as [`yq`](crate::yq) does.
+pub(crate) fn read_stream(text: &str, mut quoted: Option<&mut Quoted>) -> (Vec<Value>, Option<String>) {
     if text.trim_start().starts_with('{')
         && let Ok(objects) = json::sequence(text.as_bytes()).collect()
     {
+        if let Some(quoted) = quoted {
+            // In JSON, every string has quotes. The YAML reader notes them, as far as it gets.
+            let _ = read(text, &mut Vec::new(), Some(quoted));
+        }
         return (objects, None);
     }
     let mut found = Vec::new();
     for part in split(text) {
-        if let Err(why) = part.and_then(|part| read(part, &mut found)) {
+        if let Err(why) = part.and_then(|part| read(part, &mut found, quoted.as_deref_mut())) {
             return (found, Some(why));
         }
     }
@@ -62,7 +75,7 @@ fn split(text: &str) -> Vec<Result<&str, String>> {
 }
 
 /// Parses a document. If the forms that only Go accepts are not its only problem, the first error counts.
-fn read(text: &str, found: &mut Vec<Value>) -> Result<(), String> {
+fn read(text: &str, found: &mut Vec<Value>, mut quoted: Option<&mut Quoted>) -> Result<(), String> {
     if !text.chars().all(is_allowed) {
         return Err("yaml: control characters are not allowed".to_owned());
     }
@@ -72,7 +85,15 @@ fn read(text: &str, found: &mut Vec<Value>) -> Result<(), String> {
     let (mut text, mut first, before) = (Cow::Borrowed(text), None, found.len());
     loop {
         let parser = Parser::new_from_str(&text);
-        let mut reader = Reader { text: &text, parser, anchors: Vec::new(), values: 0, repaired: None };
+        let mut reader = Reader {
+            text: &text,
+            parser,
+            anchors: Vec::new(),
+            values: 0,
+            aliased: 0,
+            repaired: None,
+            quoted: quoted.as_deref_mut(),
+        };
         let Err(why) = reader.documents(found) else { return Ok(()) };
         let why = first.take().unwrap_or(why);
         budget = budget.saturating_sub(text.len().max(16 << 10));
@@ -93,8 +114,12 @@ struct Reader<'a> {
     parser: Parser<'a, StrInput<'a>>,
     anchors: Vec<(usize, Value)>,
     values: usize,
+    /// The number of values that its aliases stand for.
+    aliased: usize,
     /// The text to try instead, after an error that Go does not have.
     repaired: Option<String>,
+    /// The words with quotes so far, if it reads for `yq`.
+    quoted: Option<&'a mut Quoted>,
 }
 
 impl<'a> Reader<'a> {
@@ -104,7 +129,7 @@ impl<'a> Reader<'a> {
                 Event::StreamEnd => return Ok(()),
                 Event::DocumentStart(_) => {
                     let event = self.next()?;
-                    let value = self.value(event, 0)?;
+                    let value = self.value(event, 0, Place::Under(""))?;
                     if !value.is_null() {
                         found.push(value);
                     }
@@ -125,23 +150,37 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn value(&mut self, event: Event<'a>, depth: usize) -> Result<Value, String> {
+    fn value(&mut self, event: Event<'a>, depth: usize, place: Place) -> Result<Value, String> {
         self.values += 1;
         if depth > MAX_DEPTH {
             return Err("yaml: exceeded max depth of 10000".to_owned());
         }
         if self.values > MAX_VALUES {
+            return Err(format!(
+                "yaml: document has more than {MAX_VALUES} keys and values, the most that Kubarium reads"
+            ));
+        }
+        if self.aliased > MAX_ALIASED {
             return Err("yaml: document contains excessive aliasing".to_owned());
         }
         match event {
             Event::Alias(anchor) => {
                 let known = self.anchors.iter().find(|(id, _)| *id == anchor);
                 let value = known.map(|(_, value)| value.clone()).ok_or("yaml: unknown anchor")?;
-                self.values += size(&value);
+                self.aliased += size(&value);
                 Ok(value)
             }
             Event::Scalar(text, style, anchor, tag) => {
+                let is_word = self.quoted.is_some() && is_old_boolean(&text);
+                if let Some(quoted) = &mut self.quoted
+                    && is_word
+                    && style != ScalarStyle::Plain
+                {
+                    quoted.insert(place, &text);
+                }
+
                 let value = match tag.as_ref().map(|tag| tag.suffix.as_str()) {
+                    None if is_word => Value::from(text),
                     None if style == ScalarStyle::Plain => whole(resolve(&text)),
                     Some("int" | "float" | "bool" | "null") => whole(resolve(&text)),
                     Some("binary") => binary(&text)?,
@@ -154,7 +193,7 @@ impl<'a> Reader<'a> {
                 loop {
                     match self.next()? {
                         Event::SequenceEnd => return Ok(self.remember(anchor, Value::Array(items))),
-                        event => items.push(self.value(event, depth + 1)?),
+                        event => items.push(self.value(event, depth + 1, place)?),
                     }
                 }
             }
@@ -174,13 +213,13 @@ impl<'a> Reader<'a> {
                 event => event,
             };
             let is_merge = matches!(&event, Event::Scalar(key, ScalarStyle::Plain, ..) if key == "<<");
-            let key = match self.value(event, depth + 1)? {
+            let key = match self.value(event, depth + 1, Place::Key)? {
                 Value::String(key) => key,
                 Value::Array(_) | Value::Object(_) => return Err("yaml: invalid map key".to_owned()),
                 key => key.to_string().into(),
             };
             let event = self.next()?;
-            let value = self.value(event, depth + 1)?;
+            let value = self.value(event, depth + 1, Place::Under(&key))?;
             // If a key occurs twice, the last one counts. Unlike in the specification, that also holds for merged keys.
             if is_merge {
                 for (key, value) in merged(value)? {

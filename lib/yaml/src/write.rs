@@ -5,6 +5,7 @@ use json::Value;
 use std::cmp::Ordering;
 
 use super::scalar::is_text;
+use super::yq::{Place, Quoted, is_old_boolean};
 
 /// The column after which a line is folded at the next blank.
 const WIDTH: usize = 80;
@@ -14,7 +15,12 @@ const SIMPLE_KEY: usize = 128;
 
 /// Formats a document, which ends with a line break.
 pub fn write(value: &Value) -> String {
-    let mut writer = Writer { out: String::new(), column: 0 };
+    write_with(value, None)
+}
+
+/// Like [`write`]. With `quoted`, it writes as [`yq`](crate::yq) does.
+pub(crate) fn write_with(value: &Value, quoted: Option<&Quoted>) -> String {
+    let mut writer = Writer { out: String::new(), column: 0, quoted, key: "" };
     writer.node(value, 0, true);
     if !writer.out.ends_with('\n') {
         writer.line();
@@ -22,12 +28,15 @@ pub fn write(value: &Value) -> String {
     writer.out
 }
 
-struct Writer {
+struct Writer<'a> {
     out: String,
     column: usize,
+    quoted: Option<&'a Quoted>,
+    /// The key whose value it is writing.
+    key: &'a str,
 }
 
-impl Writer {
+impl<'a> Writer<'a> {
     fn put(&mut self, text: &str) {
         self.out.push_str(text);
         self.column += text.chars().count();
@@ -44,12 +53,14 @@ impl Writer {
     }
 
     /// Writes a value whose collections begin at `column`. `fresh` means that the line is still empty up to there.
-    fn node(&mut self, value: &Value, column: usize, fresh: bool) {
+    fn node(&mut self, value: &'a Value, column: usize, fresh: bool) {
         match value {
             Value::Object(fields) if !fields.is_empty() => {
                 let mut keys: Vec<_> = fields.keys().collect();
-                keys.sort_by(|a, b| natural(a, b));
-                for (i, key) in keys.iter().enumerate() {
+                if self.quoted.is_none() {
+                    keys.sort_by(|a, b| natural(a, b));
+                }
+                for (i, key) in keys.into_iter().enumerate() {
                     if i > 0 || !fresh {
                         self.begin(column);
                     }
@@ -61,7 +72,9 @@ impl Writer {
                         self.scalar(key, column, true);
                     }
                     self.put(":");
+                    let outer = std::mem::replace(&mut self.key, key.as_str());
                     self.field(&fields[key.as_str()], column);
+                    self.key = outer;
                 }
             }
             Value::Array(items) if !items.is_empty() => {
@@ -88,7 +101,7 @@ impl Writer {
     }
 
     /// Writes the value of a key that begins at `column`.
-    fn field(&mut self, value: &Value, column: usize) {
+    fn field(&mut self, value: &'a Value, column: usize) {
         match value {
             Value::Object(fields) if !fields.is_empty() => self.node(value, column + 2, false),
             Value::Array(items) if !items.is_empty() => self.node(value, column, false),
@@ -112,6 +125,11 @@ impl Writer {
 
     /// Writes a string. Continuation lines begin at `indent`.
     fn scalar(&mut self, text: &str, indent: usize, is_key: bool) {
+        let place = if is_key { Place::Key } else { Place::Under(self.key) };
+        if self.quoted.is_some_and(|quoted| is_old_boolean(text) && !quoted.contains(place, text)) {
+            return self.put(text);
+        }
+
         let shape = Shape::of(text);
         let many_lines = text.contains('\n');
         if many_lines && shape.block && !is_key {

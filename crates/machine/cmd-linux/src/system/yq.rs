@@ -27,7 +27,9 @@ fn filter_of(given: &str) -> String {
             filter = format!("{before}env.{name}{after}");
         }
     }
-    filter
+
+    // Unlike that of `jq`, its `keys` does not sort.
+    if filter.contains("keys") { format!("def keys: keys_unsorted; {filter}") } else { filter }
 }
 
 pub async fn run(process: &Process) -> i32 {
@@ -86,8 +88,8 @@ pub async fn run(process: &Process) -> i32 {
         }
     }
     for (name, source) in sources {
-        let documents = match yaml::documents(&source) {
-            Ok(documents) => documents,
+        let (documents, quoted) = match yaml::yq::documents(&source) {
+            Ok(read) => read,
             Err(why) => {
                 let name = if name.is_empty() { "-" } else { &name };
                 process.eprint(format!("Error: bad file '{name}': {why}\n"));
@@ -110,7 +112,7 @@ pub async fn run(process: &Process) -> i32 {
                 Value::String(plain) if !as_json || options.has("-r --raw-output --unwrapScalar") => plain.to_string(),
                 value if as_json && in_one_line => value.to_string(),
                 value if as_json => value.to_pretty_text(),
-                value => yaml::write(value),
+                value => yaml::yq::write(value, &quoted),
             };
             text.push_str(shown.trim_end_matches('\n'));
             text.push('\n');
