@@ -4,6 +4,7 @@ use calendar::micros::SECOND;
 use etcd::apply::{Damage, Snapshot};
 use etcd::server::{DataDir, Fields};
 use etcd_api::flags::Settings;
+use protocol::Quirk;
 use shell::{FsError, Process};
 
 use super::report::Report;
@@ -30,7 +31,8 @@ pub async fn identify(process: &Process, dir: &str, report: &Report<'_>) -> Resu
     let names = match files.list(&path) {
         Ok(names) => names,
         Err(error) => {
-            let error = crate::log::file_error("readdirent", dir, error);
+            let operation = if error == FsError::Denied { "open" } else { "readdirent" };
+            let error = crate::log::file_error(operation, dir, error);
             let fields = none().text("dir", dir).text("error", &error);
             report.line("fatal", "etcdmain/etcd.go:435", "failed to list data directory", fields).await;
             return Err(code::FAILED);
@@ -102,6 +104,13 @@ pub async fn open(
     let path = datadir::database(&settings.data_dir);
     wait_for_lock(run, report, data, &path).await;
     let files = process.fs();
+    // The member itself reads as root, so it would not notice (etcd: server/etcdserver/bootstrap.go).
+    if let Err(error @ FsError::Denied) = files.list(&format!("{data}/member"))
+        && !run.revision.keeps(Quirk::EtcdIgnoresOwner)
+    {
+        let cause = crate::log::file_error("open", &format!("{}/member/.touch", settings.data_dir), error);
+        return Err(Ending::Failed(format!("cannot access member directory: {cause}")));
+    }
     let database = files.read(&datadir::database(data)).ok();
     let began = process.now();
     process.sleep(OPENING + database.as_ref().map_or(0, |file| file.len() as u64 / 500)).await;
