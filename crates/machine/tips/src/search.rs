@@ -90,7 +90,8 @@ impl<'a> Search<'a> {
         // A test in a script only matters if the script has failed, and no other command says why.
         let mut runs = line.runs();
         runs.retain(|run| !is_failed_test(run) || !matches!(run.outermost().code(), None | Some(0)));
-        runs.sort_by_key(|run| is_failed_test(run));
+        // An error comes before a remark on a command that has worked.
+        runs.sort_by_key(|run| (is_failed_test(run), run.code() == Some(0)));
         runs.into_iter().filter_map(|run| Case::new(self, line, run)).collect()
     }
 

@@ -6,6 +6,9 @@ use crate::finding::{Finding, is_number, say};
 use cmd_etcd::facts::Reply;
 use etcd_api::rpc::errors;
 
+/// The most hexadecimal digits in the ID of a lease.
+const ID_DIGITS: usize = 16;
+
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let operands = call.operands();
     let id = match call.path[..] {
@@ -37,6 +40,13 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
             say!("This is the lease's ID in decimal, as JSON shows it. etcdctl needs it in hexadecimal."),
             call.args.replace_part(id, &format!("{lease:x}")),
         )?
+    } else if leases.iter().any(|lease| is_rounded(id, *lease)) {
+        say!(
+            "This ID has been rounded, because it is too long for the numbers of a tool such as `jq`. Take it as text \
+             from `etcdctl lease grant` or `etcdctl lease list`, which print it in hexadecimal."
+        )
+    } else if id.len() > ID_DIGITS && is_number(id) {
+        say!("This is a decimal number, but etcdctl needs the ID in hexadecimal. `etcdctl lease list` shows the IDs.")
     } else if let Some(digits) = id.strip_prefix("0x") {
         call.offer(say!("Write the hexadecimal ID of a lease without `0x`."), call.args.replace_part(id, digits))?
     } else if id.len() < 6 && is_number(id.trim_end_matches(['s', 'm', 'h'])) {
@@ -58,6 +68,16 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         )
     };
     Some(finding.at(id))
+}
+
+/// Whether a word is what remains of a lease's ID after a tool has read it as a floating-point number, in decimal or
+/// in hexadecimal. Leases follow each other closely, so being near an ID is not enough.
+fn is_rounded(word: &str, lease: i64) -> bool {
+    let float = lease as f64;
+    // A tool prints either all digits, or only those that it needs, and then zeros.
+    let printed = [format!("{float:.0}"), float.to_string()];
+    let mut numbers = printed.iter().filter_map(|digits| digits.parse::<i64>().ok());
+    numbers.any(|number| number != lease && (word == number.to_string() || i64::from_str_radix(word, 16) == Ok(number)))
 }
 
 fn lifetime(call: &Call<'_>, operands: &[&str]) -> Option<Finding> {

@@ -44,8 +44,8 @@ const MEANINGS: &[Meaning] = &[
     },
     Meaning {
         error: errors::too_many_ops,
-        text: "Each part of a transaction can have at most 128 lines, unless etcd runs with another `--max-txn- \
-               ops`. Split the work into several transactions.",
+        text: "Each part of a transaction can have at most 128 lines, unless etcd runs with another \
+               `--max-txn-ops`. Split the work into several transactions.",
         note: "transactions",
     },
     Meaning {
@@ -118,8 +118,19 @@ const MEANINGS: &[Meaning] = &[
 ];
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
-    let too_large = || call.run.fact::<TooLargeToSend>().map(|_| errors::request_too_large().into());
-    let status = call.run.fact::<Status>().or_else(too_large).filter(|_| call.has_failed())?;
+    if !call.has_failed() {
+        return None;
+    }
+    // etcd: client/v3/options.go, `defaultMaxCallSendMsgSize`.
+    if call.run.fact::<TooLargeToSend>().is_some() {
+        let finding = say!(
+            "etcdctl has not sent this request, because it exceeds the client's own limit, which is 2 MiB by default. \
+             The server has another, by default 1.5 MiB. Keep large data elsewhere, and store its address."
+        );
+        return Some(finding.see("key-value-store"));
+    }
+
+    let status = call.run.fact::<Status>()?;
     let meaning = MEANINGS.iter().find(|meaning| (meaning.error)() == *status)?;
     Some(say!("{}", meaning.text).see(meaning.note))
 }
