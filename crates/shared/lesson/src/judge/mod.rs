@@ -41,7 +41,7 @@ pub use state::{Change, Item, State};
 use crate::step::Task;
 use call::Call;
 use fit::{Brief, Deed, Fit};
-use protocol::record::LineRecord;
+use protocol::record::{Effect, LineRecord};
 use work::Work;
 
 /// The most lines of an [`Entry`]. A pasted script can have any number.
@@ -207,10 +207,21 @@ fn difference(own: &[LineRecord], model: &[LineRecord], wording: &str) -> Option
 
 /// A sentence on a line that asks another question than a model answer, or makes another kind of change.
 fn other_purpose(own: &[LineRecord], model: &[LineRecord]) -> Option<String> {
-    let last_call =
-        |lines: &[LineRecord]| lines.iter().flat_map(|line| &line.runs).flat_map(call::of_run).rfind(Call::is_of_tool);
     let (own, wanted) = (last_call(own)?, last_call(model)?);
     purpose::contrast(&own, &wanted).filter(|_| own.is_look() == wanted.is_look())
+}
+
+/// Whether a line has changed something with the command of a model answer, although the view of its drill does not
+/// show it, as with a snapshot in another folder.
+fn is_change_elsewhere(own: &[LineRecord], model: &[LineRecord]) -> bool {
+    let (Some(call), Some(wanted)) = (last_call(own), last_call(model)) else { return false };
+    let has_effect = own.iter().flat_map(|line| &line.effects).any(|effect| *effect != Effect::Shell);
+    has_effect && !call.is_look() && call.title() == wanted.title()
+}
+
+/// The last call of a tool in some lines.
+fn last_call(lines: &[LineRecord]) -> Option<Call> {
+    lines.iter().flat_map(|line| &line.runs).flat_map(call::of_run).rfind(Call::is_of_tool)
 }
 
 /// How a call that has missed the goal differs from a call of the solution.

@@ -123,7 +123,7 @@ impl Rehearsed<'_> {
         self.mistakes.iter().find(is_alike)
     }
 
-    /// The kind of a line that has changed nothing, and what to say about it.
+    /// The kind of a line that has changed nothing in the view, and what to say about it.
     fn classify_harmless(&self, line: &str, outcome: &Outcome, shortfall: String) -> (AnswerKind, String) {
         let typed = split_words(line);
         if typed.iter().any(|word| matches!(*word, "--help" | "-h" | "help" | "man")) {
@@ -138,17 +138,18 @@ impl Rehearsed<'_> {
             return (AnswerKind::Slip, sentence);
         }
 
+        let [own, model] = [outcome, self.model].map(|outcome| outcome.lines.open().unwrap_or_default());
         let uses_tool = typed.iter().any(|word| is_tool(word));
         let kind = match outcome.end {
             Some(End::Incomplete | End::FullScreen | End::Exited(NOT_FOUND)) => AnswerKind::Slip,
             Some(End::Exited(1..)) if uses_tool => AnswerKind::Wrong,
             Some(End::Running) if uses_tool && printed(outcome, Stream::Out).is_empty() => AnswerKind::Wrong,
             _ if is_try(line, self.pattern, |text| self.values.fill(text)) => AnswerKind::Wrong,
+            _ if super::is_change_elsewhere(&own, &model) => AnswerKind::Wrong,
             _ => AnswerKind::Look,
         };
 
         if kind == AnswerKind::Look {
-            let [own, model] = [outcome, self.model].map(|outcome| outcome.lines.open().unwrap_or_default());
             return (kind, super::other_purpose(&own, &model).unwrap_or(shortfall));
         }
         match describe_difference(outcome, self.model, &self.wording).filter(|_| kind == AnswerKind::Wrong) {
