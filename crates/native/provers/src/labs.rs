@@ -176,7 +176,7 @@ mod tests {
 
     #[test]
     fn solved_labs_stay_solved_after_a_start_from_their_disks() {
-        for file in ["labs/167-data-that-stays.md", "labs/203-scratch-api-server.md", "labs/262-restore.md"] {
+        for file in ["labs/167-data-that-stays.md", "labs/203-scratch-api-server.md", "labs/261-restore.md"] {
             let proofs = proofs(&content(file), 0, 1).unwrap();
             disks::prove(&proofs[0].claims).unwrap_or_else(|problem| panic!("{file}: {problem}"));
         }

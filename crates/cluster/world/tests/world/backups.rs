@@ -61,6 +61,35 @@ const RESTORES: [(&str, &str); 15] = [
     ("bump; mv $manifests/kube-apiserver.yaml /root; switch", "no API server runs"),
 ];
 
+/// Shell functions for the restore of an etcd that runs as a service.
+const SERVICE_STEPS: &str = r#"
+    restore() { etcdutl snapshot restore /opt/backup/etcd.db --data-dir /var/lib/new "$@"; }
+    bump() { restore --bump-revision 1000000000 --mark-compacted; }
+    own() { chown -R etcd:etcd /var/lib/new; }
+    edit() { sed -i 's#--data-dir=.*#--data-dir=/var/lib/new#' /etc/systemd/system/etcd.service; }
+    reload() { systemctl daemon-reload; }
+    restart() { systemctl restart "$@"; }
+    switch() { edit; reload; restart etcd; }
+    fake() { kubectl create namespace pay; kubectl -n pay create configmap ledger --from-literal=balance=4711; }"#;
+
+/// The attempts at that restore, each with the reason for which it fails.
+const SERVICE_RESTORES: [(&str, &str); 14] = [
+    ("restore; own; switch; restart kube-apiserver", PASSES),
+    ("fake; restart etcd kube-apiserver", "was created again, not restored"),
+    ("truncate -s 10000 /opt/backup/etcd.db; restore", "does not have the key|has been changed or overwritten"),
+    ("restore; switch", "/var/lib/new belongs to root"),
+    ("restore; chown etcd /var/lib/new; switch", "/var/lib/new/member belongs to root"),
+    ("restore; sed -i /^User/d /etc/systemd/system/etcd.service; switch", "no longer has the user etcd"),
+    ("restore; own; restart etcd", "the restored data is in /var/lib/new. The unit etcd does not name that directory."),
+    ("restore; own; edit; restart etcd", "systemd has not reloaded it"),
+    ("restore; own; edit; reload", "has not restarted since you changed its unit"),
+    ("restore; own; rm -r /var/lib/etcd; mv /var/lib/new /var/lib/etcd", "has not restarted since you replaced"),
+    ("restore; own; switch", "The API server has not been restarted"),
+    ("bump; own; switch", "The API server has not been restarted"),
+    ("restore; own; restart kube-apiserver; sleep 15; switch", "The API server has not been restarted"),
+    ("restore; own; systemctl stop kube-apiserver; switch", "The service kube-apiserver is not running."),
+];
+
 /// A prepared world with its check.
 struct Exercise {
     world: World,
@@ -98,6 +127,15 @@ impl Exercise {
         ask(&mut world, &format!("{TLS}\n{script}"));
         world.run_until(world.now() + 60 * SECOND);
         world
+    }
+
+    /// The lab on the restore of a service, 20 seconds after a script with the functions of [`SERVICE_STEPS`]. It needs
+    /// a new world each time, because a fork has no processes that systemd could restart.
+    fn service_after(content: &Content, script: &str) -> Self {
+        let mut lab = Self::lab(content, "restore-service");
+        ask(&mut lab.world, &format!("{SERVICE_STEPS}\n{script}"));
+        lab.world.run_until(lab.world.now() + 20 * SECOND);
+        lab
     }
 
     /// What the check says about the first goal; empty if that is reached.
@@ -150,6 +188,25 @@ fn only_a_current_snapshot_that_can_be_restored_is_a_backup() {
 }
 
 #[test]
+fn the_backup_lab_refuses_the_snapshot_of_another_etcd() {
+    let lab = Exercise::lab(&content(), "backup");
+    let before = "unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
+        etcd --data-dir /tmp/new --listen-peer-urls http://127.0.0.1:17380 \
+            --{listen,advertise}-client-urls=http://127.0.0.1:17379 &> /dev/null &
+        export ETCDCTL_ENDPOINTS=127.0.0.1:17379";
+
+    for (keys, reason) in [
+        ("key-{1..10}", "it lacks the key /registry/configmaps/default/settings-1."),
+        ("/registry/configmaps/default/settings-{1..6}", "its data is not the same as in this etcd."),
+    ] {
+        let attempt =
+            format!("for key in {keys}; do etcdctl put $key 1; done; etcdctl snapshot save /opt/backup/etcd.db");
+        let objection = lab.objection(&lab.after(&format!("{before}\n{attempt}")));
+        assert!(objection.contains(reason), "{objection}");
+    }
+}
+
+#[test]
 fn only_the_objects_of_the_backup_count_as_a_restored_cluster() {
     let content = content();
     let mut problems = Vec::new();
@@ -157,6 +214,36 @@ fn only_the_objects_of_the_backup_count_as_a_restored_cluster() {
         problems.extend(exercise.misjudged(&exercise.steps("/var/lib/etcd-new"), &RESTORES));
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn each_mistake_in_the_restore_of_a_service_is_named() {
+    let content = content();
+    let is_sampled = sample::one_in(4);
+
+    for (_, (attempt, reason)) in SERVICE_RESTORES.iter().enumerate().filter(|(position, _)| is_sampled(*position)) {
+        let lab = Exercise::service_after(&content, attempt);
+        let verdict = driver::check(&lab.world, &lab.check);
+        assert_eq!(verdict.reached, *reason == PASSES, "{attempt}: {}", verdict.says);
+        assert!(crate::why::lacks(&verdict.says, reason).is_none(), "{attempt}: {}", verdict.says);
+    }
+}
+
+/// The errors follow etcd's source (server/etcdmain/etcd.go, server/etcdserver/bootstrap.go).
+#[test]
+fn etcd_does_not_start_from_the_directories_of_another_user() {
+    let content = content();
+
+    for (repair, error) in [
+        (":", "open /var/lib/new: permission denied"),
+        (
+            "chown etcd /var/lib/new",
+            "cannot access member directory: open /var/lib/new/member/.touch: permission denied",
+        ),
+    ] {
+        let mut lab = Exercise::service_after(&content, &format!("restore; {repair}; switch"));
+        assert!(ask(&mut lab.world, "journalctl -u etcd -n 20").contains(error), "{repair}");
+    }
 }
 
 #[test]
