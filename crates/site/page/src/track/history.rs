@@ -6,6 +6,7 @@ use crate::store::kinds::learning::{self, Level};
 use crate::store::kinds::{drills, exams, incidents, labs};
 use crate::store::{Kind, Records};
 use lesson::chapter::Chapter;
+use lesson::moved::{CHAPTER, SCENE};
 use lesson::site::ESSAY;
 use lesson::syllabus::{NoteEntry, StepEntry, Syllabus};
 use lesson::track::{Item, ItemKind, Outline, read_outlines};
@@ -230,7 +231,20 @@ impl<'a> History<'a> {
             return closing;
         }
 
-        closing.min(self.borne_out(note, &note.steps))
+        closing.min(self.borne_out(note, &[note.steps.clone(), self.removed_steps(note)].concat()))
+    }
+
+    /// The steps that the learner has done, and that the note no longer has. They go on counting, so that a note stays
+    /// finished when it gets shorter.
+    fn removed_steps(&self, note: &NoteEntry) -> Vec<StepEntry> {
+        let mut removed = Vec::new();
+        for (id, level) in self.learning.levels.steps(&note.slug) {
+            let is_step = !id.starts_with(SCENE) && !id.starts_with(CHAPTER);
+            if is_step && level >= Level::Helped && note.steps.iter().all(|step| step.id != id) {
+                removed.push(StepEntry { id: id.to_owned(), is_asked: level == Level::Alone, figures_before: 0 });
+            }
+        }
+        removed
     }
 
     /// The highest standing that these steps of a note justify.

@@ -257,6 +257,21 @@ fn the_notes_of_3d0603ae_stay_finished_although_their_steps_have_changed() {
     }
 }
 
+#[test]
+fn a_note_of_a9612ccb5_stays_finished_if_it_has_lost_steps_that_you_did() {
+    for (slug, steps, expected) in [
+        ("endpoints-controllers", "list typo repair on-your-own", Standing::Alone),
+        ("watch-and-revisions", "watch open stop-watch fields close on-your-own", Standing::Alone),
+        ("service-does-not-answer", "call name endpoints selector on-your-own", Standing::Alone),
+        ("upgrading-a-cluster", "versions new-kubeadm plan apply on-your-own", Standing::Alone),
+        ("watch-and-revisions", "watch open stop-watch on-your-own", Standing::Seen),
+    ] {
+        with_history(&course(), &[(Kind::Levels, &finished_alone(slug, steps))], |history| {
+            assert_eq!(history.of_page(&format!("notes/{slug}")), expected, "{slug}: {steps}");
+        });
+    }
+}
+
 /// The notes on the components, each with the steps that it had in e483ab0de.
 pub const COMPONENTS_OF_E483AB0DE: [(&str, &str); 7] = [
     ("kube-apiserver", "address anonymous invalid create url raw post conflict forbidden options on-your-own"),
