@@ -3,10 +3,24 @@
 use crate::base::dom;
 use leptos::{html, prelude::*};
 use leptos_use_intersection_observer::use_intersection_observer;
+use leptos_use_interval_fn::use_interval_fn;
 use leptos_use_resize_observer::use_resize_observer;
 use std::time::Duration;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
+
+/// How often a page looks at the date, in milliseconds. One timer for midnight would be late after the computer has slept.
+const DATE_INTERVAL: u64 = 5_000;
+
+/// The days since 1970 in the learner's time zone. They go on in a tab that stays open.
+pub fn use_today() -> Memo<u32> {
+    let tick = Trigger::new();
+    use_interval_fn(move || tick.notify(), DATE_INTERVAL);
+    Memo::new(move |_| {
+        tick.track();
+        dom::today()
+    })
+}
 
 /// Calls a function before the browser's next frame, when all views have followed their signals.
 pub fn in_next_frame(call: impl FnOnce() + 'static) {

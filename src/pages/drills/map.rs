@@ -1,7 +1,7 @@
 //! The page between rounds: a way into each tool, and the map of the commands that you know.
 
 use super::{backup::BackupReminder, progress::Streak};
-use crate::base::{dom, route::Route, router::Router};
+use crate::base::{route::Route, router::Router};
 use crate::link::store::{self, kinds::drills::Record};
 use leptos::prelude::*;
 use lesson::drill::{Deck, Drill, Drills, TOOLS};
@@ -30,10 +30,12 @@ pub fn Map(
     drills: Arc<Drills>,
     /// The names in the address, which no drill has; empty if the address has none.
     unknown: String,
+    /// The local day since 1970.
+    today: u32,
 ) -> impl IntoView {
     let record = Arc::new(Record::with_notes(store::get(), &drills.entries()));
-    let cards = TOOLS.map(|tool| view! { <ToolCard tool drills=drills.clone() record=record.clone() /> });
-    let maps = TOOLS.map(|tool| view! { <ToolMap tool drills=drills.clone() record=record.clone() /> });
+    let cards = TOOLS.map(|tool| view! { <ToolCard tool drills=drills.clone() record=record.clone() today /> });
+    let maps = TOOLS.map(|tool| view! { <ToolMap tool drills=drills.clone() record=record.clone() today /> });
     let sheets = CHEAT_SHEETS.map(|sheet| view! { <a href=sheet.path>{sheet.title}</a> });
 
     view! {
@@ -55,9 +57,8 @@ pub fn Map(
 
 /// The card from which the rounds of a tool start, with a square for each of its everyday commands.
 #[component]
-fn ToolCard(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>) -> impl IntoView {
+fn ToolCard(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>, today: u32) -> impl IntoView {
     let router: Router = expect_context();
-    let today = dom::today();
     let progress = ToolProgress::new(tool, &drills.entries(), &record, today);
     let words = match progress {
         ToolProgress { last_day: None, core, .. } => format!("{core} everyday commands, each with an example"),
@@ -94,13 +95,13 @@ fn ToolCard(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>) -> imp
 
 /// The decks of a tool, below a legend.
 #[component]
-fn ToolMap(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>) -> impl IntoView {
+fn ToolMap(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>, today: u32) -> impl IntoView {
     let legend = [Mastery::Known, Mastery::Due, Mastery::Missed, Mastery::New].map(|mastery| {
         let (state, words) = look(mastery);
         view! { <span data-state=state>{words}</span> }
     });
     let decks = drills.decks.iter().filter(|deck| deck.tool == tool);
-    let decks = decks.map(|deck| view! { <DeckCard deck core=&drills.core record=&record /> }).collect_view();
+    let decks = decks.map(|deck| view! { <DeckCard deck core=&drills.core record=&record today /> }).collect_view();
 
     view! {
         <div class="drill-top drill-legend">
@@ -118,9 +119,9 @@ fn DeckCard<'a>(
     /// The ids of the everyday commands.
     core: &'a [String],
     record: &'a Record,
+    today: u32,
 ) -> impl IntoView + use<> {
     let router: Router = expect_context();
-    let today = dom::today();
     let chip = |drill: &Drill| {
         let (state, words) = look(Mastery::new(record, &drill.id, today));
         let is_core = core.contains(&drill.id);

@@ -9,6 +9,7 @@ use crate::base::{
     router::Router,
 };
 use crate::link::embed;
+use crate::views::hooks::use_today;
 use leptos::{either::Either, prelude::*};
 use lesson::{
     drill::Drills,
@@ -67,7 +68,8 @@ fn RoundsOrMap(drills: Arc<Drills>, names: String, setting: Setting, on_stop: Ca
         if !names.is_empty() {
             embed::tell(expect_context(), embed::Event::Missing);
         }
-        return Either::Left(view! { <Map drills unknown=names /> });
+        let today = use_today();
+        return Either::Left(move || view! { <Map drills=drills.clone() unknown=names.clone() today=today.get() /> });
     }
 
     let [sheet, _] = CHEAT_SHEETS;

@@ -20,6 +20,7 @@ pub fn Summary(link: RoundLink) -> impl IntoView {
     // An embedded round remembers nothing, and has no map.
     let has_record = !link.router.embedded;
     let is_saved = has_record && !link.peek(Round::is_unsaved);
+    let way_back = link.peek(Round::way_back);
 
     let repeat_button = NodeRef::<Button>::new();
     let start_button = NodeRef::<Button>::new();
@@ -38,7 +39,7 @@ pub fn Summary(link: RoundLink) -> impl IntoView {
                 {format!("{} of {asked} from memory", asked - missed)}
             </Heading>
             <div>{has_record.then(|| view! { <Standing link missed /> })}</div>
-            {(link.setting == Setting::Page).then(|| view! { <NextUp takes_focus=missed == 0 /> })}
+            {(link.setting == Setting::Page).then(|| view! { <NextUp takes_focus=missed == 0 way_back /> })}
             <div class="drill-buttons">
                 {(missed > 0).then(|| view! {
                     <button type="button" class="button primary repeat" node_ref=repeat_button on:click=repeat>

@@ -3,11 +3,9 @@
 
 use super::course::{use_course, use_progress_changes};
 use super::links::LeadLink;
-use crate::base::{
-    dom,
-    island::{Mount, Place},
-};
+use crate::base::island::{Mount, Place};
 use crate::link::store;
+use crate::views::hooks::use_today;
 use leptos::prelude::*;
 use page::track::History;
 use page::track::etcd_way::{Card, Row};
@@ -17,12 +15,13 @@ use page::track::etcd_way::{Card, Row};
 pub fn EtcdWay(island: Place) -> impl IntoView {
     let course = use_course();
     let changes = use_progress_changes();
+    let today = use_today();
 
     move || {
         changes.track();
         let course = course.get()??;
         let at = Place::new(island.element().closest("main").ok()??).find(".etcd-way")?;
-        let Card { rows, button } = Card::new(&History::read(store::get(), &course), dom::today());
+        let Card { rows, button } = Card::new(&History::read(store::get(), &course), today.get());
 
         Some(view! {
             <Mount at replace=true>

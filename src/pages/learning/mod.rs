@@ -25,6 +25,7 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{note::Run, store};
+use course::use_progress_changes;
 use etcd_way::EtcdWay;
 use leptos::prelude::*;
 use lesson::data::Island;
@@ -50,9 +51,16 @@ pub fn Learning(text: Text, runs: Vec<Run>) -> impl IntoView {
         _ => false,
     };
     let is_tour = matches!(router.route.get_untracked(), Route::Tour | Route::Cluster | Route::Console);
-    let is_needed = !is_tour && !text.islands(|island| needs_part(island).then_some(())).is_empty();
 
-    is_needed.then(|| view! { <Lazy view=move || lazy_learning(text, runs.clone()) fallback=|| () /> })
+    // A first visit can get its progress from another tab.
+    let changes = use_progress_changes();
+    let is_needed = Memo::new(move |was_needed: Option<&bool>| {
+        changes.track();
+        was_needed == Some(&true) || !is_tour && !text.islands(|island| needs_part(island).then_some(())).is_empty()
+    });
+
+    let load = move || lazy_learning(text, runs.clone());
+    view! { <Show when=move || is_needed.get()><Lazy view=load.clone() fallback=|| () /></Show> }
 }
 
 #[wasm_split(learning, fallible)]

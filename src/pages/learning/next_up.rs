@@ -28,6 +28,15 @@ struct Next {
     is_in_today: bool,
 }
 
+/// What a page knows about where it leads. The properties of [`NextUp`] describe its fields.
+#[derive(Clone, Default)]
+struct Directions {
+    gaps: Vec<Gap>,
+    way_back: Option<Lead>,
+    leads_back: bool,
+    address: Option<String>,
+}
+
 /// The next thing in the round of Today or in the learner's track, if the open page is in one of them.
 #[component]
 pub fn NextUp(
@@ -37,6 +46,9 @@ pub fn NextUp(
     /// What a result has shown to be missing, which comes before anything new.
     #[prop(optional)]
     gaps: Vec<Gap>,
+    /// The link for a page that is in neither.
+    #[prop(optional_no_strip)]
+    way_back: Option<Lead>,
     /// Whether the page otherwise leads back to the path.
     #[prop(optional)]
     leads_back: bool,
@@ -53,20 +65,15 @@ pub fn NextUp(
     if router.embedded {
         return Either::Left(otherwise.run());
     }
-    let load = move || lazy_next_up(takes_focus, gaps.clone(), leads_back, address.clone(), otherwise.clone());
+    let directions = Directions { gaps, way_back, leads_back, address };
+    let load = move || lazy_next_up(takes_focus, directions.clone(), otherwise.clone());
     Either::Right(view! { <Lazy view=load fallback=|| () /> })
 }
 
 #[wasm_split(learning, fallible)]
-fn lazy_next_up(
-    takes_focus: bool,
-    gaps: Vec<Gap>,
-    leads_back: bool,
-    address: Option<String>,
-    otherwise: ViewFn,
-) -> LazyView {
+fn lazy_next_up(takes_focus: bool, directions: Directions, otherwise: ViewFn) -> LazyView {
     Ok(ViewFn::from(move || {
-        let next = use_next(gaps.clone(), leads_back, address.clone());
+        let next = use_next(directions.clone());
         let otherwise = otherwise.clone();
 
         move || match next.get()? {
@@ -89,7 +96,7 @@ pub fn Footer(place: Place, title: String) -> impl IntoView {
     }
 
     // Outside a track, a lab leads to the next lab, and a note back to the path.
-    let next = use_next(Vec::new(), matches!(route, Route::Note(_)), None);
+    let next = use_next(Directions { leads_back: matches!(route, Route::Note(_)), ..Directions::default() });
     let link = move || {
         let next = next.get()??;
         if let Some(neighbours) = place.find(".neighbours").map(Place::element) {
@@ -105,7 +112,7 @@ pub fn Footer(place: Place, title: String) -> impl IntoView {
 
 /// `None` while the course is loading, and then `None` within if the page leads nowhere. It also updates the trail in
 /// the list of notes.
-fn use_next(gaps: Vec<Gap>, leads_back: bool, address: Option<String>) -> Memo<Option<Option<Next>>> {
+fn use_next(Directions { gaps, way_back, leads_back, address }: Directions) -> Memo<Option<Option<Next>>> {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
     let course = use_course();
@@ -128,6 +135,7 @@ fn use_next(gaps: Vec<Gap>, leads_back: bool, address: Option<String>) -> Memo<O
             let next = history.close_gap(&gaps).map(aside);
             next.or_else(|| round.as_ref().map(|round| in_today(round, &history)))
                 .or_else(|| in_track(&address, &history))
+                .or_else(|| way_back.clone().map(aside))
                 .or_else(|| leads_back.then(|| aside(history.next(Vantage::EndOf(&address)))))
         });
         Some(next)

@@ -2,11 +2,9 @@
 
 use super::course::{use_course, use_progress_changes};
 use super::links::{LeadLink, Signpost, Suggestions};
-use crate::base::{
-    dom,
-    island::{Mount, Place},
-};
+use crate::base::island::{Mount, Place};
 use crate::link::{progress::Progress, store};
+use crate::views::hooks::use_today;
 use leptos::{either::Either, prelude::*};
 use lesson::site::TODAY;
 use page::today::{Round, outlook, suggestions};
@@ -19,13 +17,14 @@ pub fn ResumeCard(place: Place) -> impl IntoView {
     let progress: Progress = expect_context();
     let course = use_course();
     let changes = use_progress_changes();
+    let today = use_today();
 
     move || {
         changes.track();
         let course = course.get()??;
         let history = History::read(store::get(), &course);
-        let round = Round::resume(progress.round.get_untracked(), &history, dom::today());
-        let leads = suggestions(&history, dom::today());
+        let round = Round::resume(progress.round.get_untracked(), &history, today.get());
+        let leads = suggestions(&history, today.get());
 
         let advice = history.next(Vantage::Home);
         let (lead, afterward) = match round.remaining() {
@@ -63,16 +62,17 @@ pub fn DueCard(place: Place) -> impl IntoView {
     let progress: Progress = expect_context();
     let course = use_course();
     let changes = use_progress_changes();
+    let today = use_today();
 
     move || {
         changes.track();
         let course = course.get()??;
         let history = History::read(store::get(), &course);
-        let round = Round::resume(progress.round.get_untracked(), &history, dom::today());
-        let leads = suggestions(&history, dom::today());
+        let round = Round::resume(progress.round.get_untracked(), &history, today.get());
+        let leads = suggestions(&history, today.get());
 
         let (lead, due) = match round.remaining() {
-            0 => (history.next(Vantage::Home), format!("Nothing is due. {}", outlook(&history, dom::today()))),
+            0 => (history.next(Vantage::Home), format!("Nothing is due. {}", outlook(&history, today.get()))),
             _ => (to_today(&round), format!("Due today: {}.", round.contents())),
         };
         Some(view! {

@@ -6,6 +6,7 @@ use super::review::{AskedPrediction, AskedQuiz};
 use crate::base::dom;
 use crate::link::{progress::Progress, store};
 use crate::pages::questions::PictureQuestion;
+use crate::views::hooks::use_today;
 use leptos::{
     either::{Either, EitherOf3, EitherOf4},
     html,
@@ -40,6 +41,18 @@ fn RoundOfToday(course: Arc<Course>) -> impl IntoView {
 
     let round = RwSignal::new(Round::resume(progress.round.get_untracked(), &history, dom::today()));
     Effect::new(move || progress.round.set(Some(round.get())));
+
+    // A new day must not take away the question that you are answering.
+    let today = use_today();
+    let plan_new_day = {
+        let course = course.clone();
+        move |today: &u32, _: Option<&u32>, _| {
+            if round.read_untracked().current().is_none() {
+                round.set(Round::plan(&History::read(store::get(), &course), *today));
+            }
+        }
+    };
+    Effect::watch(move || today.get(), plan_new_day, false);
 
     // The button that was pressed disappears with its turn.
     let stage = NodeRef::<html::Section>::new();

@@ -1,4 +1,4 @@
-// The way through etcdctl on /etcd. crates/site/page/tests/page/continuation.rs has the rules.
+// The way through etcdctl on /etcd, and on into the track. crates/site/page/tests/page/continuation.rs has the rules.
 import type { Page } from '@playwright/test';
 import { drawnValue } from '../support/lab-values';
 import { button, door, excess, expect, type Site, test, violations } from '../support/site';
@@ -70,7 +70,38 @@ test('the card on /etcd has the same four exercises with and without progress', 
   await expect(page.getByRole('link', { name: 'etcd: done' })).toBeVisible();
 });
 
-test('main buttons lead from the drills to the timed restore, and a day later to what is due', async ({ site, page }) => {
+test('what becomes due appears without a reload, and its round leads back to the card', { tag: '@gate' }, async ({ site, page, context }) => {
+  await site.ready('etcd');
+  await expect(mainButton(page)).toHaveText('Start the drills');
+
+  // In another tab, you miss a drill.
+  const other = await context.newPage();
+  await other.goto('robots.txt');
+  await other.evaluate((day) => {
+    const today = Math.floor((Date.now() - new Date().getTimezoneOffset() * 60_000) / day);
+    localStorage.setItem('kubarium.drills', `drill keys/get ${today} 0\n`);
+  }, DAY);
+  await other.close();
+  await expect(card(page)).toContainText('0 of 40 known');
+
+  await page.clock.setSystemTime(Date.now() + DAY);
+  await expect(mainButton(page)).toHaveText('Repeat 1 command');
+  await mainButton(page).click();
+
+  const prompt = page.getByRole('textbox', { name: 'Your command' });
+  await expect(page.locator('.drills .task-bar')).toHaveAttribute('data-state', 'open');
+  await prompt.fill(`etcdctl get ${await page.locator('.drills .task-title code').innerText()}`);
+  await prompt.press('Enter');
+  await expect(prompt).toHaveAttribute('placeholder', 'Press Enter to go on');
+  await prompt.press('Enter');
+
+  await expect(page.getByRole('link', { name: /^Back to your exercises/ })).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(card(page)).toContainText('1 of 40 known');
+  await expect(mainButton(page)).toHaveText('Continue');
+});
+
+test('main buttons lead from the drills into the track, and a day later to what is due', async ({ site, page }) => {
   test.slow();
   const next = (title: RegExp) => page.locator('.signpost').filter({ hasText: title }).first();
 
@@ -109,11 +140,19 @@ test('main buttons lead from the drills to the timed restore, and a day later to
 
   await door(page, 'etcdctl').click();
   await expect(card(page)).toContainText(/best \d:\d\d/);
-  await expect(mainButton(page)).toHaveText('Learn more commands');
+  await expect(mainButton(page)).toHaveText('Start “Operate etcd”');
+  await mainButton(page).click();
 
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('How etcd works');
+  const chapters = page.getByRole('navigation', { name: 'Chapters' });
+  await expect(chapters.getByRole('link').first()).toHaveText(/^1\s*Install etcd/);
+  await chapters.getByRole('link', { name: /A snapshot brings the data back/ }).click();
+  await expect(page.locator('.track-nav')).toContainText(/in Operate etcd.*First steps with etcd/);
+
+  await door(page, 'etcdctl').click();
+  await expect(mainButton(page)).toHaveText(/“Operate etcd”$/);
   await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
   await page.setViewportSize({ width: 390, height: 664 });
-  await page.reload();
   await expect(mainButton(page)).toHaveText('Repeat 6 commands');
   expect(await excess(page)).toBeLessThanOrEqual(0);
 });

@@ -15,7 +15,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await expect(page.getByText(/^1 of \d+ done$/)).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);
   await page.getByRole('link', { name: /^Continue/ }).click();
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Quorum and Raft');
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('How etcd works');
   await expect((await site.sidebar('Your track')).getByRole('link', { name: 'Replace an etcd member' })).toBeVisible();
   await button(page, 'Contents').click();
   await site.ready('notes/key-value-store');

@@ -47,10 +47,9 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
     sh::files().create_dir(folder)?;
     let context = Context::new(base, &content.glossary);
     let index = content.index();
-    let course = chapters::course(content);
     for (_, note) in &content.notes {
         let drills = content.drills.of_note(&note.slug, &lesson::plain_text(&note.body));
-        let page = self::note(&context, note, &drills, &index, &course);
+        let page = self::note(&context, note, &drills, &index, &chapters::course(content, note));
         sh::files().write_file(folder.join(format!("{}.html", note.slug)), page)?;
     }
     lab::write(&context, content, &index, &folder.join("labs"))?;

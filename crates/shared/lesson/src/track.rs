@@ -19,8 +19,10 @@ pub const ROUND: &str = "drills#";
 
 /// The track with which everybody begins.
 pub const ESSENTIALS: &str = "essentials";
-/// The tracks between which you then choose.
-pub const CHOICES: [&str; 3] = ["applications", "architecture", "etcd"];
+/// The track on etcd, with which you can also begin.
+pub const ETCD: &str = "etcd";
+/// The tracks between which you choose after the essentials.
+pub const CHOICES: [&str; 3] = ["applications", "architecture", ETCD];
 /// The tracks that prepare you for an exam. All that are not named here are side roads.
 pub const EXAMS: [&str; 2] = ["cka", "ckad"];
 

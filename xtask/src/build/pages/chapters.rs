@@ -13,25 +13,30 @@ use protocol::objects::Packed;
 
 use super::signpost;
 
-/// The notes of the essentials, whose chapters have one numbering. A note has one kind of cluster, so they are several.
-pub fn course(content: &Content) -> Vec<&Note> {
+/// The notes whose chapters share one numbering with this one: those of its stage in the essentials, or else only
+/// itself. A stage can have several notes, because a note has one kind of cluster.
+pub fn course<'a>(content: &'a Content, note: &'a Note) -> Vec<&'a Note> {
     let essentials = content.tracks.iter().filter(|(_, track)| track.slug == ESSENTIALS);
 
-    let mut notes = Vec::new();
-    for page in essentials.flat_map(|(_, track)| track.pages()) {
-        if let Page::Chapter { note: slug, .. } = page {
-            notes.extend(content.notes.iter().map(|(_, note)| note).find(|note| note.slug == *slug));
+    for stage in essentials.flat_map(|(_, track)| &track.stages) {
+        let mut notes = Vec::new();
+        for (_, page) in &stage.pages {
+            if let Page::Chapter { note: slug, .. } = page {
+                notes.extend(content.notes.iter().map(|(_, note)| note).find(|note| note.slug == *slug));
+            }
+        }
+        notes.dedup_by(|one, other| one.slug == other.slug);
+
+        if notes.iter().any(|part| part.slug == note.slug) {
+            return notes;
         }
     }
-    notes.dedup_by(|one, other| one.slug == other.slug);
-    notes
+    vec![note]
 }
 
-/// The title, the links to all chapters, and the chapters. A note outside the `course` is a course of its own.
+/// The title, the links to all chapters, and the chapters. The note is a part of the `course`.
 pub fn text(context: &Context<'_>, note: &Note, course: &[&Note]) -> String {
     let address = |id: &str| format!("{}notes/{}#{id}", context.base, note.slug);
-    let alone = [note];
-    let course = if course.iter().any(|part| part.slug == note.slug) { course } else { &alone };
     let earlier: usize = course.iter().take_while(|part| part.slug != note.slug).map(|part| part.chapters.len()).sum();
     let links = links(context.base, note, course);
 
@@ -105,11 +110,25 @@ mod tests {
             lesson::parse_note(&format!("notes/1-{slug}.md"), &file).unwrap()
         });
         let glossary = lesson::Glossary::default();
-        let page = |note: &Note| text(&Context::new("/", &glossary).for_page(), note, &[&first, &second]);
+        let page = |note: &Note, course: &[&Note]| text(&Context::new("/", &glossary).for_page(), note, course);
 
         for piece in ["\"/notes/first\" title=\"first\">1–2<", "title=\"a\">3<", "Chapter 4, about"] {
-            assert!(page(&second).contains(piece), "{piece}");
+            assert!(page(&second, &[&first, &second]).contains(piece), "{piece}");
         }
-        assert!(page(&outside).contains("Chapter 2, about") && !page(&outside).contains("other-note"));
+        let alone = page(&outside, &[&outside]);
+        assert!(alone.contains("Chapter 2, about") && !alone.contains("other-note"));
+    }
+
+    #[test]
+    fn the_chapters_on_etcd_count_from_one() {
+        let content = lesson::folder::read(&crate::sh::root().join("content")).unwrap();
+        let course_of = |slug: &str| {
+            let (_, note) = content.notes.iter().find(|(_, note)| note.slug == slug).unwrap();
+            Vec::from_iter(course(&content, note).into_iter().map(|part| part.slug.as_str()))
+        };
+
+        assert_eq!(course_of("how-kubernetes-works"), ["how-kubernetes-works"]);
+        assert_eq!(course_of("how-etcd-works"), ["how-etcd-works", "etcd-in-kubernetes"]);
+        assert_eq!(course_of("etcdctl"), ["etcdctl"]);
     }
 }

@@ -57,7 +57,7 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
     let [sheet, _] = CHEAT_SHEETS;
     let releases = format!("{}#releases", sheet.path);
     let doors = [
-        ("tracks/etcd", "Learn etcd step by step", "Notes and labs, from Raft and backups to leases and TLS."),
+        ("tracks/etcd", "Learn etcd step by step", "Notes and labs, from your first key to being on call."),
         (sheet.path, sheet.title, "The commands with their output, to look up or to print."),
         (&releases, "How do the releases differ?", "What has changed from etcd 3.3 to 3.7, and how to type it today."),
     ];

@@ -10,8 +10,10 @@ use std::sync::LazyLock;
 
 use lesson::folder::{self, Content};
 use lesson::site::ESSAY;
-use lesson::track::{CHOICES, ESSENTIALS, Outline, Page, Track, pace, parse_track, read_outlines, write_outlines};
-use lesson::{Block, Move, Note};
+use lesson::track::{
+    CHOICES, ESSENTIALS, ETCD, Outline, Page, Track, pace, parse_track, read_outlines, write_outlines,
+};
+use lesson::{Block, Move, Note, Target};
 use protocol::decisions::COMPONENTS;
 use vocabulary::{Terms, Wording, commands};
 
@@ -176,7 +178,7 @@ fn every_teaching_note_is_in_a_track() {
     };
     let outside: Vec<&String> = CONTENT.notes.iter().filter(|(_, it)| !is_inside(it)).map(|(_, it)| &it.slug).collect();
 
-    let references = ["what-is-simulated", "on-your-own-computer", "job-controller", "etcdctl", "etcd-playground"];
+    let references = ["what-is-simulated", "on-your-own-computer", "etcd-playground"];
     assert_eq!(outside, references, "only these references belong to no track");
 }
 
@@ -213,13 +215,50 @@ fn the_three_choices_come_in_any_order_and_have_all_components() {
     let choices = Vec::from_iter(CHOICES.iter().map(|slug| track(slug).unwrap()));
     for choice in &choices {
         let earlier_tracks = Vec::from_iter(choice.after.iter().filter(|name| track(name).is_some()));
-        assert_eq!(earlier_tracks, [ESSENTIALS], "{}", choice.slug);
+        let expected: &[&str] = if choice.slug == ETCD { &[] } else { &[ESSENTIALS] };
+        assert_eq!(earlier_tracks, expected, "{}", choice.slug);
     }
 
     for (component, name) in COMPONENTS {
         let mut stages = choices.iter().flat_map(|track| &track.stages);
         assert!(stages.any(|stage| stage.part == Some(component)), "nothing lights up {name}");
     }
+}
+
+#[test]
+fn the_track_on_etcd_needs_kubernetes_only_from_the_essay_on() {
+    let etcd = track(ETCD).unwrap();
+    assert_eq!(CONTENT.outline(etcd).items[0].path, "notes/how-etcd-works");
+
+    let essay = Page::Note(ESSAY.trim_start_matches("notes/").into());
+    for page in etcd.pages().take_while(|page| **page != essay) {
+        let setup = match page {
+            Page::Note(slug) | Page::Chapter { note: slug, .. } => note(slug).setup.as_ref().unwrap(),
+            Page::Lab(slug) => &CONTENT.labs.iter().find(|(_, lab)| lab.slug == *slug).unwrap().1.lab_setup,
+            _ => continue,
+        };
+        assert!(setup.kubernetes.is_none_or(|nodes| nodes.is_plain()), "{page:?}");
+    }
+}
+
+#[test]
+fn every_lab_on_etcd_is_in_its_track_or_linked_from_one_of_its_notes() {
+    let mut reached = Vec::new();
+    for page in track(ETCD).unwrap().pages() {
+        match page {
+            Page::Lab(slug) => reached.push(Target::Lab(slug.clone())),
+            Page::Note(slug) | Page::Chapter { note: slug, .. } => {
+                reached.extend(note(slug).references.iter().map(|reference| reference.target.clone()));
+            }
+            _ => {}
+        }
+    }
+
+    let labs = CONTENT.labs.iter().map(|(_, lab)| lab);
+    let on_etcd = labs.filter(|lab| lab.section.starts_with("etcd") || lab.slug == "scratch-etcd");
+    let missing =
+        Vec::from_iter(on_etcd.map(|lab| &lab.slug).filter(|slug| !reached.contains(&Target::Lab((*slug).clone()))));
+    assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]

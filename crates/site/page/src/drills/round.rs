@@ -6,6 +6,7 @@ use super::{Answer, Comeback, Grade, Mode, Purpose, Turn, plan};
 use crate::console::{chips::Chip, line::Line};
 use crate::store::Records;
 use crate::store::kinds::drills::{Recall, Record};
+use crate::track::{Lead, etcd_way};
 use lesson::drill::{Drills, Question, Staging};
 use lesson::judge::AnswerKind;
 use protocol::trial::{Outcome, Trial};
@@ -169,6 +170,11 @@ impl Round {
     /// The turns that are graded.
     pub fn questions(&self) -> impl Iterator<Item = &Turn> {
         self.turns.iter().filter(|turn| turn.purpose != Purpose::Example)
+    }
+
+    /// Where the round leads if it is neither in a track nor in Today: one on `etcdctl` leads to the card of that tool.
+    pub fn way_back(&self) -> Option<Lead> {
+        self.turns.iter().all(|turn| turn.deck.tool == etcd_way::TOOL).then(etcd_way::back_to_card)
     }
 
     /// Whether the browser has refused the latest grade. Each write includes the earlier ones.

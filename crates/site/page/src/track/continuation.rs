@@ -4,7 +4,7 @@
 use super::{CHOOSE, Following, History, Lead, MOCK_EXAM, Standing, TrackProgress, etcd_way, has_page, page_of};
 use crate::store::kinds::learning::Work;
 use lesson::site::{ARCHITECTURE, LABS, LEARN};
-use lesson::track::{CHOICES, ESSENTIALS, EXAMS, Item, ItemKind, Outline};
+use lesson::track::{CHOICES, ESSENTIALS, ETCD, EXAMS, Item, ItemKind, Outline};
 
 /// The small line above a link to something half-done.
 const RESUME: &str = "Continue where you were";
@@ -173,18 +173,21 @@ impl<'a> History<'a> {
         {
             return self.lead_to(essentials, item, &format!("Next track: {}", essentials.title));
         }
-
-        let reason = format!("You have reached the end of “{}”", finished.title);
-        Lead::new(&format!("{}#{CHOOSE}", LEARN.path), &reason, "Choose what to learn next")
+        choice_after(finished)
     }
 
     /// The track that the learner has left for it, or else the one on etcd.
     fn after_etcd_way(&self) -> Lead {
         let mut tracks = self.recent_work().into_iter().filter_map(|work| self.track_of(&work));
         let left = tracks.find(|track| !etcd_way::is(track));
-        match left.or(self.chosen()).filter(|track| self.is_open(track)) {
-            Some(track) => self.next_in(track),
-            None => Lead::new("tracks/etcd", "Go deeper with a track", "Operate etcd"),
+        if let Some(track) = left.or(self.chosen()).filter(|track| self.is_open(track)) {
+            return self.next_in(track);
+        }
+
+        let Some(track) = self.course.track(ETCD) else { return choice_after(etcd_way::outline()) };
+        match self.current(track) {
+            Some(item) => self.lead_to(track, item, &format!("Go on with the track “{}”", track.title)),
+            None => choice_after(track),
         }
     }
 
@@ -280,6 +283,12 @@ impl<'a> History<'a> {
             None => Lead::new(&format!("{page}#step-{step}"), reason, &format!("{title}, step {number}")),
         }
     }
+}
+
+/// The link to the choice between the tracks.
+fn choice_after(finished: &Outline) -> Lead {
+    let reason = format!("You have reached the end of “{}”", finished.title);
+    Lead::new(&format!("{}#{CHOOSE}", LEARN.path), &reason, "Choose what to learn next")
 }
 
 fn announce(item: &Item) -> &'static str {

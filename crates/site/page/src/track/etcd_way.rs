@@ -1,8 +1,9 @@
 //! The way through `etcdctl`: everyday commands, a backup, a restore, and the restore against the clock.
 //!
-//! It leads from page to page as a track does. Its own page is `/etcd`, which shows it as a [`Card`].
+//! It leads from page to page as a track does, and then into the track on etcd. Its own page is `/etcd`, which shows it
+//! as a [`Card`].
 
-use super::{Following, History, Lead, Standing};
+use super::{Following, History, Lead, Standing, TrackProgress, Vantage};
 use crate::drills::ToolProgress;
 use crate::exam::{Choice, TIMED_RESTORE_FRAGMENT, TIMED_RESTORE_TITLE, best_restore};
 use crate::store::kinds::exams::Exam;
@@ -10,7 +11,7 @@ use crate::store::kinds::learning::Miss;
 use crate::time::countdown;
 use crate::today::{AGAIN, DRILLS_MAX, due_drills, is_restore_due};
 use crate::words::count;
-use lesson::track::{Item, ItemKind, Outline, ROUND};
+use lesson::track::{ETCD, Item, ItemKind, Outline, ROUND};
 use protocol::decisions::Component;
 use std::sync::LazyLock;
 
@@ -68,6 +69,11 @@ pub fn timed_restore_address() -> String {
     format!("exam#{TIMED_RESTORE_FRAGMENT}")
 }
 
+/// The link back to the card, for the end of a round that is in no track.
+pub fn back_to_card() -> Lead {
+    Lead::new(lesson::site::ETCD.path, "Back to your exercises", Card::TITLE)
+}
+
 /// The way with the learner's progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Card {
@@ -92,8 +98,8 @@ pub struct Row {
 impl Card {
     pub const TITLE: &str = "Practice etcdctl";
 
-    /// The button offers what is due, then what comes next, then new commands, and at last a better time. `today` is a
-    /// local day since 1970.
+    /// The button offers what is due, then the next exercise, then the track on etcd, then new commands, and at last a
+    /// better time. `today` is a local day since 1970.
     pub fn new(history: &History<'_>, today: u32) -> Self {
         let way = outline();
         let commands = ToolProgress::new(TOOL, &history.course.syllabus.drills, &history.drills, today);
@@ -109,6 +115,7 @@ impl Card {
             (Some(index), _) => (index, format!("Repeat the {}", EXERCISES[index].noun)),
             (None, Some(index)) if history.is_under_way(EXERCISES[index].id) => (index, "Continue".to_owned()),
             (None, Some(index)) => (index, EXERCISES[index].invitation.to_owned()),
+            (None, None) if let Some(button) = into_track(history) => return Self { rows, button },
             (None, None) if commands.core_new > 0 => (0, "Learn more commands".to_owned()),
             (None, None) => (rows.len() - 1, "Beat your time".to_owned()),
         };
@@ -116,6 +123,15 @@ impl Card {
         rows[index].is_current = true;
         Self { button: Lead { title: label, ..rows[index].link.clone() }, rows }
     }
+}
+
+/// The button for the learner's next page in the track on etcd; `None` once that track is over.
+fn into_track(history: &History<'_>) -> Option<Lead> {
+    let track = history.course.track(ETCD).filter(|track| history.current(track).is_some())?;
+    let has_begun = TrackProgress::new(track, history).summary().is_some();
+
+    let verb = if has_begun { "Continue" } else { "Start" };
+    Some(Lead { title: format!("{verb} “{}”", track.title), ..history.next(Vantage::Track(track)) })
 }
 
 /// The button for a round of only the commands that are due. `commands` leads to a round with new ones too.

@@ -99,6 +99,7 @@ fn after<T>(deeds: &str, look: impl FnOnce(&History<'_>) -> T) -> T {
 
 const WHOLE_WAY: &str =
     "finish etcdctl/commands; finish labs/backup; finish labs/restore-cluster; finish etcdctl/timed-restore";
+const FIRST_NOTE: &str = "notes/how-etcd-works";
 const IN_CKA: &str = "follow cka notes/deployments; finish notes/deployments";
 
 #[test]
@@ -140,7 +141,13 @@ fn the_next_thing_follows_what_you_did_last() {
         ("follow cka labs/backup; finish labs/backup", end("labs/backup"), "notes/restore-a-control-plane"),
         (&format!("{IN_CKA}; finish etcdctl/commands"), home, "labs/backup"),
         ("fail etcdctl/timed-restore", home, "exam#timed-restore"),
-        (WHOLE_WAY, end("exam#timed-restore"), "tracks/etcd"),
+        (WHOLE_WAY, end("exam#timed-restore"), FIRST_NOTE),
+        (WHOLE_WAY, home, FIRST_NOTE),
+        (&format!("finish trials/etcd; {WHOLE_WAY}"), home, "learn#choose"),
+        // The track on etcd shares its first note with the essentials.
+        (&format!("follow etcd {FIRST_NOTE}; finish notes/how-etcd-works"), home, "labs/first-steps"),
+        (&format!("follow etcd {FIRST_NOTE}"), end("notes/how-etcd-works"), "labs/first-steps"),
+        ("finish notes/how-etcd-works", home, "notes/etcd-in-kubernetes#chapter-"),
         (
             &format!("follow architecture notes/kubelet; finish notes/kubelet; {WHOLE_WAY}"),
             home,
@@ -161,7 +168,9 @@ fn the_button_on_etcd_leads_through_the_way_and_then_to_what_is_due() {
         ("finish etcdctl/commands", 0, "Save a backup: labs/backup"),
         ("finish etcdctl/commands; finish labs/backup", 0, "Restore a cluster: labs/restore-cluster"),
         ("finish labs/backup; finish labs/restore-cluster", 0, "Race the clock: exam#timed-restore"),
-        (WHOLE_WAY, 0, "Learn more commands: drills#etcdctl"),
+        (WHOLE_WAY, 0, &format!("Start “Operate etcd”: {FIRST_NOTE}")),
+        (&format!("finish notes/how-etcd-works; {WHOLE_WAY}"), 0, "Continue “Operate etcd”: labs/first-steps"),
+        (&format!("finish trials/etcd; {WHOLE_WAY}"), 0, "Learn more commands: drills#etcdctl"),
         ("fail labs/backup", 0, "Restore a cluster: labs/restore-cluster"),
         ("fail labs/backup", 1, "Repeat the backup: labs/backup#again"),
         ("fail etcdctl/timed-restore", 1, "Repeat the timed restore: exam#timed-restore"),
@@ -169,6 +178,28 @@ fn the_button_on_etcd_leads_through_the_way_and_then_to_what_is_due() {
         let button = after(deeds, |history| Card::new(history, TODAY + days_later).button);
         assert_eq!(format!("{}: {}", button.title, button.address), expected, "{deeds}");
     }
+}
+
+#[test]
+fn main_buttons_lead_from_the_card_through_the_track_and_reach_kubernetes_only_in_its_section() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    act(&store, WHOLE_WAY);
+    let mut history = History::read(&store, &COURSE);
+
+    let mut lead = Card::new(&history, TODAY).button;
+    let mut visited = Vec::new();
+    while lead.address != "learn#choose" {
+        assert!(!visited.contains(&lead.address), "{} comes twice", lead.address);
+        lead.following.apply(&mut history.learning);
+        visited.push(lead.address.clone());
+        lead = history.next(Vantage::EndOf(&lead.address));
+    }
+
+    let essay = visited.iter().position(|address| address.starts_with(lesson::site::ESSAY)).unwrap();
+    assert_eq!(visited[0], FIRST_NOTE);
+    assert_eq!(visited[essay - 1], "labs/permission-denied");
+    assert_eq!(visited.last().unwrap(), "trials/etcd");
 }
 
 #[test]

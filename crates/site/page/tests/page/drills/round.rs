@@ -110,6 +110,28 @@ fn only_the_first_try_counts_and_misses_can_be_repeated() {
 }
 
 #[test]
+fn a_snapshot_in_another_folder_is_a_miss() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = in_real_world(&store, "backups/snapshot-save");
+
+    learner.enter("etcdctl member list > /tmp/members");
+    learner.enter("etcdctl snapshot save /tmp/other.db");
+    let kinds = Vec::from_iter(learner.turn().answers.iter().map(|answer| answer.judgment.kind));
+    assert_eq!(kinds, [AnswerKind::Look, AnswerKind::Wrong]);
+}
+
+#[test]
+fn only_a_round_of_etcdctl_leads_back_to_its_card() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let way_back = |names| in_real_world(&store, names).round.way_back().map(|lead| lead.address);
+
+    assert_eq!(way_back("keys/put,keys/get").as_deref(), Some("etcd"));
+    assert_eq!(way_back("keys/put,pods/run"), None);
+}
+
+#[test]
 fn looking_around_and_typos_are_no_miss() {
     let profile = Profile::default();
     let store = Store::new(&profile);
