@@ -11,7 +11,7 @@ use crate::link::{own_notes::OwnNotes, theme::ThemeButton, world_link::HeaderFac
 use crate::pages::notes::search::SearchButton;
 use leptos::{either::Either, html, prelude::*};
 use lesson::site::YOUR_NOTES;
-use tutorial::notes::hosted::Entrance;
+use tutorial::notes::hosted::{CONTENTS, Entrance};
 
 #[component]
 pub fn Header() -> impl IntoView {
@@ -58,10 +58,18 @@ pub fn Doors() -> impl IntoView {
         _ => Either::Right(view! { <a class="brand" href=router.href(&Route::Front)><BrandMark />"Kubarium"</a> }),
     };
 
+    // The site is then that of the folder, and our own pages are a menu at any width.
+    let is_of_folder =
+        move || own_notes.is_some_and(|own| own.entrance.read().as_ref().is_some_and(|it| it.title.is_some()));
+    let contents = move || router.href(&Route::HostedNote(CONTENTS.to_owned()));
+
     view! {
         <Show when=has_notes>{mark_page("has-own-notes")}</Show>
         {brand}
-        <button type="button" class="header-button nav-button" popovertarget="site-nav">"Menu"</button>
+        <Show when=is_of_folder><a class="header-button to-contents" href=contents>"Contents"</a></Show>
+        <button type="button" class="header-button nav-button" popovertarget="site-nav">
+            {move || if is_of_folder() { "Kubarium" } else { "Menu" }}
+        </button>
         <nav class="site-nav" id="site-nav" popover="auto" aria-label="Site" node_ref=menu on:click=close>
             {lesson::site::DOORS.map(door).collect_view()}
             {notes_door}

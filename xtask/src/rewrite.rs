@@ -18,7 +18,7 @@ struct Generator {
 /// The tables that are compiled into the program, or are part of the content, so everything else depends on them.
 const TABLES: [Generator; 3] = [
     Generator { files: "the numbers of Protobuf fields", selection: "-p kubarium-kube-wire --lib is_up_to_date" },
-    Generator { files: "the judge's table of flags", selection: "-p kubarium-machine --lib flag_table" },
+    Generator { files: "the tables of flags and examples", selection: "-p kubarium-machine --lib flag_table" },
     Generator { files: "the note on what is simulated", selection: "-p kubarium-world --test world notices::the_note" },
 ];
 

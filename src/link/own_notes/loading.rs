@@ -60,8 +60,8 @@ pub(crate) fn find_used(notes: Vec<(String, String)>, paths: Vec<String>) -> Res
         let (library, mut used, mut pacer) = (Library::new(paths), BTreeSet::new(), Pacer::start());
         for (path, text) in notes {
             for link in References::of_note(&path, &text).links {
-                used.extend(link.found(&path, &library).map(str::to_owned));
-                used.extend(link.spelled(&path));
+                used.extend(link.target.found(&path, &library).map(str::to_owned));
+                used.extend(link.target.spelled(&path));
             }
             pacer.breathe().await;
         }

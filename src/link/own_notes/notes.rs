@@ -5,7 +5,8 @@ use crate::link::store::{self, notes::Bundle};
 use gloo_timers::future::TimeoutFuture;
 use std::sync::OnceLock;
 use tutorial::notes::hosted::{Hosted, WRAPPED};
-use tutorial::notes::{Library, Section, intake, outline};
+use tutorial::notes::references::References;
+use tutorial::notes::{Library, Page, Section, checks, intake, outline};
 
 /// How long the page may read notes before it lets the browser paint, in milliseconds.
 const TASK_MAX_MS: f64 = 30.0;
@@ -47,7 +48,8 @@ pub struct Outline {
 
 impl Notes {
     pub(super) fn stored(bundles: Vec<Bundle>, revision: String) -> Self {
-        let library = Library::new(bundles.iter().flat_map(Bundle::paths));
+        let texts = |path: &str| bundles.iter().find_map(|bundle| bundle.text(path));
+        let library = Library::new(bundles.iter().flat_map(Bundle::paths)).in_authors_order(&texts);
         Self { bundles, library, hosted: None, revision, outlines: OnceLock::new() }
     }
 
@@ -65,6 +67,24 @@ impl Notes {
 
     pub fn text(&self, path: &str) -> Option<&str> {
         self.bundles.iter().find_map(|bundle| bundle.text(path))
+    }
+
+    /// The page of a note or a manifest; `None` if there is no such file.
+    pub fn page(&self, path: &str) -> Option<Page> {
+        Some(Page::read_among(path, self.text(path)?, &self.library, &|path| self.text(path)))
+    }
+
+    /// The sentences about the flaws of the notes at or below a path. It reads them in several tasks.
+    pub async fn warnings(&self, path: &str) -> Vec<String> {
+        let mut warnings = Vec::new();
+        let mut pacer = Pacer::start();
+        for note in self.library.notes_in(path) {
+            let text = self.text(note).unwrap_or_default();
+            let found = checks::of_note(note, text, &References::of_note(note, text), &self.library);
+            warnings.extend(found.iter().map(ToString::to_string));
+            pacer.breathe().await;
+        }
+        warnings
     }
 
     pub fn title(&self, path: &str) -> String {

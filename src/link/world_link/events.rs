@@ -283,6 +283,10 @@ impl WorldLink {
         self.core().aside().cloned()
     }
 
+    pub fn has_add_ons(self) -> bool {
+        self.core().session().has_add_ons()
+    }
+
     pub fn setup(self) -> Setup {
         self.core().setup()
     }

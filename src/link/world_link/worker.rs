@@ -174,7 +174,11 @@ fn announcement(session: &Session) -> Option<&'static str> {
     if !session.log.is_empty() || session.now > 0 {
         return Some(REPLAY);
     }
-    session.lab.as_ref().map(|lab| if lab.is_switched_off() { ESSAY } else { LESSON })
+    match &session.lab {
+        Some(lab) if lab.is_switched_off() => Some(ESSAY),
+        Some(_) => Some(LESSON),
+        None => session.has_add_ons().then_some(LESSON),
+    }
 }
 
 impl Drop for WorldWorker {

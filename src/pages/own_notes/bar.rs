@@ -2,7 +2,7 @@
 
 use super::outline::{Outline, OutlineMenu};
 use crate::base::dialog::{SiteDialog, use_dialogs};
-use crate::link::{session::TOUR, world_link::NoteFacet};
+use crate::link::{session::EMPTY, world_link::NoteFacet};
 use leptos::{html, prelude::*};
 use protocol::{EtcdRelease, Setup, release::KUBERNETES_MINOR};
 
@@ -66,10 +66,10 @@ fn ClusterMenu() -> impl IntoView {
             <summary>"Cluster: "{open}</summary>
             <div on:click=move |_| close()>
                 <Show when=has_only_etcd>
-                    <button type="button" on:click=move |_| world.leave_chosen_cluster()>"Back to your Kubernetes"</button>
+                    <button type="button" on:click=move |_| world.leave_chosen_cluster()>"Back to Kubernetes"</button>
                 </Show>
                 <p>"Start a new cluster"</p>
-                <button type="button" on:click=move |_| world.start_fresh(TOUR)>"Kubernetes "{KUBERNETES_MINOR}</button>
+                <button type="button" on:click=move |_| world.start_fresh(EMPTY)>"Kubernetes "{KUBERNETES_MINOR}</button>
                 {EtcdRelease::ALL.map(etcd)}
                 <button type="button" on:click=move |_| dialogs.open(SiteDialog::NewCluster)>"Another kind…"</button>
             </div>

@@ -2,6 +2,7 @@
 
 use super::PageTitle;
 use super::outline::{Opened, Outline};
+use super::warnings::Warnings;
 use crate::link::own_notes::Notes;
 use leptos::prelude::*;
 use tutorial::notes::navigation;
@@ -14,10 +15,11 @@ pub fn FolderPage(opened: Opened, outline: Outline) -> impl IntoView {
         None => path.rsplit('/').next().unwrap_or(path).to_owned(),
     };
     let is_renewed = super::bookmark::is_shown(path);
+    let warnings = notes.hosted.is_none().then(|| view! { <Warnings notes=notes.clone() path=path.clone() /> });
     let (list, path) = (list(notes, path), path.clone());
     outline.show(opened, Vec::new());
 
-    view! { <div class="note" data-path=path><PageTitle words is_renewed />{list}</div> }
+    view! { <div class="note" data-path=path><PageTitle words is_renewed />{list}{warnings}</div> }
 }
 
 /// The links to the notes in a folder.

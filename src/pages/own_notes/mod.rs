@@ -10,6 +10,7 @@ mod outline;
 mod reader;
 mod sections;
 mod start;
+mod warnings;
 
 pub(crate) use hosted::{lazy_hosted_page, placeholder};
 
@@ -100,11 +101,10 @@ fn StoredPage() -> impl IntoView {
 /// The note, the manifest or the folder with a path; `None` if there is none.
 fn page_at(notes: &Arc<Notes>, path: &str, anchor: Signal<String>, outline: Outline) -> Option<AnyView> {
     let opened = Opened { notes: notes.clone(), path: path.to_owned() };
-    if let Some(text) = notes.text(path) {
-        let page = Page::read(path, text, &notes.library);
+    if let Some(page) = notes.page(path) {
         return Some(view! { <Reader page anchor outline opened /> }.into_any());
     }
-    let is_folder = !notes.library.contents(path).is_empty();
+    let is_folder = !notes.library.notes_in(path).is_empty();
     is_folder.then(|| view! { <FolderPage opened outline /> }.into_any())
 }
 

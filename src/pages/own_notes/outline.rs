@@ -4,8 +4,10 @@ use crate::base::{dom, router::Router};
 use crate::link::own_notes::Notes;
 use crate::views::hooks::{Overridable, closest, in_next_frame};
 use leptos::{ev, html, prelude::*};
+use lesson::html::escape;
 use std::sync::Arc;
-use tutorial::notes::{Contents, Section, navigation};
+use tutorial::notes::Section;
+use tutorial::notes::navigation::{self, Current};
 
 /// Deeper headings would make the list too long to scan.
 const DEPTH_MAX: usize = 2;
@@ -73,7 +75,9 @@ pub fn OutlineMenu(outline: Outline) -> impl IntoView {
         }
     });
 
-    let links = move || Some(folder_links(&outline.opened.get().filter(|_| is_open.get())?, outline));
+    let links = move || {
+        outline.opened.get().filter(|_| is_open.get()).map(|opened| folder_links(&opened, outline)).unwrap_or_default()
+    };
     view! {
         <div class="own-outline" on:keydown=close_on_escape>
             <button
@@ -85,7 +89,7 @@ pub fn OutlineMenu(outline: Outline) -> impl IntoView {
             >
                 "Contents"
             </button>
-            <nav aria-label="Outline" hidden=move || !is_open.get() node_ref=list>{links}</nav>
+            <nav aria-label="Outline" hidden=move || !is_open.get() node_ref=list inner_html=links></nav>
         </div>
     }
 }
@@ -98,42 +102,24 @@ fn show_current(list: &web_sys::Element) -> Option<()> {
     Some(())
 }
 
-fn folder_links(opened: &Opened, outline: Outline) -> impl IntoView + use<> {
+/// The HTML of the table of contents, in which the open note has its headings.
+fn folder_links(opened: &Opened, outline: Outline) -> String {
     let Opened { notes, path } = opened;
     let top = path.split('/').next().unwrap_or(path);
-
-    let note = |note: &String| {
-        let is_open = note == path;
-        view! {
-            <li>
-                <a href=notes.library.href(note, "") dir="auto" aria-current=is_open.then_some("page")>{notes.title(note)}</a>
-                {is_open.then(|| heading_links(opened, outline))}
-            </li>
-        }
-    };
-    let group = |group: Contents| {
-        let name = Some(navigation::group_name(&group, top)).filter(|name| !name.is_empty());
-        view! { {name.map(|name| view! { <p dir="auto">{name}</p> })}<ul>{group.notes.iter().map(note).collect_view()}</ul> }
-    };
-
-    let mut groups = notes.library.contents(top);
-    if groups.is_empty() {
-        // The file was dropped without a folder.
-        groups.push(Contents { folder: top, notes: std::slice::from_ref(path) });
-    }
-    groups.into_iter().map(group).collect_view()
+    let current = Current { path, below: &heading_links(opened, outline) };
+    navigation::list(&notes.library, top, &|path| notes.title(path), Some(current))
 }
 
-fn heading_links(Opened { notes, path }: &Opened, outline: Outline) -> impl IntoView + use<> {
+fn heading_links(Opened { notes, path }: &Opened, outline: Outline) -> String {
     let sections = outline.sections.read();
     let is_listed = |section: &Section| (1..=DEPTH_MAX).contains(&section.depth) && !section.heading.is_empty();
     let current = sections.iter().take(outline.current.get_untracked() + 1).rposition(is_listed);
 
     let link = |(index, section): (usize, &Section)| {
-        let href = notes.library.href(path, &section.anchor);
-        let current = (current == Some(index)).then_some("location");
-        view! { <li data-depth=section.depth><a href=href dir="auto" aria-current=current>{section.heading.clone()}</a></li> }
+        let (href, heading) = (notes.library.href(path, &section.anchor), escape(&section.heading));
+        let mark = if current == Some(index) { " aria-current=\"location\"" } else { "" };
+        format!("<li data-depth=\"{}\"><a href=\"{href}\" dir=\"auto\"{mark}>{heading}</a></li>", section.depth)
     };
-    let links = sections.iter().enumerate().filter(|(_, section)| is_listed(section)).map(link).collect_view();
-    view! { <ul>{links}</ul> }
+    let links: String = sections.iter().enumerate().filter(|(_, section)| is_listed(section)).map(link).collect();
+    format!("<ul>{links}</ul>")
 }

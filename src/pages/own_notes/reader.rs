@@ -1,7 +1,7 @@
 //! One file of the notes, with what its buttons and names do.
 
 use super::outline::{Opened, Outline};
-use super::{PageTitle, bar::ETCD_ALONE, bookmark::Bookmark, sections};
+use super::{PageTitle, bar::ETCD_ALONE, bookmark::Bookmark, sections, warnings::Warnings};
 use crate::base::button::is_second_click;
 use crate::base::{
     component::named,
@@ -23,7 +23,7 @@ use leptos::{
     task::{spawn_local, spawn_local_scoped_with_cancellation},
 };
 use lesson::{data::PageData, drill::Drills};
-use std::sync::Arc;
+use std::{ops::Range, sync::Arc};
 use tutorial::notes::{Action, PICTURE, Page, drills_for, heading_id, navigation, placeholder};
 use tutorial::scenario::ACTION;
 use wasm_bindgen::JsCast;
@@ -46,6 +46,12 @@ pub fn Reader(
     let onward = opened
         .as_ref()
         .map(|Opened { notes, path }| navigation::onward(&notes.library, path, &|path| notes.title(path)));
+    // A drop of several notes opens their folder, which has the warnings.
+    let is_alone =
+        |Opened { notes, path }: &&Opened| notes.hosted.is_none() && notes.library.neighbors(path) == [None; 2];
+    let alone = opened.as_ref().filter(is_alone).cloned();
+    let warnings = alone.map(|Opened { notes, path }| view! { <Warnings notes path /> });
+    let is_plain = page.is_plain;
     let is_empty = html.trim().is_empty();
     let path = opened.as_ref().map(|opened| opened.path.clone());
     let notes = StoredValue::new(opened.as_ref().map(|opened| opened.notes.clone()));
@@ -117,8 +123,10 @@ pub fn Reader(
         >
             <PageTitle words=title is_renewed />
             {is_empty.then(|| view! { <p class="summary">"This file has no further text."</p> })}
+            {is_plain.then(|| view! { <p class="summary">"This note is too long to have buttons. Split it to get them."</p> })}
             <Body html class="prose" data=Arc::new(PageData::default()) islands />
             <Summary page />
+            {warnings}
             <div inner_html=onward></div>
         </div>
     }
@@ -128,6 +136,11 @@ fn carry_out(action: Action, world: NoteFacet, layout: Layout) {
     layout.reveal_result();
     match action {
         Action::Put(command) => put(command, world),
+        Action::PutExample { command, arguments } => {
+            let whole = format!("{command} {arguments}");
+            let selected = command.len() + 1..whole.len();
+            put_selecting(whole, Some(selected), world);
+        }
         Action::PutOn(release, command) => {
             if (world.setup(), world.etcd_release()) != (ETCD_ALONE, release) {
                 world.start_fresh_with(ETCD_ALONE, release);
@@ -140,8 +153,13 @@ fn carry_out(action: Action, world: NoteFacet, layout: Layout) {
 
 /// Puts a command at the prompt, and selects its first placeholder, so that typing replaces that.
 fn put(command: String, world: NoteFacet) {
+    let selected = placeholder(&command);
+    put_selecting(command, selected, world);
+}
+
+fn put_selecting(command: String, bytes: Option<Range<usize>>, world: NoteFacet) {
     let in_field = |bytes: usize| command[..bytes].encode_utf16().count() as u32;
-    let selection = placeholder(&command).map(|place| (in_field(place.start), in_field(place.end)));
+    let selection = bytes.map(|place| (in_field(place.start), in_field(place.end)));
     world.draft.set(Some(command));
 
     // By then, the console is visible and has the line.

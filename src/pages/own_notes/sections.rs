@@ -24,9 +24,12 @@ pub fn follow(root: Place, sections: &[Section], current: RwSignal<usize>) {
 
         let origin = pane.get_bounding_client_rect().top();
         let title_top = -f64::from(pane.scroll_top());
-        let tops = headings.iter().map(|heading| heading.element().get_bounding_client_rect().top() - origin);
-        let mut index =
-            section_in_view(&Vec::from_iter([title_top].into_iter().chain(tops)), pane.client_height().into());
+        let top_of = |heading: &Place| heading.element().get_bounding_client_rect().top() - origin;
+        // Asking for the place of a distant heading makes the browser lay it out, so only a few are asked.
+        let above = headings.partition_point(|heading| top_of(heading) < 0.0);
+        let around = [above.checked_sub(1).map_or(title_top, |last| top_of(&headings[last]))];
+        let tops = Vec::from_iter(around.into_iter().chain(headings.get(above).map(top_of)));
+        let mut index = above + section_in_view(&tops, pane.client_height().into());
         // The last sections cannot reach the reading line. Among them, a link gives its heading the focus.
         if pane.scroll_top() > 0 && pane.scroll_top() + pane.client_height() + 1 >= pane.scroll_height() {
             let focused = headings.iter().position(|heading| dom::has_focus(&heading.element())).map(|at| at + 1);

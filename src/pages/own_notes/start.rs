@@ -57,7 +57,7 @@ pub fn Start(notes: Arc<Notes>) -> impl IntoView {
 
 fn row(notes: &Notes, bundle: &Bundle) -> impl IntoView + use<> {
     let name = bundle.name.clone();
-    let pages: usize = notes.library.contents(&name).iter().map(|group| group.notes.len()).sum();
+    let pages: usize = notes.library.notes_in(&name).len();
     let pictures = count(bundle.pictures.len() as u32, "picture");
     let (title, about) = match (notes.text(&name), pages, bundle.pictures.len()) {
         (Some(_), ..) => (notes.title(&name), name.clone()),

@@ -5,6 +5,7 @@ mod announce;
 mod arrow_panel;
 mod camera;
 mod draw;
+mod example;
 mod keys;
 mod packets;
 mod pointing;

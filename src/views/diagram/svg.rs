@@ -172,6 +172,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
                 // The picture keeps this corner free, so the tools scroll with it.
                 <Tools picture=root has_arrows />
+                <super::example::ExampleOffer />
             </div>
         </div>
         <p id="diagram-subject" hidden>{move || operator.description.get().map(|it| format!("Subject: {it}"))}</p>

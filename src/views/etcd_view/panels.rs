@@ -3,6 +3,7 @@
 use super::keys::{Extent, LiveStore, TablesOrWatch, use_lease_time, use_store};
 use super::rows::ask;
 use crate::base::component::Family;
+use crate::base::layout::mark_page;
 use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::paint::use_painter;
 use crate::base::shown::{Closeup, ShownEvent};
@@ -43,6 +44,7 @@ fn StorePanel() -> impl IntoView {
         }
     });
 
+    let has_failed = follow_failure(world);
     let (keys, scene) = use_store(shown, Extent::Brief);
     let (title, details) = (NodeRef::<Span>::new(), NodeRef::<Div>::new());
     // While you watch Kubernetes, the panel is about that, and not about the commands that cause the events.
@@ -56,12 +58,14 @@ fn StorePanel() -> impl IntoView {
     });
     use_painter(details, move || Some(Vec::from_iter(draw::details(&scene.read()).filter(|_| !is_watching.get()))));
     // The world reports one table at a time, and the events of a watch beside it.
-    let has_tables = move || is_watching.get() || world.shown.closeup.get() != Some(Closeup::Keys);
+    let has_room = move || !has_failed.get() && world.shown.closeup.get() != Some(Closeup::Keys);
+    let has_tables = move || is_watching.get() || has_room();
 
     let heading = move || view! { <span node_ref=title></span> };
     let buttons = || view! { <CloseupButton closeup=Closeup::Keys label="All keys" /> };
     view! {
         <PanelFrame title="The store of etcd" heading family=Family::Etcd on_close=ShownEvent::StoreClosed buttons>
+            <Show when=move || has_failed.get()>{mark_page("has-failed-call")}</Show>
             <div class="side-store">
                 <div class="store">
                     <div node_ref=details></div>
@@ -70,6 +74,23 @@ fn StorePanel() -> impl IntoView {
             </div>
         </PanelFrame>
     }
+}
+
+/// Whether the panel is about a command that has failed. Your next line then closes it.
+fn follow_failure(world: EtcdFacet) -> Memo<bool> {
+    let has_failed = Memo::new(move |_| {
+        let command = world.inside.keys.read().open().and_then(|keys| keys.command);
+        command.is_some_and(|command| command.exit_code.is_some_and(|code| code != 0))
+    });
+
+    // If that line calls etcd, its call opens the panel again.
+    let close = move || {
+        if has_failed.get_untracked() {
+            world.shown.send(ShownEvent::StoreClosed);
+        }
+    };
+    Effect::watch(move || world.playback.logged.get(), move |_, _, _| close(), false);
+    has_failed
 }
 
 #[wasm_split(etcd_panels, fallible)]

@@ -103,7 +103,12 @@ impl Hub {
 
         let updated = self.updated_by(&listed(&dropped.notes()));
         let paths: Vec<String> = updated.clone().unwrap_or_else(|| files.iter().map(DroppedNote::path).collect());
-        let copied = intake::copied(&paths);
+        // An updated note is copied if the rest of its folder is.
+        let mut of_folder = paths.clone();
+        if let Some((stored, _)) = self.own_notes.opened().filter(|_| updated.is_some()) {
+            of_folder.extend(stored.bundles.iter().flat_map(Bundle::paths));
+        }
+        let copied = intake::copied(&of_folder);
         let mut supplied = Vec::new();
         receipt.updated = updated.clone().unwrap_or_default();
 

@@ -78,7 +78,7 @@ test('a note that is dropped on Learn opens, and its commands work', async ({ si
   await site.input.press('Enter');
   expect(await site.outputOf('etcdctl ls')).toEqual(['/a']);
   await page.locator('.own-cluster summary').click();
-  await button(page, 'Back to your Kubernetes').click();
+  await button(page, 'Back to Kubernetes').click();
   await expect(page.locator('.own-cluster summary')).toHaveText('Cluster: Kubernetes');
 
   await link(page, 'Practice them').click();

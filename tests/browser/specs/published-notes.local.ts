@@ -45,6 +45,7 @@ test(
     await expect(site.input).toHaveValue(/^cd ~\/.*week 1.* && cat pod\.yaml$/, { timeout: 120_000 });
     expect(await site.outputOf(await site.input.inputValue())).toEqual(['kind: Pod']);
 
+    await button(page, 'Kubarium').click();
     await door(page, 'Learn').click();
     await page.getByRole('banner').getByRole('link', { name: 'My notes for the CKA' }).click();
     await expect(page).toHaveURL(/\/x\/read\/readme$/);

@@ -94,6 +94,8 @@ test('changed, renamed and oversized files follow', async ({ site, page, folder 
   await site.open('your-notes');
   await expect(page.getByRole('banner').getByRole('link', { name: 'My CKA' })).toBeVisible();
   await expect(page.getByRole('listitem').filter({ hasText: 'Part of this site' })).toHaveCount(1);
+  await button(page, 'Kubarium').click();
+  await expect(door(page, 'Learn')).toBeVisible();
   await expect(door(page, 'Your notes')).toHaveCount(0);
 });
 

@@ -7,6 +7,8 @@ pub struct Declaration {
     pub summaries: Vec<&'static str>,
     /// The text after the command's name on its usage line.
     pub usage: &'static str,
+    /// The command lines of its examples.
+    pub examples: Vec<&'static str>,
     /// Whether a subcommand has to follow.
     pub needs_subcommand: bool,
     /// The name and the aliases of each subcommand, in a tree of cobra.
@@ -42,6 +44,7 @@ impl Declaration {
         Self {
             summaries: found.chain.iter().map(|command| command.short).collect(),
             usage: found.command().usage,
+            examples: found.command().examples.iter().map(|(_, line)| *line).collect(),
             needs_subcommand: found.command().run.is_none(),
             subcommands: children.map(|child| [&[child.name][..], child.aliases].concat()).collect(),
             flags: found.unparsed().known().iter().filter(|flag| flag.versions.contain(version)).map(declare).collect(),

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 use tutorial::notes::Library;
+use tutorial::notes::checks::Warning;
 use tutorial::notes::hosted::{FOLDER, Hosted, TEXTS};
 
 /// All that is served or published.
@@ -26,6 +27,9 @@ pub(crate) struct Omissions {
     /// The files that a note names in vain.
     pub left_out: BTreeMap<String, Reason>,
     pub lacks: Vec<Lack>,
+    pub flaws: Vec<Warning>,
+    /// The files whose names are not Unicode.
+    pub unnamed: Vec<String>,
     /// The private keys that keep it from being published.
     pub keys: Vec<KeyPlace>,
 }
@@ -33,7 +37,8 @@ pub(crate) struct Omissions {
 impl Edition {
     pub(crate) fn new(mut hosted: Hosted, mut files: BTreeMap<String, Arc<[u8]>>, omissions: Omissions) -> Self {
         let pieces = hosted.texts.iter().chain(&hosted.pictures).flat_map(|(path, content)| [path, content]);
-        let hash = pieces.fold(Fnv64::EMPTY, |hash, piece| hash.bytes(piece.as_bytes()).word(piece.len() as u64));
+        let contents = Fnv64::EMPTY.bytes(&serde_json::to_vec(&hosted.contents).expect("it has no map"));
+        let hash = pieces.fold(contents, |hash, piece| hash.bytes(piece.as_bytes()).word(piece.len() as u64));
         hosted.revision = format!("{:016x}", hash.0);
 
         files.insert(TEXTS.to_owned(), serde_json::to_vec(&hosted).expect("all its keys are strings").into());
@@ -48,9 +53,9 @@ impl Edition {
         paths
     }
 
-    /// A sentence for each draft, and for all that a note needs and does not get.
+    /// A sentence for each draft, for all that a note needs and does not get, and for each flaw in a note.
     pub fn warnings(&self) -> Vec<String> {
-        let Omissions { drafts, left_out, lacks, keys } = &self.omissions;
+        let Omissions { drafts, left_out, lacks, flaws, unnamed, keys } = &self.omissions;
         let mut warnings = Vec::new();
         for draft in drafts.iter().filter(|draft| !left_out.contains_key(*draft)) {
             warnings.push(format!("Left out the draft {draft:?}."));
@@ -59,6 +64,8 @@ impl Edition {
             warnings.push(format!("Left out {path:?} ({reason}), although a note uses it."));
         }
         warnings.extend(lacks.iter().map(Lack::to_string));
+        warnings.extend(flaws.iter().map(Warning::to_string));
+        warnings.extend(unnamed.iter().map(|path| format!("Left out {path:?}, because its name is not UTF-8.")));
         for place in keys {
             warnings.push(format!("The private key at {place} keeps the folder from being published: {KEY_ADVICE}."));
         }

@@ -11,12 +11,13 @@ use fnv1a::Fnv64;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use tutorial::notes::Library;
 use tutorial::notes::comments::without_comments;
 use tutorial::notes::header::Header;
 use tutorial::notes::hosted::{FOLDER, Hosted, WRAPPED};
 use tutorial::notes::intake::{self, File, Kind, is_markdown};
+use tutorial::notes::order::{MKDOCS, MkDocs};
 use tutorial::notes::references::References;
+use tutorial::notes::{Library, checks};
 
 /// A folder of notes on this machine.
 pub struct Folder {
@@ -108,8 +109,9 @@ impl Folder {
         let in_drafts = listing.withheld.iter().filter(|(path, reason)| **reason == Reason::Draft && is_markdown(path));
         omissions.drafts = in_drafts.map(|(path, _)| path.clone()).chain(drafts).collect();
         omissions.left_out.extend(used.iter().filter_map(|path| listing.why_unlisted(&self.root, path)));
+        omissions.unnamed = listing.unnamed.iter().cloned().collect();
         omissions.lacks = still_lacking(lacks, &used, &Tree::new(&self.root, &self.name, listing));
-        Ok(self.edition(chosen, omissions))
+        Ok(self.edition(chosen, omissions, listing))
     }
 
     /// Reads the files that are not known yet. Finding the commands of hundreds of notes is worth several threads.
@@ -138,21 +140,23 @@ impl Folder {
         for note in notes {
             let Content::Note { references, .. } = &self.known[note].content else { continue };
             for link in &references.links {
-                reads.files.extend(link.found(note, &library).map(str::to_owned));
+                reads.files.extend(link.target.found(note, &library).map(str::to_owned));
                 // A script has no page, so the library has no link to it.
-                reads.files.extend(link.spelled(note));
+                reads.files.extend(link.target.spelled(note));
             }
             reads.add(note, references, &tree);
         }
         reads
     }
 
-    fn edition(&self, chosen: Vec<String>, mut omissions: Omissions) -> Edition {
+    fn edition(&self, chosen: Vec<String>, mut omissions: Omissions, listing: &Listing) -> Edition {
+        let library = Library::new(listing.files.keys().cloned());
         let mut hosted = Hosted { name: self.name.clone(), role: self.role, ..Hosted::default() };
         let mut pictures = BTreeMap::new();
         for path in chosen {
             match &self.known[&path].content {
-                Content::Note { text, key_lines, .. } => {
+                Content::Note { text, key_lines, references } => {
+                    omissions.flaws.extend(checks::of_note(&path, text, references, &library));
                     omissions.keys.extend(key_lines.iter().map(|line| KeyPlace { note: path.clone(), line: *line }));
                     hosted.texts.insert(path, text.clone());
                 }
@@ -164,7 +168,18 @@ impl Folder {
                 Content::Withheld(reason) => _ = omissions.left_out.insert(path, reason.clone()),
             }
         }
+        let settings = self.mkdocs_settings();
+        hosted.order(settings.as_ref().map(|(text, folder)| MkDocs { text, folder }));
         Edition::new(hosted, pictures, omissions)
+    }
+
+    /// The settings of MkDocs in the folder or beside it, with the whole path of their own folder.
+    fn mkdocs_settings(&self) -> Option<(String, &str)> {
+        let places = [(Some(self.root.as_path()), self.name.as_str()), (self.root.parent(), "")];
+        places.into_iter().find_map(|(on_disk, folder)| {
+            let mut texts = MKDOCS.iter().filter_map(|name| Some(crate::git::read_rules(&on_disk?.join(name))));
+            Some((texts.find(|text| !text.is_empty())?, folder))
+        })
     }
 }
 

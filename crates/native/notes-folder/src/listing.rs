@@ -3,7 +3,7 @@
 use crate::Error;
 use crate::git::{Rules, UserFiles};
 use crate::private::{self, Reason};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::Metadata;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -21,6 +21,8 @@ pub(crate) struct Listing {
     pub files: BTreeMap<String, Listed>,
     /// The files and folders that stay out, whatever is in them.
     pub withheld: BTreeMap<String, Reason>,
+    /// The paths on the disk of the entries whose names are not Unicode.
+    pub unnamed: BTreeSet<String>,
 }
 
 /// A version of a file.
@@ -51,7 +53,10 @@ pub(crate) fn list(root: &Path, user: &UserFiles) -> Result<Listing, Error> {
 
     while let Some((folder, rules)) = waiting.pop() {
         for (entry, metadata) in entries(&folder)? {
-            let Some(path) = whole_path(root, &entry) else { continue };
+            let Some(path) = whole_path(root, &entry) else {
+                listing.unnamed.insert(entry.to_string_lossy().into_owned());
+                continue;
+            };
             let by_name = private::by_name(tutorial::notes::name_of(&path));
 
             if let Some(reason) = by_name {

@@ -6,7 +6,7 @@ use lesson::html::escape;
 use lesson::site::YOUR_NOTES;
 use static_server::replace_between;
 use std::path::Path;
-use tutorial::notes::hosted::{ALIAS, ENTRANCE, Entrance, WRAPPED};
+use tutorial::notes::hosted::{ALIAS, CONTENTS, ENTRANCE, Entrance, FOLDER, WRAPPED};
 use tutorial::notes::{PICTURE, Page, navigation};
 
 /// The most characters of the description that a preview of a link shows.
@@ -28,9 +28,21 @@ pub(crate) fn marked(page: &str, entrance: &Entrance) -> String {
     let title = entrance.title.as_ref().filter(|_| page.contains("class=\"brand-mark\""));
     let title = title.map(|title| format!("<span class=\"site-title\" dir=\"auto\">{}</span>", escape(title)));
     match title.and_then(|title| replace_between(&page, "</svg>", "</a>", &title)) {
-        Some(page) => page.replacen("class=\"brand\"", "class=\"brand with-title\"", 1),
+        Some(page) => with_own_header(&page),
         None => page,
     }
+}
+
+/// Makes the header lead to the folder's contents, as `src/pages/header.rs` does.
+fn with_own_header(page: &str) -> String {
+    const MENU: &str = "<button type=\"button\" class=\"header-button nav-button\"";
+    if page.contains("class=\"brand with-title\"") {
+        return page.to_owned();
+    }
+
+    let contents = format!("<a class=\"header-button to-contents\" href=\"{FOLDER}{CONTENTS}\">Contents</a>");
+    let page = page.replacen("class=\"brand\"", "class=\"brand with-title\"", 1);
+    page.replacen(MENU, &format!("{contents}{MENU}"), 1).replacen(">Menu</button>", ">Kubarium</button>", 1)
 }
 
 fn with_meta(page: &str, name: &str, content: &str) -> String {
@@ -94,7 +106,7 @@ fn text(edition: &Edition, path: &str) -> Text {
         return Text { title: hosted.folder_title(path), description: hosted.title(library), html };
     };
 
-    let page = Page::read(path, text, library);
+    let page = Page::read_among(path, text, library, &|path| hosted.texts.get(path).map(String::as_str));
     let words: Vec<&str> = page.sections.iter().flat_map(|section| section.text.split_whitespace()).take(50).collect();
     let description = words.join(" ").chars().take(DESCRIPTION_MAX).collect();
     let prose = with_pictures(edition, &page.html).replace("<pre", "<pre translate=\"no\"");

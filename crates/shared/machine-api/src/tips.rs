@@ -160,6 +160,8 @@ pub struct Inquiry {
     pub line: u64,
     pub tact: Tact,
     pub members: Vec<Member>,
+    /// The objects that are left of the example application with which the cluster has begun.
+    pub example: Vec<Subject>,
     /// The number of trials for this request so far.
     pub trials: u32,
     /// The world's answers to [`Advice::NeedsCause`] so far.

@@ -158,6 +158,8 @@ pub struct ServiceView {
     pub routing: Option<Routing>,
     /// A short reason why its traffic reaches no process; empty if it does.
     pub trouble: String,
+    /// The revision of etcd at which it was last written.
+    pub written: i64,
 }
 
 /// Where the rules in a node's kernel send the connections to a Service. They only follow the endpoints while the node's

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod add_ons;
 pub mod capture;
 pub mod comparison;
 mod debrief;

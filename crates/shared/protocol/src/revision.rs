@@ -8,7 +8,7 @@ use crate::{Input, Logged, Preparation, Session};
 use serde::{Deserialize, Serialize};
 
 /// A revision of the simulation's behavior.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Revision(u32);
 
 /// A wrong behavior that only the sessions of earlier revisions have.
@@ -63,6 +63,8 @@ pub enum Quirk {
     LenientAgnhost,
     /// An `etcd` whose flags contradict each other leaves no data directory. A log may restore a snapshot there.
     RefusedEtcdLeavesNothing,
+    /// `etcd` starts from a directory `member` that its user cannot read. A stored service may run that way.
+    EtcdIgnoresOwner,
     /// Each sandbox of a pod has the pod's UID as its ID. A log may pass that to `crictl`.
     SandboxIdIsUid,
 }
@@ -89,6 +91,7 @@ impl Quirk {
             | Self::KubeletStoresNothing
             | Self::LenientAgnhost
             | Self::RefusedEtcdLeavesNothing
+            | Self::EtcdIgnoresOwner
             | Self::SandboxIdIsUid => 5,
         }
     }

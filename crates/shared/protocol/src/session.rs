@@ -34,6 +34,8 @@ const ETCD_VARIABLES: u32 = 12;
 const ALIAS_ETCDCTL: u32 = 13;
 /// The tag of a section for each of [`Session::finished_steps`]: eight bytes of time, and the ID.
 const FINISHED_STEP: u32 = 16;
+/// The tag of the empty section of a session whose cluster begins with add-ons.
+const ADD_ONS: u32 = 50;
 /// The latest epoch: the year 2200.
 const EPOCH_MAX: u64 = 7_258_118_400;
 
@@ -245,6 +247,20 @@ impl Session {
     pub fn with_alias_etcdctl(mut self) -> Self {
         if self.has_kubernetes() {
             self.more.push((ALIAS_ETCDCTL, Vec::new()));
+        }
+        self
+    }
+
+    /// Whether its cluster begins with the [add-ons](crate::add_ons) that other people's notes expect.
+    pub fn has_add_ons(&self) -> bool {
+        self.section(ADD_ONS).is_some()
+    }
+
+    /// Gives a new session these add-ons, if its world is a Kubernetes cluster without an application.
+    #[must_use]
+    pub fn with_add_ons(mut self) -> Self {
+        if self.lab.is_none() && matches!(self.setup, Setup::Kubernetes(_)) {
+            self.more.push((ADD_ONS, Vec::new()));
         }
         self
     }
@@ -529,7 +545,7 @@ mod tests {
         let unnamed = Session::fresh(1, Setup::default());
         let named = unnamed.clone().with_etcd(Some(EtcdRelease::V3_7));
         assert_eq!(unnamed.etcd_release(), None);
-        assert_eq!(named.more, [(6, vec![4]), (5, vec![4])]);
+        assert_eq!(named.more, [(6, vec![5]), (5, vec![4])]);
         assert_eq!(named.etcd_release(), Some(EtcdRelease::V3_7));
         assert_ne!(named.digest(), unnamed.digest());
 

@@ -305,6 +305,7 @@ pub fn name(session: &Session) -> String {
         (None, Some(release)) if release != EtcdRelease::CURRENT => {
             format!("{} (etcd {})", kind(session.setup), release.name())
         }
+        (None, _) if session.has_add_ons() => format!("{} for your notes", kind(session.setup)),
         (None, _) => kind(session.setup).to_owned(),
     }
 }

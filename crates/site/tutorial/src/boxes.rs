@@ -1,4 +1,4 @@
-//! Rewrites the boxes and tabs of MkDocs, MDX, GitHub and Obsidian as CommonMark, which would take their indented
+//! Rewrites the boxes and tabs of MkDocs, Docusaurus, MDX, GitHub and Obsidian as CommonMark, which would take their indented
 //! content for code.
 
 use crate::tags;
@@ -20,6 +20,7 @@ pub(crate) struct Boxes {
 struct OpenBox {
     syntax: Syntax,
     look: Look,
+    tone: Option<&'static str>,
     /// The column of its mark, to which its content moves.
     column: usize,
 }
@@ -30,6 +31,8 @@ enum Syntax {
     Indented,
     /// The content is the quote that begins with `[!NOTE]`.
     Quoted,
+    /// The content ends with a line of this many colons.
+    Fenced { colons: usize },
     /// The content ends with this tag. It is indented like its first line, once that is known.
     Tagged { end: &'static str, indent: Option<usize> },
 }
@@ -46,6 +49,8 @@ enum Look {
 struct Mark<'a> {
     syntax: Syntax,
     look: Look,
+    /// One of [`tags::TONES`], if its kind has a color.
+    tone: Option<&'static str>,
     title: String,
     /// Content in the same line.
     rest: &'a str,
@@ -78,7 +83,7 @@ impl Boxes {
         let Some(mark) = Mark::of(bare.trim_end()).filter(|_| self.open.len() < DEPTH_MAX) else { return line };
 
         self.is_in_tag = bare.starts_with('<') && !bare.contains('>');
-        let opened = OpenBox { syntax: mark.syntax, look: mark.look, column };
+        let opened = OpenBox { syntax: mark.syntax, look: mark.look, tone: mark.tone, column };
         opened.write_start(&mark.title, out);
         self.open.push(opened);
         self.unwrap_rest(column, mark.rest, out)
@@ -108,6 +113,7 @@ impl Boxes {
                 let words = line.trim().trim_end_matches(end);
                 format!("{}{words}", " ".repeat(self.open[depth].column))
             }
+            Syntax::Fenced { .. } => String::new(),
             Syntax::Indented | Syntax::Quoted => line.to_owned(),
         };
 
@@ -130,6 +136,8 @@ impl OpenBox {
                 Some(margin + quoted.strip_prefix(' ').unwrap_or(quoted))
             }
             _ if bare.is_empty() => Some(String::new()),
+            Syntax::Fenced { colons } if !is_code && bare.trim_end() == ":".repeat(*colons) => None,
+            Syntax::Fenced { .. } => Some(line.to_owned()),
             Syntax::Indented if column < self.column + INDENT => None,
             Syntax::Indented => Some(margin + without_indent(line, self.column + INDENT)),
             Syntax::Tagged { end, .. } if !is_code && bare.trim_end().ends_with(*end) && !bare.starts_with("<Tab") => {
@@ -140,12 +148,13 @@ impl OpenBox {
     }
 
     fn write_start(&self, title: &str, out: &mut String) {
+        let tone = self.tone.map(|tone| format!(" data-tone=\"{tone}\"")).unwrap_or_default();
         match self.look {
             Look::Folded => {
-                self.write("<details>", out);
+                self.write(&format!("<details{tone}>"), out);
                 return self.write(&format!("<summary>{}</summary>", inline_html(title)), out);
             }
-            Look::Callout => self.write("<blockquote>", out),
+            Look::Callout => self.write(&format!("<blockquote{tone}>"), out),
             Look::Plain => {}
         }
 
@@ -171,7 +180,10 @@ impl OpenBox {
 impl<'a> Mark<'a> {
     /// Reads a line without its indentation.
     fn of(line: &'a str) -> Option<Self> {
-        Self::of_mkdocs(line).or_else(|| Self::of_callout(line)).or_else(|| Self::of_mdx(line))
+        Self::of_mkdocs(line)
+            .or_else(|| Self::of_callout(line))
+            .or_else(|| Self::of_fence(line))
+            .or_else(|| Self::of_mdx(line))
     }
 
     /// `!!! tip "Title"`, `??? tip`, `???+ tip` and `=== "Title"`.
@@ -197,7 +209,7 @@ impl<'a> Mark<'a> {
             (None, [kind] | [kind, "inline"] | [kind, "inline", "end"]) if look != Look::Plain => capitalized(kind),
             (None, _) => return None,
         };
-        Some(Self { syntax: Syntax::Indented, look, title, rest: "" })
+        Some(Self { syntax: Syntax::Indented, look, tone: tone_of(kind).or(Some("note")), title, rest: "" })
     }
 
     /// `> [!NOTE]`, and Obsidian's `> [!tip] Title`, which a `-` after the bracket folds.
@@ -212,7 +224,23 @@ impl<'a> Mark<'a> {
             "" => capitalized(kind),
             title => title.to_owned(),
         };
-        Some(Self { syntax: Syntax::Quoted, look, title, rest: "" })
+        Some(Self { syntax: Syntax::Quoted, look, tone: tone_of(kind), title, rest: "" })
+    }
+
+    /// `:::tip`, `::: tip Title`, `:::tip[Title]`, and VitePress's `::: details`.
+    fn of_fence(line: &str) -> Option<Self> {
+        let rest = line.strip_prefix(":::")?.trim_start_matches(':');
+        let colons = line.len() - rest.len();
+        let rest = rest.trim_start().trim_start_matches('{');
+        let (kind, title) = rest.split_at(rest.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(rest.len()));
+
+        let tone = Some(tone_of(kind)?);
+        let look = if kind == "details" { Look::Folded } else { Look::Callout };
+        let title = match title.trim_matches([' ', '[', ']', '}']) {
+            "" => capitalized(kind),
+            title => title.to_owned(),
+        };
+        Some(Self { syntax: Syntax::Fenced { colons }, look, tone, title, rest: "" })
     }
 
     /// `<Tabs>` and `<TabItem label="Title">`.
@@ -226,8 +254,26 @@ impl<'a> Mark<'a> {
         };
 
         let title = tags::attribute(tag, "label").or_else(|| tags::attribute(tag, "value")).unwrap_or_default();
-        Some(Self { syntax: Syntax::Tagged { end, indent: None }, look: Look::Plain, title: title.to_owned(), rest })
+        Some(Self {
+            syntax: Syntax::Tagged { end, indent: None },
+            look: Look::Plain,
+            tone: None,
+            title: title.to_owned(),
+            rest,
+        })
     }
+}
+
+/// The color for a kind of box, as Material for MkDocs and GitHub group them.
+fn tone_of(kind: &str) -> Option<&'static str> {
+    Some(match kind.split_whitespace().next()?.to_ascii_lowercase().as_str() {
+        "abstract" | "details" | "example" | "faq" | "important" | "info" | "note" | "question" | "summary"
+        | "todo" => "note",
+        "check" | "done" | "hint" | "success" | "tip" => "tip",
+        "attention" | "caution" | "warning" => "warning",
+        "bug" | "danger" | "error" | "fail" | "failure" => "danger",
+        _ => return None,
+    })
 }
 
 /// Whether it is the line with which a page of Docusaurus gets its tabs.

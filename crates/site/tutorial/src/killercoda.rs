@@ -75,7 +75,7 @@ fn choose_world(scenario: &mut Scenario, image: &str) -> Result<(), &'static str
         return Ok(());
     }
     let mut world = lesson::shared::world(WORLD, Nodes::killercoda(u16::from(!has(&["1node", "minikube"]))));
-    world.steps.extend([CLUSTER, scripts::STORAGE].map(|script| Preparation::Script(script.to_owned())));
+    world.steps.extend([CLUSTER, protocol::add_ons::STORAGE].map(|script| Preparation::Script(script.to_owned())));
     scenario.world = Some(world);
     scenario.notices.extend((!has(&["kubeadm"])).then(|| instead("a running cluster from kubeadm")));
     Ok(())

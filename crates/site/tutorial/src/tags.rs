@@ -8,6 +8,9 @@ const KEPT: &str =
 /// These only carry styles or addresses, so their content is enough.
 const DROPPED: &str = "a aside center div font span";
 
+/// The colors of boxes. A tag keeps one of these as its only attribute.
+pub(crate) const TONES: [&str; 4] = ["danger", "note", "tip", "warning"];
+
 /// Replaces the character references that are usual in code.
 pub(crate) fn unescape(html: &str) -> String {
     let references = [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&#39;", "'"), ("&nbsp;", " "), ("&amp;", "&")];
@@ -51,7 +54,9 @@ pub(crate) fn harmless(tag: &str) -> Option<String> {
     let (slash, name) = (if tag.starts_with('/') { "/" } else { "" }, name(tag));
     let is_in = |names: &str| names.split(' ').any(|known| known == name);
 
-    if is_in(KEPT) {
+    if let Some(tone) = attribute(tag, "data-tone").filter(|tone| TONES.contains(tone) && is_in("blockquote details")) {
+        Some(format!("<{slash}{name} data-tone=\"{tone}\">"))
+    } else if is_in(KEPT) {
         Some(format!("<{slash}{name}>"))
     } else if is_in("h1 h2 h3 h4 h5 h6") {
         Some(format!("<{slash}h2>"))

@@ -26,7 +26,8 @@ pub const OWN_NOTES: Target =
 const STUDENT: &str = "---\ntags: [a]\n---\nÜber\n===\n- [[b#c|d]] ![[a.png|3]] [e](../b%20.md#é) <img src='a.png' alt=\"x\">\n\
     - Kubectl exec -it <my pod> bash：使用 kubectl get po \\\n--dry-run (short) https://a.example\n\
     <table><td><code>k get ns</code><a href=\"b.md\">master</a></td></table><script>a</script>\n\n\
-    ```\n➜  ~ etcdctl --ca-file a set 'b' \\ \n> c | etcdctl ls\nPS C:\\> cat <<E\nE\n```\n<pre>\nls -l\n</pre>\n";
+    ```\n➜  ~ etcdctl --ca-file a set 'b' \\ \n> c | etcdctl ls\nPS C:\\> cat <<E\nE\n```\n<pre>\nls -l\n</pre>\n\
+    \n:::tip[A]\n![a](a.png){ width=\"4\" } :material-x: {{ b }}[^c]\n:::\n\n[^c]: `etcdctl put`\n";
 
 fn own_notes() -> Vec<Vec<u8>> {
     vec![notes::EXAMPLE.into(), STUDENT.into()]

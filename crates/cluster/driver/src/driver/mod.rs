@@ -532,6 +532,7 @@ fn prepare(session: &Session, kubernetes: Option<Kubernetes>) -> Result<Option<P
     }
     match (&session.lab, session.setup) {
         (Some(lab), _) => Preparation::of(lab, kubernetes).map(Some),
+        (None, Setup::Kubernetes(_)) if session.has_add_ons() => Preparation::of_add_ons(kubernetes).map(Some),
         (None, Setup::Kubernetes(_)) => Preparation::of_kubernetes(kubernetes).map(Some),
         (None, Setup::BareNodes(_)) => Preparation::of_bare_nodes(kubernetes).map(Some),
         (None, Setup::AtWork(_)) => Preparation::of_cluster_at_work(kubernetes, false).map(Some),

@@ -124,7 +124,9 @@ pub(super) fn is_standard(stored: &Stored) -> bool {
         "ServiceAccount" => name == "default",
         "PriorityClass" => name.starts_with("system-"),
         "ClusterRole" | "ClusterRoleBinding" => {
-            let is_own = name.starts_with("system:") || name.starts_with("kubeadm:");
+            // The last two belong to the add-ons, whose namespaces count as the cluster's own.
+            let owners = ["system:", "kubeadm:", "local-path-provisioner-", "metallb-system:"];
+            let is_own = owners.iter().any(|owner| name.starts_with(owner));
             is_own || object.label("kubernetes.io/bootstrapping").is_some()
         }
         _ => false,

@@ -213,10 +213,9 @@ impl Registry {
             let address: Ipv4Addr = address.parse().ok()?;
             self.addresses().find(|(own, _)| *own == address).map(|(_, pod)| pod)
         };
-        let all = self
-            .service_specs
-            .values()
-            .map(|(_, spec)| services::view(spec, self.slices.values().map(|(_, slice)| slice), declared, pod_at));
+        let all = self.service_specs.values().map(|(written, spec)| {
+            services::view(spec, *written, self.slices.values().map(|(_, slice)| slice), declared, pod_at)
+        });
         let now: Vec<ServiceView> = all.collect();
         changes.services = now.iter().filter(|view| !self.services.contains(view)).cloned().collect();
         let is_gone = |old: &&ServiceView| !now.iter().any(|view| view.part() == old.part());

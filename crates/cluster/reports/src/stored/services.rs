@@ -116,6 +116,7 @@ pub(super) fn parse_slice(stored: &[u8]) -> Option<ServiceEndpoints> {
 /// The view of a Service with its slices. `declared` returns the ports that the containers of a pod declare.
 pub(super) fn view<'a>(
     spec: &ServiceSpec,
+    written: i64,
     slices: impl Iterator<Item = &'a ServiceEndpoints>,
     declared: impl Fn(&str, &str) -> Vec<u64>,
     pod_at: impl Fn(&str) -> Option<ObjectName>,
@@ -139,5 +140,5 @@ pub(super) fn view<'a>(
         None => String::new(),
     };
     let (namespace, name, ports) = (spec.namespace.clone(), spec.name.clone(), spec.ports.clone());
-    ServiceView { namespace, name, ports, pods, routing: None, trouble }
+    ServiceView { namespace, name, ports, pods, routing: None, trouble, written }
 }

@@ -6,6 +6,7 @@ use calendar::micros::SECOND;
 use machine_api::tips::{Advice, Cause, Inquiry, LineState, Member, Tact, Topic};
 use protocol::Subject;
 use protocol::help::Tip;
+use protocol::timeline::{DEPLOYMENT, NAMESPACE, SERVICE};
 use std::collections::VecDeque;
 use why::Origin;
 
@@ -71,9 +72,25 @@ impl World {
         self.new_tips(line, tact, &mut Told::default())
     }
 
+    /// The objects that are left of the example application with which the cluster has begun.
+    fn example_objects(&self) -> Vec<protocol::Subject> {
+        let Some(revision) = self.records.example_revision else { return Vec::new() };
+        let mut objects = Vec::new();
+        for (kind, folder, name) in [("Deployment", "deployments", DEPLOYMENT), ("Service", "services/specs", SERVICE)]
+        {
+            let key = format!("/registry/{folder}/{NAMESPACE}/{name}");
+            let stored = self.stored(&key).into_iter().find(|stored| *stored.key == *key.as_bytes());
+            if stored.is_some_and(|stored| stored.create_revision <= revision) {
+                objects.push(protocol::Subject { kind: kind.into(), namespace: NAMESPACE.into(), name: name.into() });
+            }
+        }
+        objects
+    }
+
     /// Like [`World::tips`], for one of a series of lines. It adds the causes that it gives to `told`.
     pub fn new_tips(&self, line: u64, tact: Tact, told: &mut Told) -> Option<Vec<Tip>> {
-        let mut inquiry = Inquiry { line, tact, members: self.members_for_clients(), trials: 0, causes: Vec::new() };
+        let (members, example) = (self.members_for_clients(), self.example_objects());
+        let mut inquiry = Inquiry { line, tact, members, example, trials: 0, causes: Vec::new() };
         let mut turns = TURNS_MAX;
 
         while turns > 0 {

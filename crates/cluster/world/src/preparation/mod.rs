@@ -9,6 +9,7 @@ use crate::{Components, Kubernetes, Operation, World, WorldSetup};
 use boot::Boot;
 use calendar::micros::SECOND;
 use machine_api::{Job, Maker, SessionId};
+use protocol::add_ons::{LOAD_BALANCER, STORAGE};
 use protocol::{Fault, LabSetup, Preparation as Step, Session};
 use std::collections::VecDeque;
 
@@ -56,6 +57,8 @@ enum Task {
     /// Adds components, or changes them.
     Place(Components),
     Rest(Kubernetes),
+    /// Notes that the objects so far are those of the example application.
+    NoteExample,
     /// Begins the requests to a Service, by namespace and name.
     Traffic(String, String),
     /// Switches the cash register on, with the microseconds between its writes.
@@ -121,6 +124,19 @@ impl Preparation {
         Ok(Self::with_tasks([Task::Settle, Task::Place(components)].into(), false))
     }
 
+    /// The same for a cluster that then gets a StorageClass and a load balancer.
+    ///
+    /// # Errors
+    /// If Kubernetes is not supported here.
+    pub fn of_add_ons(kubernetes: Option<Kubernetes>) -> Result<Self, String> {
+        let rest = || kubernetes.map(Task::Rest);
+        let mut remaining = Self::of_kubernetes(kubernetes)?.remaining;
+        remaining.extend(rest());
+        remaining.extend([STORAGE, LOAD_BALANCER].map(|script| Task::Script(script.to_owned())));
+        remaining.extend(rest());
+        Ok(Self::with_tasks(remaining, true))
+    }
+
     /// The components exist from the beginning, but are not started.
     ///
     /// # Errors
@@ -138,7 +154,7 @@ impl Preparation {
         let rest = || Task::Rest(kubernetes);
         let workload = if is_exposed { kubernetes.exposed_workload } else { kubernetes.workload };
         let (cluster, workload) = (Task::Place(kubernetes.components), Task::Place(workload));
-        Ok(Self::with_tasks([Task::Settle, cluster, rest(), workload, rest()].into(), false))
+        Ok(Self::with_tasks([Task::Settle, cluster, rest(), workload, rest(), Task::NoteExample].into(), false))
     }
 
     /// Starts the world of a session from an encoded archive. Of a lab's steps, only its clients are not on the disks.
@@ -272,6 +288,10 @@ impl Preparation {
             Task::Place(components) => {
                 let nodes = world.cluster.setup().nodes;
                 components(world, nodes);
+                (Wait::Nothing, 0)
+            }
+            Task::NoteExample => {
+                world.records.example_revision = Some(world.stored_revision());
                 (Wait::Nothing, 0)
             }
             Task::Rest(kubernetes) => {

@@ -25,6 +25,8 @@ pub(crate) struct Records {
     history: Option<History>,
     /// The latest commands that have sent a message, in ascending order.
     senders: Vec<u64>,
+    /// The revision of etcd at which the example application was complete; `None` if the cluster has begun without it.
+    pub example_revision: Option<i64>,
 }
 
 impl Records {

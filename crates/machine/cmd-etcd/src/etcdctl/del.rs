@@ -22,7 +22,8 @@ pub static DEL: Command = Command::leaf(
         Flag::switch("range", "confirms that a range is meant").only_in(releases_with(Feature::DeleteRangeFlag)),
     ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
-);
+)
+.examples(&[("Delete a key", "etcdctl del greeting")]);
 
 /// The delay in microseconds before etcdctl 3.6 deletes a range without `--range`.
 const TIME_TO_THINK: u64 = 2 * SECOND;

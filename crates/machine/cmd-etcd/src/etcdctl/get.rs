@@ -37,7 +37,8 @@ pub static GET: Command = Command::leaf(
         Flag::switch("stream", "have the server send the keys in parts").only_in(releases_with(Feature::RangeStream)),
     ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
-);
+)
+.examples(&[("List all keys", "etcdctl get \"\" --prefix --keys-only")]);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let request = range_request(&invocation.flags)?;

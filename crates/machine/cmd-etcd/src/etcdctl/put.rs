@@ -35,7 +35,8 @@ $ put -- <key> <value>
 Without a value, and without --ignore-value, the value is read from standard input to its end:
 
 $ cat file | put <key>",
-);
+)
+.examples(&[("Write a key", "etcdctl put greeting hello")]);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let flags = &invocation.flags;

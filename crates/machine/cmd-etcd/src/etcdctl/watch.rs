@@ -30,7 +30,8 @@ pub static WATCH: Command = Command::leaf(
             .only_in(releases_with(Feature::ProgressNotifyFlag)),
     ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
-);
+)
+.examples(&[("Follow a key", "etcdctl watch greeting")]);
 
 /// The options of a watcher, without its keys.
 #[derive(Clone, Copy, Debug, Default)]

@@ -55,7 +55,9 @@ fn write_usage(chain: &[&'static Command], release: &Release, out: &mut String) 
 /// The section with a command's examples, without a line break at the end.
 pub fn examples(command: &Command, release: &Release) -> Option<String> {
     let examples: Vec<_> = command.examples.iter().map(|(purpose, line)| format!("  # {purpose}\n  {line}")).collect();
-    (!examples.is_empty() && release.has(Feature::SnapshotExamples))
+    // The real help has none for other commands. Ours are for tips, and for the buttons of notes.
+    let is_of_snapshots = ["snapshot", "save"].contains(&command.name);
+    (is_of_snapshots && !examples.is_empty() && release.has(Feature::SnapshotExamples))
         .then(|| format!("Examples:\n{}", examples.join("\n  \n")))
 }
 

@@ -25,6 +25,8 @@ pub struct Call<'a> {
     /// The subcommands that were recognized.
     pub path: Vec<&'static str>,
     pub usage: &'static str,
+    /// The line of its first example.
+    pub example: Option<&'static str>,
     pub is_group: bool,
     /// The first word after them that is no flag.
     pub word: Option<String>,
@@ -135,6 +137,7 @@ impl<'a> Call<'a> {
             tool: root.name,
             path: found.chain[1..].iter().map(|command| command.name).collect(),
             usage: found.command().usage,
+            example: found.command().examples.first().map(|(_, line)| *line),
             is_group: found.command().run.is_none(),
             word: found.word().map(str::to_owned),
             flags,

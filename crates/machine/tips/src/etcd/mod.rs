@@ -258,7 +258,7 @@ fn general(call: &Call<'_>) -> Option<Finding> {
     match required.get(operands.len()) {
         _ if call.run.code() != Some(BAD_ARGUMENTS) && call.run.fact::<Status>().is_some() => None,
         Some(_) if call.verb() == "put" && !operands.is_empty() || call.flags.bool("from-key") => None,
-        Some(_) => Some(say!("An argument is missing. The form is `{form}`.{}", example(call))),
+        Some(_) => Some(Finding { command: example(call), ..say!("An argument is missing. The form is `{form}`.") }),
         None if call.run.code() != Some(BAD_ARGUMENTS) && call.verb() != "compaction" => None,
         None if operands.len() > required.len() && !usage.contains('[') => {
             Some(say!("There are too many arguments. The form is `{form}`.").at(operands[required.len()]))
@@ -273,14 +273,7 @@ fn general(call: &Call<'_>) -> Option<Finding> {
     }
 }
 
-/// A sentence with a whole line, for the commands that courses list without their arguments.
-fn example(call: &Call<'_>) -> &'static str {
-    match call.path[..] {
-        // An exercise has names of its own.
-        _ if !call.search.is_open() => "",
-        ["get"] => " To list all keys, type `etcdctl get \"\" --prefix --keys-only`.",
-        ["put"] => " For example, type `etcdctl put greeting hello`.",
-        ["snapshot", "save"] => " For example, type `etcdctl snapshot save backup.db`.",
-        _ => "",
-    }
+/// A whole line, for the commands that courses list without their arguments. An exercise has names of its own.
+fn example(call: &Call<'_>) -> Option<String> {
+    call.example.filter(|_| call.search.is_open()).map(str::to_owned)
 }

@@ -2,6 +2,7 @@
 
 mod arguments;
 mod containers;
+mod example;
 mod names;
 mod output;
 mod refusals;
@@ -36,10 +37,12 @@ const AFTER_FAILURE: &[Rule] = &[
     states::after_failure,
     |call| Some(containers::command(call)?.or_see("debugging-a-pod")),
     |call| Some(output::explain(call)?.or_see("kubectl")),
+    example::name_is_taken,
     refusals::explain,
     arguments::usage,
 ];
 const AFTER_SUCCESS: &[Rule] = &[
+    example::merged,
     names::nothing_found,
     |call| Some(output::explain(call)?.or_see("kubectl")),
     containers::without_terminal,

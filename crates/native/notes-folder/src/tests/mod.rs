@@ -63,7 +63,9 @@ fn private_files_stay_out_with_a_reason_although_a_note_names_them() {
     let top = |path: &'static str| path.split('/').next().unwrap();
     let expected =
         private.map(|(path, _, why)| format!("Left out \"cka/{}\" ({why}), although a note uses it.", top(path)));
-    assert_eq!(edition.warnings(), expected);
+    let dead_links =
+        [".git/config", "diary.md", "prod.env"].map(|path| format!("cka/a.md:1: The link to {path:?} leads nowhere."));
+    assert_eq!(edition.warnings(), [&expected[..], &dead_links].concat());
 }
 
 #[test]
@@ -86,7 +88,7 @@ fn a_symbolic_link_only_counts_if_its_target_does() {
     let edition = read(&scratch).unwrap();
 
     assert_eq!(edition.paths(), ["cka/a.md", "cka/same.md"]);
-    assert!(edition.warnings()[0].contains("cka/far/b.md\" (a link to"), "{:?}", edition.warnings());
+    assert!(edition.warnings()[0].contains("cka/far\" (a link to"), "{:?}", edition.warnings());
 }
 
 #[test]
@@ -141,4 +143,18 @@ fn a_served_folder_follows_its_files_and_outlasts_a_mistake() {
 
     fs::write(notes.join("b.md"), "the third").unwrap();
     assert_eq!(status().problem, None);
+}
+
+#[test]
+fn the_settings_of_mkdocs_order_a_folder_and_stay_at_home() {
+    let nav = "nav:\n  - Zebra: z.md\n  - a.md\nextra:\n  token: secret\n";
+    let beside = format!("docs_dir: cka\n{nav}");
+    for (settings, docs) in [(("mkdocs.yml", nav), "docs/"), (("../mkdocs.yaml", beside.as_str()), "")] {
+        let (first, second) = (format!("{docs}z.md"), format!("{docs}a.md"));
+        let edition = read(&scratch(&[settings, (&first, ""), (&second, "[gone](b.md)")])).unwrap();
+
+        assert_eq!(edition.library.notes(), [format!("cka/{first}"), format!("cka/{second}")]);
+        assert!(!String::from_utf8_lossy(&edition.files[TEXTS]).contains("secret"));
+        assert_eq!(edition.warnings(), [format!("cka/{second}:1: The link to \"b.md\" leads nowhere.")]);
+    }
 }

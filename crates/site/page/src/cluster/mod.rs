@@ -185,6 +185,7 @@ impl<'store, B: Browser> Cluster<'store, B> {
         cluster.meet_need();
 
         cluster.state.notice = damaged.map(wording::damaged);
+        cluster.point_to_earlier_cluster();
         cluster.store_soon();
         cluster
     }

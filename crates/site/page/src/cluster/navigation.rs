@@ -73,6 +73,7 @@ impl Page {
     /// The session of a new cluster of the learner.
     pub fn new_session(&self, seed: u64, setup: Setup, release: Option<EtcdRelease>) -> Session {
         let session = Session::fresh(seed, setup).with_alias_k().with_etcd_variables().with_etcd(release);
+        let session = if self.need == Need::OwnNotes { session.with_add_ons() } else { session };
         if self.has_alias_etcdctl { session.with_alias_etcdctl() } else { session }
     }
 
@@ -100,6 +101,7 @@ impl<B: Browser> Cluster<'_, B> {
             let need = Need::of_route(&route);
             self.page.route = route;
             self.require(need);
+            self.point_to_earlier_cluster();
         }
     }
 
@@ -188,6 +190,13 @@ impl<B: Browser> Cluster<'_, B> {
         self.keeper.is_in_exam = self.is_in_exam();
         if let Some(keeper) = self.better_cluster().filter(|keeper| keeper.entry.id != self.entry().id) {
             self.switch(keeper);
+        }
+    }
+
+    /// Says once where the cluster is that your notes had in an earlier release.
+    pub(super) fn point_to_earlier_cluster(&mut self) {
+        if self.page.need == Need::OwnNotes && self.state.notice.is_none() && heads::take_news_of_notes(self.store) {
+            self.state.notice = Some(wording::notes_have_own_cluster());
         }
     }
 

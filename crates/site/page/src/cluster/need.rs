@@ -2,7 +2,7 @@
 
 use super::NoteCluster;
 use crate::route::{INCIDENT, Route};
-use crate::session::TOUR;
+use crate::session::{EMPTY, TOUR};
 use crate::store::{heads::Slot, kinds::exams::Series};
 use protocol::{EtcdRelease, Session, Setup};
 
@@ -21,6 +21,8 @@ pub enum Need {
     Kubernetes,
     /// The same for an overview, whose cluster has the alias `etcdctl` even in a frame.
     Architecture,
+    /// The Kubernetes beside your own notes.
+    OwnNotes,
     /// One that only this page has, with this world and release of etcd.
     Dedicated(Setup, Option<EtcdRelease>),
     /// That of a note with steps.
@@ -34,9 +36,8 @@ pub enum Need {
 impl Need {
     pub(super) fn of_route(route: &Route) -> Self {
         match route {
-            Route::Front | Route::Tour | Route::Playground | Route::YourNotes | Route::HostedNote(_) => {
-                Self::Kubernetes
-            }
+            Route::Front | Route::Tour | Route::Playground => Self::Kubernetes,
+            Route::YourNotes | Route::HostedNote(_) => Self::OwnNotes,
             Route::Etcd => Self::Etcd,
             Route::Note(_) | Route::Design => Self::Undecided,
             Route::Lab(name) => Self::Exercise(name.clone()),
@@ -66,6 +67,7 @@ impl Need {
             (Self::Undecided | Self::Own, None) => true,
             (Self::Etcd, None) => nodes.is_none(),
             (Self::Kubernetes | Self::Architecture, None) => nodes.is_some(),
+            (Self::OwnNotes, None) => session.has_add_ons(),
             (Self::Dedicated(setup, release), None) => session.setup == *setup && session.etcd_release() == *release,
         }
     }
@@ -76,6 +78,7 @@ impl Need {
             Self::Any | Self::Undecided | Self::Dedicated(..) | Self::Note(_) => None,
             Self::Etcd => Some(Slot::Etcd),
             Self::Own | Self::Kubernetes | Self::Architecture => Some(Slot::Kubernetes),
+            Self::OwnNotes => Some(Slot::OwnNotes),
             Self::Exercise(name) => Some(slot_of_exercise(name)),
             Self::Task(series) => Some(slot_of_series(series)),
         }
@@ -90,6 +93,7 @@ impl Need {
     pub(super) fn setup(&self) -> Option<Setup> {
         match self {
             Self::Etcd => Some(Setup::default()),
+            Self::OwnNotes => Some(EMPTY),
             Self::Dedicated(setup, _) => Some(*setup),
             Self::Own | Self::Kubernetes | Self::Architecture => Some(TOUR),
             Self::Any | Self::Undecided | Self::Note(_) | Self::Exercise(_) | Self::Task(_) => None,

@@ -90,6 +90,12 @@ pub(super) fn started_fresh() -> Notice {
     with_aside("A new cluster was started.", Some("The one before is in Your clusters.")).about(Topic::NewCluster)
 }
 
+pub(super) fn notes_have_own_cluster() -> Notice {
+    Notice::plain(
+        "Your notes now have a cluster of their own. Your earlier work is in the Playground, and in Your clusters.",
+    )
+}
+
 pub(super) fn in_exam() -> Notice {
     Notice::plain("Finish your exam first. Until then, the cluster of its task stays open.")
 }

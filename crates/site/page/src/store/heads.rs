@@ -6,6 +6,7 @@ use super::draft::Unreadable;
 use super::{Browser, Draft, Entry, Origin, Store, outbox};
 use crate::{route::Route, session};
 use protocol::Session;
+use protocol::revision::Revision;
 
 /// A place for one head.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,13 +22,17 @@ pub enum Slot {
     Incident,
     ExamTask,
     TrialTask,
+    OwnNotes,
 }
 
 impl Slot {
-    /// Whether a session can be your etcd or your Kubernetes; `None` if it belongs to one page.
+    /// Whether a session can be your etcd, your Kubernetes or the one beside your notes; `None` if it belongs to one page.
     pub fn of_own(entry: &Entry, session: &Session) -> Option<Self> {
         if session.lab.is_some() || entry.id.starts_with(OF_PAGE) {
             return None;
+        }
+        if session.has_add_ons() {
+            return Some(Self::OwnNotes);
         }
         Some(if session.setup.nodes().is_some() { Self::Kubernetes } else { Self::Etcd })
     }
@@ -37,7 +42,7 @@ impl Slot {
 pub const OF_PAGE: &str = "page/";
 
 /// The key of each slot, in the order of the enum.
-const KEYS: [(Slot, &str); 8] = [
+const KEYS: [(Slot, &str); 9] = [
     (Slot::Current, "kubarium.current"),
     (Slot::Own, "kubarium.own"),
     (Slot::Etcd, "kubarium.head.etcd"),
@@ -46,6 +51,7 @@ const KEYS: [(Slot, &str); 8] = [
     (Slot::Incident, "kubarium.head.incident"),
     (Slot::ExamTask, "kubarium.head.exam"),
     (Slot::TrialTask, "kubarium.head.trial"),
+    (Slot::OwnNotes, "kubarium.head.notes"),
 ];
 
 /// What a page has written to each slot, which it must find again even if the browser has refused it.
@@ -55,6 +61,8 @@ pub(super) type Values = [Option<String>; KEYS.len()];
 const CHOICE: &str = "kubarium.chosen";
 /// The key for the number of unfinished replays, followed by the ID of their session.
 const REPLAY: &str = "kubarium.replaying";
+/// The key that is set once the page has said that your notes no longer share your Kubernetes.
+const TOLD_OF_NOTES: &str = "kubarium.told-of-notes";
 /// Where the releases 899eb4f and 0d361efc stored sessions, and whether they were open: the learner's own, the lab's, the
 /// one that was put aside, and one that could not be opened.
 const OLD: [(&str, bool); 4] = [
@@ -97,6 +105,16 @@ pub fn write_current(store: &Store<impl Browser>, entry: &Entry, session: &Sessi
         write(store, slot, Some((entry, session)));
         write(store, Slot::Own, Some((entry, session)));
     }
+}
+
+/// Whether release 0.12 or an earlier one may have had your Kubernetes beside your notes. It is only true once.
+pub(crate) fn take_news_of_notes(store: &Store<impl Browser>) -> bool {
+    let is_old = |(entry, head): (Entry, Session)| entry.inputs > 0 && head.revision() <= Revision::FOURTH;
+    let is_news = read(store, Slot::Kubernetes).is_some_and(is_old) && store.browser.get(TOLD_OF_NOTES).is_none();
+    if is_news {
+        store.browser.set(TOLD_OF_NOTES, "yes");
+    }
+    is_news
 }
 
 /// Empties the slots that have the session with this id.

@@ -3,10 +3,10 @@
 use crate::tab::{Browser, Core, Tab, lab, note};
 use page::cluster::{Arrival, Module, Need, NoteCluster, Phase};
 use page::route::{Route, asks_for_tour};
-use page::session::{EMPTY, TOUR};
+use page::session::{Course, EMPTY, TOUR};
 use page::store::kinds::exams::{self, Exam, Sheet};
-use page::store::{Kind, Records, Store};
-use protocol::{EtcdRelease, Input, LabSetup, Nodes, Session, Setup, TerminalId};
+use page::store::{Draft, Entry, Kind, Origin, Records, Store, heads, memory::run};
+use protocol::{EtcdRelease, Input, LabSetup, Logged, Nodes, Revision, Session, Setup, TerminalId};
 
 fn id(tab: &Tab) -> String {
     tab.core().entry().id.clone()
@@ -68,7 +68,7 @@ fn you_have_one_kubernetes_and_one_etcd() {
     tab.visit(Route::Etcd);
     let etcd = use_cluster(&tab);
 
-    for route in [Route::Front, Route::Tour, Route::Playground, Route::YourNotes] {
+    for route in [Route::Front, Route::Tour, Route::Playground] {
         tab.read("etcd", Need::Etcd);
         assert_eq!(id(&tab), etcd);
         tab.visit(route);
@@ -80,6 +80,44 @@ fn you_have_one_kubernetes_and_one_etcd() {
         assert_eq!(id(&tab), kubernetes);
     }
     assert_eq!(tab.notice(), "");
+}
+
+#[test]
+fn your_notes_have_one_cluster_of_their_own() {
+    let tab = Browser::start().load(Route::Playground, None);
+    let kubernetes = use_cluster(&tab);
+    tab.visit(Route::YourNotes);
+    let of_notes = use_cluster(&tab);
+    assert_ne!(of_notes, kubernetes);
+    assert_eq!((tab.core().session().setup, tab.core().session().has_add_ons()), (EMPTY, true));
+
+    tab.visit(Route::Front);
+    assert_eq!(id(&tab), kubernetes);
+    tab.visit(Route::HostedNote("readme".into()));
+    assert_eq!(id(&tab), of_notes);
+    assert_eq!(tab.notice(), "");
+}
+
+#[test]
+fn your_notes_point_once_to_the_cluster_that_they_had_in_a9612ccb5() {
+    let browser = Browser::start();
+    let echo = Input::Submit { terminal: TerminalId(0), text: "echo mine".into() };
+    let log = vec![Logged { at: 0, input: echo }];
+    let session = Session { log, ..Session::fresh(1, TOUR) }.with_revision(Revision::FOURTH);
+    let draft = Draft::of(Entry::new("old".into(), "Old".into(), Origin::Own), Course::of(session.clone()), None);
+    let store = Store::new(&browser.profile);
+    heads::write_current(&store, &draft.entry, &session);
+    store.post(draft);
+    run(store.flush(&|_, _| {})).expect("there is room");
+
+    for is_first_visit in [true, false] {
+        let tab = browser.load(Route::YourNotes, None);
+        assert!(tab.core().session().has_add_ons());
+        assert_eq!(tab.notice().contains("Your clusters"), is_first_visit);
+        tab.close();
+    }
+    assert_eq!(browser.stored_lines(), [["echo mine"]]);
+    assert_eq!(id(&browser.load(Route::Playground, None)), "old");
 }
 
 #[test]

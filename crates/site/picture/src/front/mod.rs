@@ -81,8 +81,9 @@ pub fn verdict(flow: &Flow) -> &'static str {
     }
 }
 
-/// The Service in front of the nodes: the selected one, one in the spotlight, the one with visitors, one in trouble, or
-/// the first. The wires of several would share their lanes.
+/// The Service in front of the nodes: the selected one, one in the spotlight, one in trouble, or the one that you have
+/// changed last. In a lesson, a story or an exercise, it is the one with visitors, one in trouble, or the first. The wires
+/// of several would share their lanes.
 pub fn lead<'a>(sight: &Sight<'a>) -> Option<&'a ServiceView> {
     lead_with(sight, sight.selected)
 }
@@ -101,7 +102,10 @@ pub fn lead_with<'a>(sight: &Sight<'a>, selected: Option<&Part>) -> Option<&'a S
         // In a lesson, a Service that leads nowhere leaves the wires to one that has some.
         let has_no_wires = sight.cast().is_some() && service.receivers().is_empty();
         let is_aside = (!sight.names(&part), has_no_wires, !sight.spotlight.contains(&part));
-        (selected != Some(&part), is_aside, !sight.is_visited(service), is_quiet, is_add_on, age)
+        // In an exercise, the last change may be the fault that you are to find.
+        let is_free = sight.tells_causes && sight.cast().is_none() && !sight.is_step;
+        let by_change = is_free.then_some((is_quiet, std::cmp::Reverse(service.written)));
+        (selected != Some(&part), is_aside, by_change, !sight.is_visited(service), is_quiet, is_add_on, age)
     })
 }
 

@@ -41,6 +41,8 @@ pub struct Memory {
     /// Hashes of each record's name and of its intent; `None` before the first records have arrived.
     seen: Option<Vec<(u64, u64)>>,
     latest: Option<(u64, u64)>,
+    /// The hash of the name of the owner that has changed last.
+    latest_owner: Option<u64>,
 }
 
 fn hashes(record: &Record) -> (u64, u64) {
@@ -69,6 +71,13 @@ impl Memory {
         if let Some(index) = now.iter().position(|it| Some(*it) == self.latest) {
             records[index].rank = records[index].rank.min(Rank::Latest);
             records[index].head.change = Some(now[index].0 ^ now[index].1);
+        }
+        let is_new = |index: &usize| self.seen.as_ref().is_some_and(|seen| !seen.contains(&now[*index]));
+        if let Some(owner) = (0..records.len()).filter(|index| !records[*index].inner.is_empty()).find(is_new) {
+            self.latest_owner = Some(now[owner].0);
+        }
+        if let Some(index) = now.iter().position(|(name, _)| Some(*name) == self.latest_owner) {
+            records[index].inner.iter_mut().for_each(|(rank, _)| *rank = Rank::Supporting.min(*rank));
         }
         self.seen = Some(now);
         (records, tints)

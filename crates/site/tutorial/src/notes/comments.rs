@@ -25,7 +25,8 @@ const SYNTAXES: [Syntax; 4] = [
 pub fn without_comments(text: &str) -> String {
     let body = Header::split(text).filter(|(header, _)| header.has_keys()).map_or(text, |(_, body)| body);
     let header = &text[..text.len() - body.len()];
-    let header: String = header.split_inclusive('\n').filter(|line| !line.trim_start().starts_with('#')).collect();
+    let lines = header.split_inclusive('\n');
+    let header: String = lines.map(|line| if line.trim_start().starts_with('#') { "\n" } else { line }).collect();
 
     let mut body = body.to_owned();
     for _ in 0..PASSES_MAX {
@@ -44,6 +45,10 @@ fn without(text: &str, ranges: &[Range<usize>]) -> String {
     for range in ranges {
         kept += &text[position..range.start];
         position = range.end;
+        // Where it leaves an empty line anyway, more of them keep the numbers of the lines below it for the warnings.
+        if (kept.is_empty() || kept.ends_with('\n')) && text[position..].starts_with('\n') {
+            kept.extend(text[range.clone()].matches('\n'));
+        }
     }
     kept + &text[position..]
 }
@@ -106,11 +111,12 @@ impl Syntax {
             let close = closes.get(closes.partition_point(|close| *close < start + self.open.len()));
             let line_end = line_ends.get(line_ends.partition_point(|end| *end < start)).unwrap_or(&usize::MAX);
             let begins_line = before.trim_end_matches([' ', '\t']).chars().next_back().is_none_or(|last| last == '\n');
-            // In `${name%%.*}` or `100%%`, the signs belong to a word.
+            let is_in_expansion = before.trim_end_matches(|c: char| c.is_alphanumeric() || c == '_').ends_with("${");
+            // In `100%%`, the signs belong to a word.
             let is_in_word = self.open == self.close && !begins_line && !before.ends_with(char::is_whitespace);
 
             match close {
-                _ if before.ends_with('\\') => {}
+                _ if before.ends_with('\\') || is_in_expansion => {}
                 Some(close) if is_in_word && close > line_end => {}
                 Some(close) => candidates.push(start..close + self.close.len()),
                 None if begins_line => candidates.push(start..text.len()),
@@ -129,13 +135,13 @@ mod tests {
     fn comments_go() {
         for (text, expected) in [
             ("a <!-- b --> c %% d %% e {/* f */} g%%h%%", "a  c  e  g"),
-            ("a\n\n%%\nb\n\n```sh\nc\n```\n%%\nd", "a\n\n\nd"),
-            ("%%\n```\n%%\n\na <!-- b -->", "\n\na "),
+            ("a\n\n%%\nb\n\n```sh\nc\n```\n%%\nd", "a\n\n\n\n\n\n\n\n\nd"),
+            ("%%\n```\n%%\n\na <!-- b -->", "\n\n\n\na "),
             ("!!! note\n\n    `ü` <!-- b --> `%%`\n", "!!! note\n\n    `ü`  `%%`\n"),
             ("<div>\n    <!-- b -->\n</div>", "<div>\n    \n</div>"),
             ("- a ` <!-- b -->\n- c `", "- a ` \n- c `"),
             ("a\n\n[//]: # (b)\n{% comment %}c{% endcomment %}", "a\n\n\n"),
-            ("---\n# b\ntitle: a\n---\n# c", "---\ntitle: a\n---\n# c"),
+            ("---\n# b\ntitle: a\n---\n# c", "---\n\ntitle: a\n---\n# c"),
             ("a\n\n<!-- b\n\nc", "a\n\n"),
         ] {
             assert_eq!(without_comments(text), expected);

@@ -89,7 +89,8 @@ fn spelled(text: &str, spelling: &str) -> Option<usize> {
 /// Whether a text begins with the verb, or with Git's branch.
 fn is_other_master(before: &str, text: &str) -> bool {
     let is_verb = before.ends_with("to ") && !text.starts_with("master node");
-    let follows = ["branch", "the", "these", "this", "kubernetes"].map(|word| format!("master {word}"));
+    let follows =
+        ["branch", "key", "password", "the", "these", "this", "kubernetes"].map(|word| format!("master {word}"));
     let beginning = text[..text.floor_char_boundary(20)].to_ascii_lowercase();
     beginning.starts_with("master") && (is_verb || follows.iter().any(|words| beginning.starts_with(words)))
 }

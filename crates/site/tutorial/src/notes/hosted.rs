@@ -3,7 +3,8 @@
 //! `notes-folder` writes these files, and the site reads them. They are all below [`FOLDER`].
 
 use super::intake::Kind;
-use super::library::name_of;
+use super::library::{folder_of, name_of};
+use super::order::{self, Entry, MkDocs, is_index};
 use super::{Library, title};
 use fnv1a::Fnv32;
 use serde::{Deserialize, Serialize};
@@ -39,6 +40,8 @@ pub struct Hosted {
     pub texts: BTreeMap<String, String>,
     /// The address of each picture, below the site's base.
     pub pictures: BTreeMap<String, String>,
+    /// See [`Hosted::order`].
+    pub contents: Vec<Entry>,
 }
 
 /// How a folder has come to the site.
@@ -86,7 +89,17 @@ impl Entrance {
 
 impl Hosted {
     pub fn library(&self) -> Library {
+        self.unordered().with_contents([(self.name.clone(), self.contents.clone())].into())
+    }
+
+    fn unordered(&self) -> Library {
         Library::hosted(self.texts.keys().chain(self.pictures.keys()).cloned())
+    }
+
+    /// Gives it its table of contents. A page cannot find that itself, because the settings of MkDocs stay at home.
+    pub fn order(&mut self, mkdocs: Option<MkDocs>) {
+        let texts = |path: &str| self.texts.get(path).map(String::as_str);
+        self.contents = order::of(&self.unordered(), &self.name, &texts, mkdocs);
     }
 
     /// The title of one of its notes.
@@ -94,11 +107,11 @@ impl Hosted {
         title(path, self.texts.get(path).map_or("", String::as_str))
     }
 
-    /// The heading of its README, or else its name.
+    /// The heading of its README or its index, or else its name.
     pub fn title(&self, library: &Library) -> String {
-        let is_readme = |path: &&String| path[self.name.len()..].to_lowercase().starts_with("/readme.");
-        let heading = library.notes().first().filter(is_readme).map(|path| self.title_of(path));
-        heading.filter(|heading| !heading.eq_ignore_ascii_case("readme")).unwrap_or_else(|| self.name.clone())
+        let own = library.notes().iter().filter(|path| folder_of(path) == self.name && is_index(path));
+        let mut headings = own.filter_map(|path| title::declared(path, self.texts.get(path)?));
+        headings.find(|heading| !heading.eq_ignore_ascii_case("readme")).unwrap_or_else(|| self.name.clone())
     }
 
     /// The heading above the contents of one of its folders.
@@ -151,7 +164,9 @@ mod tests {
 
     fn hosted(files: &[(&str, &str)]) -> Hosted {
         let texts = files.iter().map(|(path, text)| (format!("cka/{path}"), text.to_string())).collect();
-        Hosted { name: "cka".to_owned(), texts, ..Hosted::default() }
+        let mut hosted = Hosted { name: "cka".to_owned(), texts, ..Hosted::default() };
+        hosted.order(None);
+        hosted
     }
 
     #[test]
@@ -177,5 +192,7 @@ mod tests {
         };
         assert_eq!(entrance(&[("1.md", "# One"), ("README.md", "# My CKA")]), "read/readme My CKA");
         assert_eq!(entrance(&[("10.md", "# Ten"), ("2.md", "# Two")]), "read/2 cka");
+        let with_logo = "<p>\n  <img src=\"l.png\" width=\"40\">\n</p>\n\n---\n\n# My course";
+        assert_eq!(entrance(&[("about.md", ""), ("index.md", with_logo)]), "read/index-0bb65096 My course");
     }
 }

@@ -1,10 +1,10 @@
 //! The paths of all files of the notes: where a link leads, and what a folder contains.
 
 use super::address::{Address, decoded, encoded, heading_id};
-use super::hosted;
 use super::intake::{self, Kind};
+use super::order::{self, Entry, MKDOCS, MkDocs};
+use super::{Texts, hosted};
 use crate::folder::resolve;
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use unicode_normalization::UnicodeNormalization;
 
@@ -13,7 +13,11 @@ use unicode_normalization::UnicodeNormalization;
 pub struct Library {
     /// The notes in reading order.
     notes: Vec<String>,
-    /// Each file and folder by its [`folded`] path.
+    /// The table of contents of each dropped file or folder, by its name.
+    contents: BTreeMap<String, Vec<Entry>>,
+    /// All files.
+    files: BTreeSet<String>,
+    /// Each note, manifest, picture and folder by its [`folded`] path.
     by_path: BTreeMap<String, String>,
     /// The files by their [`folded`] names.
     by_name: BTreeMap<String, Vec<String>>,
@@ -21,13 +25,6 @@ pub struct Library {
     copied: BTreeMap<String, BTreeSet<String>>,
     /// The slug of each page by its path, if these notes belong to the site.
     slugs: BTreeMap<String, String>,
-}
-
-/// The notes of one folder.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Contents<'a> {
-    pub folder: &'a str,
-    pub notes: &'a [String],
 }
 
 /// The form in which paths are compared. Windows and macOS ignore the case, and macOS stores `ü` as `u` with a mark.
@@ -103,6 +100,7 @@ impl Library {
             }
         }
 
+        library.files.extend(paths.iter().cloned());
         for path in paths.into_iter().filter(|path| Kind::of(path).is_some()) {
             library.by_name.entry(folded(name_of(&path))).or_default().push(path.clone());
             library.by_path.insert(folded(&path), path.clone());
@@ -120,12 +118,35 @@ impl Library {
         library
     }
 
-    /// The files of the folder that belongs to the site. Each note, manifest and folder in it has an address of its own.
+    /// The files of the folder that belongs to the site. Each note, manifest and folder in it has an address of its own,
+    /// which does not depend on the author's order.
     pub(super) fn hosted(paths: impl IntoIterator<Item = String>) -> Self {
         let mut library = Self::new(paths);
         let others = library.by_path.values().filter(|path| matches!(Kind::of(path), None | Some(Kind::Manifest)));
         library.slugs = hosted::slugs(library.notes.iter().chain(others));
         library
+    }
+
+    /// Gives each dropped file or folder its table of contents, and puts the notes into that order.
+    #[must_use]
+    pub fn in_authors_order(self, texts: Texts) -> Self {
+        let tops: BTreeSet<&str> = self.notes.iter().map(|path| top_of(path)).collect();
+        let mut contents = BTreeMap::new();
+        for top in tops {
+            let settings = MKDOCS.iter().find_map(|name| texts(&format!("{top}/{name}")));
+            let mkdocs = settings.map(|text| MkDocs { text, folder: top });
+            contents.insert(top.to_owned(), order::of(&self, top, texts, mkdocs));
+        }
+        self.with_contents(contents)
+    }
+
+    pub(super) fn with_contents(self, contents: BTreeMap<String, Vec<Entry>>) -> Self {
+        let notes = contents.values().flatten().flat_map(Entry::notes).map(str::to_owned).collect();
+        Self { notes, contents, ..self }
+    }
+
+    pub(super) fn has_file(&self, path: &str) -> bool {
+        self.files.contains(path)
     }
 
     /// The paths of all notes, in reading order.
@@ -154,10 +175,13 @@ impl Library {
     }
 
     /// The notes in a folder and below it, in reading order. Empty if there is no such folder.
-    pub fn contents(&self, folder: &str) -> Vec<Contents<'_>> {
-        let groups = self.notes.chunk_by(|one, other| folder_of(one) == folder_of(other));
-        let groups = groups.map(|notes| Contents { folder: folder_of(&notes[0]), notes });
-        groups.filter(|group| is_within(group.folder, folder)).collect()
+    pub fn notes_in(&self, folder: &str) -> Vec<&str> {
+        self.notes.iter().map(String::as_str).filter(|note| is_within(note, folder)).collect()
+    }
+
+    /// The table of contents of a dropped file or folder, once the library is [ordered](Self::in_authors_order).
+    pub fn contents(&self, top: &str) -> &[Entry] {
+        self.contents.get(top).map_or(&[], Vec::as_slice)
     }
 
     /// The notes before and after one, in the folder with which it was dropped.
@@ -172,6 +196,13 @@ impl Library {
         self.at(from, link).filter(|path| !intake::is_picture(path))
     }
 
+    /// The note to which it leads. A link to a folder means that folder's index.
+    pub(super) fn linked_note(&self, from: &str, link: &str) -> Option<&str> {
+        let link = link.split('#').next().filter(|file| !file.is_empty())?;
+        let candidates = ["", "/README.md", "/index.md", "/_index.md"].map(|index| format!("{link}{index}"));
+        candidates.iter().filter_map(|link| self.at(from, link)).find(|path| Kind::of(path) == Some(Kind::Note))
+    }
+
     /// The same for a `[[link]]`, which needs no more than the name of a note.
     pub(super) fn named(&self, from: &str, name: &str) -> Option<&str> {
         self.linked(from, name).or_else(|| self.nearest(from, &format!("{name}.md")).or(self.nearest(from, name)))
@@ -184,8 +215,11 @@ impl Library {
     }
 
     fn at(&self, from: &str, link: &str) -> Option<&str> {
-        let path = folded(&link_target(from, link)?);
-        self.by_path.get(&format!("{path}.md")).or(self.by_path.get(&path)).map(String::as_str)
+        let spelled = link_target(from, link)?;
+        let exact = self.files.get(&format!("{spelled}.md")).or(self.files.get(&spelled));
+        let path = folded(&spelled);
+        let alike = || self.by_path.get(&format!("{path}.md")).or(self.by_path.get(&path));
+        exact.filter(|file| Kind::of(file).is_some()).or_else(alike).map(String::as_str)
     }
 
     /// The file with the name in a link that is closest to `from`.
@@ -206,15 +240,14 @@ impl Library {
         self.copied.get(&folded(name_of(&whole)))?.contains(&whole).then_some(whole)
     }
 
-    /// The copied file or folder whose path ends most like this one, and among those the closest to the note `from`.
-    pub(super) fn best_match(&self, from: &str, path: &str) -> Option<&str> {
+    /// The copied file or folder whose path ends most like this one; `None` if several do so equally.
+    pub(super) fn only_namesake(&self, from: &str, path: &str) -> Option<&str> {
         let path = path.trim_end_matches('/');
-        let rank = |found: &&String| {
-            let closeness = shared(found.split('/'), from.split('/'));
-            (Reverse((shared(found.rsplit('/'), path.rsplit('/')), closeness)), found.matches('/').count())
-        };
+        let likeness = |found: &&String| shared(found.rsplit('/'), path.rsplit('/'));
 
         let related = self.copied.get(&folded(name_of(path)))?.iter().filter(|found| is_related(found, from));
-        related.min_by_key(rank).map(String::as_str)
+        let most = related.clone().map(|found| likeness(&found)).max()?;
+        let mut best = related.filter(|found| likeness(found) == most);
+        best.next().filter(|_| best.next().is_none()).map(String::as_str)
     }
 }

@@ -4,7 +4,7 @@
 
 use super::Library;
 use super::commands::{self, Evidence};
-use super::library::name_of;
+use super::library::{folder_of, name_of, top_of};
 use super::paths::mentions;
 use super::spans::{Manifest, Span};
 use pulldown_cmark::{Event, Tag};
@@ -46,7 +46,7 @@ pub(super) fn name(spans: &mut [(usize, Span)], note: &str, library: &Library) -
     // The surer matches come first, so that a weaker one does not take their manifests.
     for is_neighbor_enough in [false, true] {
         for file in &wanted {
-            let is_missing = !named.contains(&file.path) && library.best_match(note, &file.path).is_none();
+            let is_missing = !named.contains(&file.path) && !has_file(library, note, &file.path);
             let fits = |candidate: &Candidate, distance: usize| {
                 candidate.is_free_for(&file.path)
                     && (candidate.likeness(&file.path) > 0 || is_neighbor_enough && distance == 0)
@@ -67,6 +67,11 @@ pub(super) fn name(spans: &mut [(usize, Span)], note: &str, library: &Library) -
         }
     }
     candidates.iter().map(|candidate| candidate.manifest.name.clone()).collect()
+}
+
+/// Whether a path leads to a file from the folder of a note, or from the top folder.
+fn has_file(library: &Library, note: &str, path: &str) -> bool {
+    [folder_of(note), top_of(note)].iter().any(|folder| library.on_machine(folder, path).is_some())
 }
 
 /// Gives the name of a file to the best manifest that fits, and says whether there is one. `fits` also gets the number

@@ -4,16 +4,21 @@
 //! prompt, so the search for commands is wider.
 
 mod address;
+#[cfg(test)]
+mod book_tests;
+pub mod checks;
 mod commands;
 pub mod comments;
 mod components;
 mod drills;
+mod examples;
 pub mod header;
 pub mod hosted;
 pub mod intake;
 mod library;
 mod manifests;
 pub mod navigation;
+pub mod order;
 mod outdated;
 mod outline;
 mod paths;
@@ -30,14 +35,14 @@ mod workplace;
 pub use crate::folder::resolve;
 pub use address::{Address, anchor_in, heading_id};
 pub use drills::drills_for;
-pub use library::{Contents, Library, folded, folder_of, name_of};
+pub use library::{Library, folded, folder_of, name_of};
 pub use outdated::Outdated;
 pub use outline::{Section, outline, passages};
 pub use title::title;
 pub use words::{is_among, placeholder};
 
 use protocol::EtcdRelease;
-use references::Reference;
+use references::{Placed, Reference};
 use std::collections::{BTreeMap, BTreeSet};
 use workplace::Workplace;
 
@@ -45,6 +50,12 @@ use workplace::Workplace;
 pub const EXAMPLE: &str = include_str!("example.md");
 /// The attribute with which an `<img>` names its file in the [`Library`].
 pub const PICTURE: &str = "data-picture";
+
+/// The most bytes of a note that gets buttons. Finding the commands of a longer one would block the page for seconds.
+const BUTTONS_MAX: usize = 512 << 10;
+
+/// Gives the text of the file with a path, if it has one.
+pub type Texts<'a> = &'a dyn Fn(&str) -> Option<&'a str>;
 
 /// A file of notes, ready to be shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -60,8 +71,12 @@ pub struct Page {
     /// The first is that of the title.
     pub sections: Vec<Section>,
     /// Its links and pictures, in reading order.
-    pub references: Vec<Reference>,
-    /// The names under which its buttons save its manifests.
+    pub references: Vec<Placed<Reference>>,
+    /// The templates of site generators in its prose.
+    pub templates: Vec<Placed<String>>,
+    /// Whether it is too long to have buttons.
+    pub is_plain: bool,
+    /// The files that its buttons save, or that its commands create.
     pub saved: BTreeSet<String>,
 }
 
@@ -70,6 +85,8 @@ pub struct Page {
 pub enum Action {
     /// Puts a command at the prompt.
     Put(String),
+    /// Puts a command there that the note only names, with the arguments of an example, which are selected.
+    PutExample { command: String, arguments: &'static str },
     /// Starts an etcd of this release, and puts the command at its prompt.
     PutOn(EtcdRelease, String),
     /// Runs a script that saves or applies a manifest.
@@ -86,16 +103,30 @@ pub struct Command {
     pub outdated: Option<Outdated>,
 }
 
+/// A note with Unix line endings. On a Mac, the key for `#` is often still down for the space of a heading, which then
+/// does not break.
+fn clean(text: &str) -> String {
+    lesson::unix_text(text).replace("#\u{a0}", "# ")
+}
+
 impl Page {
     /// Reads the file with this path. Any text is a page.
     pub fn read(path: &str, text: &str, library: &Library) -> Self {
-        let text = lesson::unix_text(text);
+        Self::read_among(path, text, library, &|_| None)
+    }
+
+    /// The same for a page whose buttons can use the files that other notes save.
+    pub fn read_among<'a>(path: &'a str, text: &str, library: &'a Library, texts: Texts<'a>) -> Self {
+        let text = clean(text);
         let title = title::split(path, &text);
-        let mut spans = spans::of_file(path, title.body, title.first_line);
-        let saved = manifests::name(&mut spans, path, library);
-        let workplace = Workplace::new(library, path, saved.clone());
-        let sections = outline::sections(&title.words, &spans);
-        Self { title: title.words, saved, ..render::page(path, &spans, sections, library, workplace) }
+        let is_plain = text.len() > BUTTONS_MAX;
+        let mut spans = spans::of_file(path, &title.body, title.first_line, !is_plain);
+        let saved = if is_plain { BTreeSet::new() } else { manifests::name(&mut spans, path, library) };
+        let workplace = Workplace::new(library, texts, path, saved);
+
+        let page =
+            Self { sections: outline::sections(&title.words, &spans), title: title.words, is_plain, ..Self::default() };
+        render::page(path, &spans, page, library, workplace)
     }
 
     /// A sentence about its commands; `None` if it has none.

@@ -90,8 +90,9 @@ impl Call {
     /// The present form of a command; `None` if that is the one it has.
     fn renewed(words: &[&str]) -> Option<Self> {
         let [program, arguments @ ..] = from_program(words) else { return None };
+        let written = programs::name(program);
         let mut call = Self {
-            tool: programs::name(program).to_owned(),
+            tool: programs::meant_by(written).to_owned(),
             arguments: arguments.iter().map(|word| (*word).to_owned()).collect(),
             reasons: Vec::new(),
             has_replacement: true,
@@ -108,7 +109,14 @@ impl Call {
         call.renew_etcdctl();
         call.renew_exec();
         call.renew_flags();
-        (!call.reasons.is_empty()).then_some(call)
+        if call.reasons.is_empty() {
+            return None;
+        }
+        if programs::meant_by(written) != written {
+            call.reasons.push(format!("The name `{written}` also lacks a letter."));
+            call.works_on = None;
+        }
+        Some(call)
     }
 
     /// The name under which the tables list its tool.

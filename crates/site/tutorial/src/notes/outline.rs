@@ -41,9 +41,9 @@ struct Parent {
 
 /// The sections of a file, without the work of rendering it. The first is that of the title.
 pub fn outline(path: &str, text: &str) -> Vec<Section> {
-    let text = lesson::unix_text(text);
+    let text = super::clean(text);
     let title = title::split(path, &text);
-    sections(&title.words, &spans::of_file(path, title.body, title.first_line))
+    sections(&title.words, &spans::of_file(path, &title.body, title.first_line, false))
 }
 
 /// The sections of a note as the site's search reads them. Each `anchor` is what follows the page's address, with its

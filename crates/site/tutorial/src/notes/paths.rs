@@ -14,6 +14,8 @@ pub(super) enum Use {
     Applied,
     Entered,
     Created,
+    /// It is edited, appended to, moved or removed.
+    Changed,
     /// It may be a path.
     Other,
 }
@@ -48,10 +50,11 @@ pub(super) fn mentions(command: &str) -> Vec<Mention> {
     let mut call: Vec<&str> = Vec::new();
     for word in words(&command[..end.unwrap_or(command.len())]).take(WORDS_MAX) {
         let text = word.text.trim_end_matches(';');
-        let (flag, value) = match text.strip_prefix('>') {
-            Some(file) => (">", file),
-            None => text.rsplit_once('=').unwrap_or((call.last().copied().unwrap_or_default(), text)),
-        };
+        let (flag, value) =
+            match text.strip_prefix(">>").map(|file| (">>", file)).or(text.strip_prefix('>').map(|file| (">", file))) {
+                Some(redirection) => redirection,
+                None => text.rsplit_once('=').unwrap_or((call.last().copied().unwrap_or_default(), text)),
+            };
 
         let mut start = word.end - word.text.len() + text.len() - value.len();
         for item in value.split(',') {
@@ -71,6 +74,13 @@ pub(super) fn mentions(command: &str) -> Vec<Mention> {
     all
 }
 
+/// Whether the path after these words is written, and not only read.
+fn changes(call: &[&str], flag: &str) -> bool {
+    let has = |names: &str| call.iter().any(|word| is_among(word, names));
+    let is_target_of_copy = has("cp") && !flag.starts_with('-') && flag != "cp";
+    is_among(flag, ">> -o -O") || has("code mv nano rm vi vim") || has("sed yq") && has("-i") || is_target_of_copy
+}
+
 /// `None` for a word that is not a path. `call` has the words before it.
 fn usage(call: &[&str], flag: &str, word: &str) -> Option<Use> {
     let has = |names: &str| call.iter().any(|word| is_among(word, names));
@@ -84,6 +94,8 @@ fn usage(call: &[&str], flag: &str, word: &str) -> Option<Use> {
         Some(Use::Entered)
     } else if flag == ">" || has("mkdir tee touch") {
         Some(Use::Created)
+    } else if word.contains(['.', '/']) && changes(call, flag) {
+        Some(Use::Changed)
     } else if word.contains(['.', '/']) || flag.starts_with("--from-file") || has("helm kustomize") {
         Some(Use::Other)
     } else {

@@ -127,6 +127,12 @@ pub(super) fn name(word: &str) -> &str {
     }
 }
 
+/// The tool whose name has lost a letter in a word, or else that word.
+pub(super) fn meant_by(word: &str) -> &str {
+    let lacks_letter = |tool: &&str| (0..tool.len()).any(|at| [&tool[..at], &tool[at + 1..]].concat() == word);
+    ["etcdctl", "kubeadm", "kubectl"].into_iter().find(lacks_letter).unwrap_or(word)
+}
+
 /// Editors make a long dash of the hyphens before a flag, which the console's tip corrects.
 pub(super) const DASHES: [char; 3] = ['-', '–', '—'];
 

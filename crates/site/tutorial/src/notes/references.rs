@@ -14,20 +14,35 @@ pub enum Reference {
     Picture(String),
 }
 
+/// Something in a note, and where it is.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Placed<T> {
+    pub target: T,
+    /// From 1.
+    pub line: usize,
+}
+
 /// All that may name a file in one note. Reading a note is slow and finding its files is quick, so these are kept.
 #[derive(Clone, Debug, Default)]
 pub struct References {
-    pub links: Vec<Reference>,
+    pub links: Vec<Placed<Reference>>,
+    /// These may stand for links and pictures, too.
+    pub templates: Vec<Placed<String>>,
     /// In reading order.
     pub commands: Vec<String>,
-    /// The names under which its buttons save its own manifests, if the folder lacks those files.
+    /// The files that it saves or creates itself, if the folder lacks them.
     pub saved: BTreeSet<String>,
 }
 
 impl References {
     pub fn of_note(path: &str, text: &str) -> Self {
-        let Page { references, commands, saved, .. } = Page::read(path, text, &Library::default());
-        Self { links: references, commands: commands.into_iter().map(|command| command.text).collect(), saved }
+        let Page { references, commands, saved, templates, .. } = Page::read(path, text, &Library::default());
+        Self {
+            links: references,
+            commands: commands.into_iter().map(|command| command.text).collect(),
+            saved,
+            templates,
+        }
     }
 }
 

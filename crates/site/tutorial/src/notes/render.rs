@@ -3,18 +3,23 @@
 
 use super::address::{anchor, decoded, heading_id};
 use super::commands::{self, Found};
-use super::references::Reference;
-use super::spans::{Block, Manifest, Span, is_object};
+use super::references::{Placed, Reference};
+use super::spans::{Block, Manifest, Size, Span, is_object};
 use super::workplace::{Located, Workplace};
-use super::{Action, Command, Library, Outdated, PICTURE, Page, Section, components, intake};
+use super::{Action, Command, Library, Outdated, PICTURE, Page, Section, components, examples, intake};
 use crate::render::is_on_the_web;
 use crate::scenario::ACTION;
 use crate::scripts;
 use lesson::{html::escape, wrapping};
 use pulldown_cmark::{Event, Tag, TagEnd};
+use std::collections::BTreeMap;
 
 /// The most bytes between `[[` and `]]`.
 const WIKI_LINK_MAX: usize = 300;
+/// The deepest nesting of quotes and lists. A browser takes minutes to lay out thousands of levels.
+const NESTING_MAX: usize = 30;
+/// The most characters of a template that a warning quotes.
+const TEMPLATE_MAX: usize = 60;
 
 struct Renderer<'a> {
     path: &'a str,
@@ -32,12 +37,17 @@ struct Renderer<'a> {
     named: Vec<&'static str>,
     /// The remarks on outdated commands, which wait for the end of their line.
     remarks: Vec<String>,
+    /// The number of each footnote by its label.
+    footnotes: BTreeMap<String, usize>,
+    /// The number of open quotes and lists.
+    nesting: usize,
 }
 
+/// Completes a page that has its title and its sections.
 pub(super) fn page<'a>(
     path: &'a str,
     spans: &[(usize, Span)],
-    sections: Vec<Section>,
+    page: Page,
     library: &'a Library,
     workplace: Workplace<'a>,
 ) -> Page {
@@ -45,7 +55,7 @@ pub(super) fn page<'a>(
         path,
         library,
         workplace,
-        page: Page { sections, ..Page::default() },
+        page,
         events: Vec::new(),
         line: 1,
         link_end: None,
@@ -53,6 +63,8 @@ pub(super) fn page<'a>(
         section: 0,
         named: Vec::new(),
         remarks: Vec::new(),
+        footnotes: BTreeMap::new(),
+        nesting: 0,
     };
 
     renderer.push(panel_offer(&renderer.page.sections[0]));
@@ -64,12 +76,14 @@ pub(super) fn page<'a>(
             Span::Text(text) => renderer.text(text),
             Span::Code(code) => renderer.code(code),
             Span::Block(block) => renderer.end_paragraph() + &renderer.block(block),
-            Span::Picture { address, words } => renderer.picture(address, words),
+            Span::Picture { address, words, size } => renderer.picture(address, words, size),
             Span::Link(address) => renderer.end_link() + &renderer.start_link(address),
             Span::LinkEnd => renderer.end_link(),
             Span::Html(tag) if ["</td>", "</li>", "</p>"].contains(&tag.as_str()) => renderer.end_paragraph() + tag,
             Span::Html(tag) => tag.clone(),
-            Span::Other(Event::SoftBreak) if is_beside_command(spans, index) => renderer.end_line(),
+            Span::Other(Event::SoftBreak) if !renderer.page.is_plain && is_beside_command(spans, index) => {
+                renderer.end_line()
+            }
             Span::Other(event) => {
                 renderer.other(event.clone());
                 continue;
@@ -81,7 +95,7 @@ pub(super) fn page<'a>(
     let end = renderer.end_paragraph();
     renderer.push(end);
     pulldown_cmark::html::push_html(&mut renderer.page.html, renderer.events.into_iter());
-    renderer.page
+    Page { saved: renderer.workplace.into_own(), ..renderer.page }
 }
 
 /// Whether a line before or after a line break is nothing but a command, which Markdown would run into its neighbors.
@@ -133,6 +147,7 @@ impl Renderer<'_> {
             event,
             Event::SoftBreak
                 | Event::HardBreak
+                | Event::FootnoteReference(_)
                 | Event::Start(Tag::Emphasis | Tag::Strong | Tag::Strikethrough)
                 | Event::End(TagEnd::Emphasis | TagEnd::Strong | TagEnd::Strikethrough)
         );
@@ -146,6 +161,18 @@ impl Renderer<'_> {
             Event::Start(Tag::Heading { .. }) => self.start_heading(),
             Event::End(TagEnd::Heading(_)) => self.end_heading(),
             Event::TaskListMarker(is_done) => (if is_done { "☑ " } else { "☐ " }).to_owned(),
+            Event::FootnoteReference(label) => {
+                let number = self.footnote(&label);
+                let href = self.library.href(self.path, &format!("footnote{number}"));
+                format!("<sup><a href=\"{href}\" aria-label=\"Footnote {number}\">{number}</a></sup>")
+            }
+            Event::Start(Tag::FootnoteDefinition(label)) => {
+                let number = self.footnote(&label);
+                let id = heading_id(&format!("footnote{number}"));
+                format!("<div class=\"own-footnote\" id=\"{id}\" tabindex=\"-1\"><sup>{number}</sup>")
+            }
+            Event::End(TagEnd::FootnoteDefinition) => "</div>".to_owned(),
+            _ if self.is_too_deep(&event) => return,
             // Alignments would become inline styles.
             Event::Start(Tag::Table(_)) => {
                 self.push("<div class=\"table\">".to_owned());
@@ -158,6 +185,41 @@ impl Renderer<'_> {
             event => return self.events.push(event),
         };
         self.push(html);
+    }
+
+    fn footnote(&mut self, label: &str) -> usize {
+        let next = self.footnotes.len() + 1;
+        *self.footnotes.entry(label.to_lowercase()).or_insert(next)
+    }
+
+    /// Follows the nesting, and says whether an event begins or ends a level that is left out.
+    fn is_too_deep(&mut self, event: &Event) -> bool {
+        match event {
+            Event::Start(Tag::BlockQuote(_) | Tag::List(_)) => self.nesting += 1,
+            Event::End(TagEnd::BlockQuote(_) | TagEnd::List(_)) => {
+                self.nesting -= 1;
+                return self.nesting >= NESTING_MAX;
+            }
+            Event::Start(Tag::Item) | Event::End(TagEnd::Item) => {}
+            _ => return false,
+        }
+        self.nesting > NESTING_MAX
+    }
+
+    fn refer(&mut self, target: Reference) {
+        self.page.references.push(Placed { target, line: self.line });
+    }
+
+    /// Records the templates in prose, which begin with `{{` or `{%`.
+    fn note_templates(&mut self, text: &str) {
+        for (at, _) in text.match_indices('{') {
+            let rest = &text[at..text.floor_char_boundary(at + TEMPLATE_MAX)];
+            let close = if rest.starts_with("{{") { "}}" } else { "%}" };
+            if (rest.starts_with("{{") || rest.starts_with("{%")) && !text[..at].ends_with('{') {
+                let template = rest.find(close).map_or(rest, |end| &rest[..end + close.len()]);
+                self.page.templates.push(Placed { target: template.to_owned(), line: self.line });
+            }
+        }
     }
 
     fn start_heading(&mut self) -> String {
@@ -198,8 +260,13 @@ impl Renderer<'_> {
 
     /// Unlike a `<button>`, this element wraps with the text around it.
     fn put_button(&mut self, command: &str, shown: &str, class: &str) -> String {
-        let located = self.workplace.locate(command);
-        let action = self.located_action(located, Action::Put);
+        let action = match examples::arguments_for(command) {
+            Some(arguments) => self.action(Action::PutExample { command: command.to_owned(), arguments }),
+            None => {
+                let located = self.workplace.locate(command);
+                self.located_action(located, Action::Put)
+            }
+        };
         format!("<code class=\"{class}\" role=\"button\" tabindex=\"0\" {action}>{}</code>", wrapping::to_html(shown))
     }
 
@@ -229,8 +296,8 @@ impl Renderer<'_> {
     }
 
     fn code(&mut self, code: &str) -> String {
-        let plain = format!("<code>{}</code>", escape(code));
-        if self.link_end.is_some() {
+        let plain = format!("<code>{}</code>", wrapping::to_html(code));
+        if self.link_end.is_some() || self.page.is_plain {
             return plain;
         }
 
@@ -297,8 +364,12 @@ impl Renderer<'_> {
     }
 
     fn text(&mut self, text: &str) -> String {
+        self.note_templates(text);
         if self.link_end.is_some() {
             return escape(text);
+        }
+        if self.page.is_plain {
+            return self.prose(text);
         }
 
         let (mut html, mut position) = (String::new(), 0);
@@ -335,10 +406,11 @@ impl Renderer<'_> {
         let (name, heading) = target.split_once('#').unwrap_or((target, ""));
         if intake::is_picture(name) {
             // After the bar comes a width or a description.
-            return self.picture(name, if label.starts_with(|c: char| c.is_ascii_digit()) { name } else { label });
+            let size = Size { width: Size::length(label).filter(|_| label != name), height: None };
+            return self.picture(name, if size.width.is_some() { name } else { label }, &size);
         }
 
-        self.page.references.push(Reference::Name(name.trim().to_owned()));
+        self.refer(Reference::Name(name.trim().to_owned()));
         let path = if name.is_empty() { Some(self.path) } else { self.library.named(self.path, name.trim()) };
         let Some(path) = path else { return escape(label) };
         format!("<a href=\"{}\">{}</a>", self.library.href(path, &anchor(heading)), escape(label))
@@ -382,7 +454,7 @@ impl Renderer<'_> {
     /// A link that leads nowhere is only its text.
     fn start_link(&mut self, address: &str) -> String {
         let (file, heading) = address.split_once('#').unwrap_or((address, ""));
-        self.page.references.push(Reference::Link(file.to_owned()));
+        self.refer(Reference::Link(file.to_owned()));
         let path = if file.is_empty() { Some(self.path) } else { self.library.linked(self.path, file) };
 
         let start = match path {
@@ -400,21 +472,29 @@ impl Renderer<'_> {
         self.link_end.take().unwrap_or_default().to_owned()
     }
 
-    fn picture(&mut self, address: &str, words: &str) -> String {
+    fn picture(&mut self, address: &str, words: &str, size: &Size) -> String {
+        if address.starts_with("//") {
+            return self.picture(&format!("https:{address}"), words, size);
+        }
+
+        let attribute =
+            |name: &str, length: &Option<String>| length.as_ref().map(|length| format!(" {name}=\"{length}\""));
+        // With both, a narrow column would distort it.
+        let size = attribute("width", &size.width).or(attribute("height", &size.height)).unwrap_or_default();
         let name = decoded(address.rsplit(['/', '\\']).next().unwrap_or(address));
         let description = escape(if words.is_empty() { &name } else { words });
 
         if address.starts_with("data:image/") {
-            format!("<img src=\"{}\" alt=\"{}\">", escape(address), escape(words))
+            format!("<img src=\"{}\" alt=\"{}\"{size}>", escape(address), escape(words))
         } else if is_on_the_web(address) && self.link_end.is_some() {
             description
         } else if is_on_the_web(address) {
             // The page requests nothing from another host by itself.
             format!("<span class=\"own-lost\">Picture on another site: {}{description}</a></span>", web_link(address))
         } else {
-            self.page.references.push(Reference::Picture(address.to_owned()));
+            self.refer(Reference::Picture(address.to_owned()));
             match self.library.picture(self.path, address) {
-                Some(path) => format!("<img {PICTURE}=\"{}\" alt=\"{description}\">", escape(path)),
+                Some(path) => format!("<img {PICTURE}=\"{}\" alt=\"{description}\"{size}>", escape(path)),
                 None => format!("<span class=\"own-lost\">Missing picture: {description}</span>"),
             }
         }

@@ -16,6 +16,7 @@ pub(super) enum Span {
     Picture {
         address: String,
         words: String,
+        size: Size,
     },
     /// The start of a link, with its address.
     Link(String),
@@ -23,6 +24,37 @@ pub(super) enum Span {
     /// A harmless tag.
     Html(String),
     Other(Event<'static>),
+}
+
+/// The size that an author has given a picture, as the values of HTML's attributes.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Size {
+    pub width: Option<String>,
+    pub height: Option<String>,
+}
+
+impl Size {
+    /// Reads the attributes of a tag, or those between braces that MkDocs allows after a picture.
+    fn of(attributes: &str) -> Self {
+        let length = |name: &str| {
+            let (before, rest) = attributes.split_once(name)?;
+            let value = rest.strip_prefix(['=', ':']).filter(|_| !before.ends_with('-'))?;
+            Self::length(value.trim_start_matches([' ', '"', '\'']))
+        };
+        Self { width: length("width"), height: length("height") }
+    }
+
+    /// The pixels or the percentage with which a text begins.
+    pub fn length(text: &str) -> Option<String> {
+        let (digits, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
+        match unit.chars().next() {
+            _ if digits.is_empty() => None,
+            Some('%') => Some(format!("{digits}%")),
+            // `x` follows Obsidian's width.
+            Some(letter) if letter.is_alphabetic() && !unit.starts_with("px") && letter != 'x' => None,
+            _ => Some(digits.to_owned()),
+        }
+    }
 }
 
 /// A block of code.
@@ -101,15 +133,16 @@ fn dedented(text: &str) -> String {
     lines.join("\n").trim_end().to_owned()
 }
 
-/// The parts of a file's text, which begins at this line, each with its line.
-pub(super) fn of_file(path: &str, text: &str, first_line: usize) -> Vec<(usize, Span)> {
+/// The parts of a file's text, which begins at this line, each with its line. Only `with_commands` do its blocks
+/// have their commands and manifests.
+pub(super) fn of_file(path: &str, text: &str, first_line: usize, with_commands: bool) -> Vec<(usize, Span)> {
     if intake::is_manifest(path) {
         let mut block = Block { text: text.trim_end().to_owned(), ..Block::default() };
         block.save_as(super::library::name_of(path).to_owned());
         return vec![(1, Span::Block(block))];
     }
 
-    let mut spans = of_markdown(text, first_line);
+    let mut spans = of_markdown(text, first_line, with_commands);
     if intake::is_plain_text(path) {
         for (_, span) in &mut spans {
             if let Span::Other(event @ Event::SoftBreak) = span {
@@ -120,9 +153,9 @@ pub(super) fn of_file(path: &str, text: &str, first_line: usize) -> Vec<(usize, 
     spans
 }
 
-pub(super) fn of_markdown(text: &str, first_line: usize) -> Vec<(usize, Span)> {
-    let mut pieces = markdown::pieces_with(text, first_line, Options::ENABLE_TASKLISTS);
-    let mut blocks = read_blocks(&mut pieces);
+pub(super) fn of_markdown(text: &str, first_line: usize, with_commands: bool) -> Vec<(usize, Span)> {
+    let mut pieces = markdown::pieces_with(text, first_line, Options::ENABLE_TASKLISTS | Options::ENABLE_FOOTNOTES);
+    let mut blocks = read_blocks(&mut pieces, with_commands);
 
     let mut spans = Spans::default();
     let mut pieces = pieces.into_iter().enumerate();
@@ -144,7 +177,7 @@ pub(super) fn of_markdown(text: &str, first_line: usize) -> Vec<(usize, Span)> {
                         _ => {}
                     }
                 }
-                spans.push(Span::Picture { address: dest_url.to_string(), words });
+                spans.push(Span::Picture { address: dest_url.to_string(), words, size: Size::default() });
             }
             Piece::Other(Event::End(TagEnd::Image)) => {}
             Piece::Other(event) => spans.push(Span::Other(event)),
@@ -154,7 +187,7 @@ pub(super) fn of_markdown(text: &str, first_line: usize) -> Vec<(usize, Span)> {
 }
 
 /// A block for each piece, which is empty unless that is one. A manifest gets its name as on an author's page.
-fn read_blocks(pieces: &mut [(usize, Piece)]) -> Vec<Block> {
+fn read_blocks(pieces: &mut [(usize, Piece)], with_commands: bool) -> Vec<Block> {
     let mut all = Vec::new();
     for (_, piece) in pieces.iter_mut() {
         // The reader ends a block of HTML after each line, so an indented tag seems to be code.
@@ -169,6 +202,10 @@ fn read_blocks(pieces: &mut [(usize, Piece)]) -> Vec<Block> {
             all.push(Block::default());
             continue;
         };
+        if !with_commands {
+            all.push(Block { text: dedented(text), ..Block::default() });
+            continue;
+        }
         let block = Block::new(info, text);
         if !block.commands.is_empty() {
             // It may name the file of a manifest, but no manifest is its output.
@@ -180,6 +217,9 @@ fn read_blocks(pieces: &mut [(usize, Piece)]) -> Vec<Block> {
         all.push(block);
     }
 
+    if !with_commands {
+        return all;
+    }
     let (places, items) = markdown::items(pieces);
     for (place, role) in places.into_iter().zip(blocks::roles(&items)) {
         if let Role::Save(name, _) = role {
@@ -187,6 +227,28 @@ fn read_blocks(pieces: &mut [(usize, Piece)]) -> Vec<Block> {
         }
     }
     all
+}
+
+/// Removes the icons of Material for MkDocs, such as `:octicons-x-16:`, which only decorate.
+fn without_icons(text: &str) -> String {
+    let is_icon = |name: &str| {
+        ["fontawesome-", "material-", "octicons-", "simple-"].iter().any(|set| name.starts_with(set))
+            && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-')
+    };
+
+    let mut kept = String::new();
+    let mut rest = text;
+    while let Some((before, after)) = rest.split_once(':') {
+        kept += before;
+        rest = match after.split_once(':').filter(|(name, _)| is_icon(name)) {
+            Some((_, after_icon)) => after_icon,
+            None => {
+                kept.push(':');
+                after
+            }
+        };
+    }
+    kept + rest
 }
 
 fn ends_with_tool(text: &str) -> bool {
@@ -205,8 +267,14 @@ impl Spans {
     }
 
     fn text(&mut self, text: &str) {
-        let text = text.replace('\u{a0}', " ");
+        let text = without_icons(&text.replace('\u{a0}', " "));
+        let attributes =
+            text.strip_prefix('{').and_then(|rest| rest.split_once('}')).filter(|(list, _)| list.contains('='));
         match &mut self.all[..] {
+            [.., (_, Span::Picture { size, .. })] if let Some((list, rest)) = attributes => {
+                *size = Size::of(list);
+                self.push(Span::Text(rest.to_owned()));
+            }
             [.., (_, Span::Text(before))] => *before += &text,
             // Markdown takes the backslash with which a command goes on for a line break.
             [.., (_, Span::Text(before)), (_, Span::Other(Event::HardBreak))]
@@ -254,7 +322,7 @@ impl Spans {
         match (tags::name(tag).as_str(), &mut self.all[..]) {
             ("img", _) => {
                 let address = attribute("src").unwrap_or_default();
-                self.push(Span::Picture { address, words: attribute("alt").unwrap_or_default() });
+                self.push(Span::Picture { address, words: attribute("alt").unwrap_or_default(), size: Size::of(tag) });
             }
             ("a", _) if is_end => self.push(Span::LinkEnd),
             ("a", _) => self.push(Span::Link(attribute("href").unwrap_or_default())),

@@ -16,7 +16,7 @@ fn library() -> Library {
         "other/b.md",
         "other/c.png",
     ];
-    Library::new(paths.map(str::to_owned))
+    Library::new(paths.map(str::to_owned)).in_authors_order(&|_| None)
 }
 
 fn commands(text: &str) -> Vec<String> {
@@ -280,10 +280,9 @@ fn links_and_pictures_lead_to_the_files_of_the_folder() {
 #[test]
 fn a_folder_is_read_in_the_order_of_its_numbers() {
     let library = library();
-    let notes: Vec<&String> = library.contents("cka").iter().flat_map(|group| group.notes).collect();
-    assert_eq!(notes, ["cka/README.md", "cka/2 Pods.md", "cka/10 End.md", "cka/week 1/a.md"]);
+    assert_eq!(library.notes_in("cka"), ["cka/README.md", "cka/2 Pods.md", "cka/10 End.md", "cka/week 1/a.md"]);
     assert_eq!(library.neighbors("cka/week 1/a.md"), [Some("cka/10 End.md"), None]);
-    assert_eq!(library.contents("ck"), []);
+    assert_eq!(library.notes_in("ck"), [""; 0]);
 }
 
 #[test]
@@ -457,6 +456,8 @@ fn boxes(content: &str) -> Vec<(String, bool)> {
         (below("1. Step\n\n    ??? tip \"Title\"", "        ", ""), true),
         (below("> [!TITLE]", "> ", ""), false),
         (below("> [!question]- Title", "> ", ""), true),
+        (below(":::tip[Title]", "", ":::"), false),
+        (below(":::: details Title\n::: warning", "", ":::\n::::"), true),
         (below(tabs, "    ", "  </TabItem>\n</Tabs>"), false),
     ]
 }
@@ -467,13 +468,13 @@ fn the_content_of_a_box_is_markdown() {
         let page = read(&text);
         let html = &page.html;
 
-        for mark in ["!!!", "???", "===", "[!", "```", "Tab", "import", "*"] {
+        for mark in ["!!!", "???", "===", ":::", "[!", "```", "Tab", "import", "*"] {
             assert!(!html.contains(mark), "{mark} in {html}");
         }
         assert!(html.contains("Title</") && html.contains("<em>this</em>"), "{html}");
-        assert_eq!(html.contains("<details>"), is_folded, "{html}");
+        assert_eq!(html.contains("<details"), is_folded, "{html}");
         assert!(html.trim_end().ends_with("<p>After.</p>"), "{html}");
-        assert_eq!(html.matches("<blockquote>").count(), html.matches("</blockquote>").count(), "{html}");
+        assert_eq!(html.matches("<blockquote").count(), html.matches("</blockquote>").count(), "{html}");
         assert_eq!(html.contains("</details>"), is_folded, "{html}");
 
         let saved = "\napiVersion: v1\nkind: Pod\nmetadata:\n  name: web\nEOF";

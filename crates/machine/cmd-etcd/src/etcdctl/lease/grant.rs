@@ -12,7 +12,8 @@ use super::super::global::{command_context, connect, show};
 pub static GRANT: Command =
     Command::leaf("grant", "<ttl>", "Makes a lease of so many seconds", &[], |invocation| -> RunFuture {
         Box::pin(run(invocation))
-    });
+    })
+    .examples(&[("Get a lease for a minute", "etcdctl lease grant 60")]);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let [ttl] = invocation.args() else {

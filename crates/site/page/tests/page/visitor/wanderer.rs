@@ -15,7 +15,7 @@ const PAGES: [(&str, &str); 11] = [
     ("", "kubernetes"),
     ("tour", "kubernetes"),
     ("playground", "kubernetes"),
-    ("your-notes", "kubernetes"),
+    ("your-notes", "notes"),
     ("notes/architecture", "kubernetes"),
     ("notes/plain", "kubernetes"),
     ("etcd", "etcd"),
