@@ -2,6 +2,7 @@
 
 use crate::drawing::{Drawing, attribute};
 use crate::session::Session;
+use crate::truth::Wired;
 use calendar::micros::SECOND;
 use lesson::spotlight::Spotlight;
 use picture::diagram::Sight;
@@ -45,6 +46,10 @@ fn your_applications_have_true_rows_and_whole_names_and_move_no_pod() {
         phone.plan(&Sight::new(&session.scene, &session.objects, None, &spotlight, &[]));
         session.run(command);
         session.wait(8 * SECOND);
+        if command.contains(" expose ") {
+            let (namespace, name) = name.split_once('/').unwrap_or(("default", name));
+            session.wired = Wired { namespace, name };
+        }
 
         // Even the shortest list shows what you have just done.
         let list = phone.plan(&Sight::new(&session.scene, &session.objects, None, &spotlight, &[])).list;

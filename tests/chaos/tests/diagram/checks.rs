@@ -7,8 +7,8 @@ use picture::routes::{End, Route, Traffic};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// The Service with the visitors, whose lines are drawn.
-const VISITED: &str = "website";
+/// The Service with the visitors.
+pub const VISITED: &str = "website";
 
 type Verdict = Result<(), String>;
 
@@ -85,15 +85,17 @@ fn line(route: &Route, drawing: &Drawing, truth: &Truth) -> Verdict {
 
     match &route.end {
         End::Pods(names) => names.iter().try_for_each(|pod_name| {
-            let (listed, _) = truth.destinations(VISITED);
+            let namespace = truth.wired.namespace;
+            let (listed, _) = truth.destinations_in(namespace, truth.wired.name);
             ensure(listed.contains(pod_name), &format!("a line to {pod_name}"), ("rules for", listed))?;
 
-            let node = truth.get("pods", &format!("default/{pod_name}"))?.text("/spec/nodeName").to_owned();
+            let node = truth.get("pods", &format!("{namespace}/{pod_name}"))?.text("/spec/nodeName").to_owned();
             let is_off = truth.unpowered == Some(&node);
             ensure(!is_off || route.traffic != Traffic::Answered, &format!("{pod_name} answers"), "no power")?;
 
             // Pods that share a tile also share the line to it.
-            let own_tile = drawing.shape(&format!("pod default/{pod_name}")).filter(|shape| shape.has_class("tile"));
+            let own_tile =
+                drawing.shape(&format!("pod {namespace}/{pod_name}")).filter(|shape| shape.has_class("tile"));
             let target = own_tile.or_else(|| drawing.shape(&format!("node {node}")));
             let arrives = target.zip(route.way.last()).is_some_and(|(shape, end)| shape.touches(*end));
             ensure(arrives, &format!("a line along {:?}", route.way), (pod_name, "elsewhere"))
@@ -238,7 +240,8 @@ fn service_row(shape: &Shape, service: &Object, truth: &Truth) -> Verdict {
 }
 
 fn service(shape: &Shape, service: &Object, truth: &Truth) -> Verdict {
-    let (words, (pods, dead)) = (shape.description(), truth.destinations(name(service)));
+    let words = shape.description();
+    let (pods, dead) = truth.destinations_in(service.text("/metadata/namespace"), name(service));
     ensure(number_after(words, "leads to ").is_none_or(|count| count == pods.len()), words, ("rules for", &pods))?;
     ensure(words.contains("out of date") != dead.is_empty(), words, ("rules for", dead))?;
     let says_nothing_arrives = ["no rule on", "no pod is ready", "no running pod"].iter().any(|it| words.contains(it));

@@ -3,7 +3,7 @@
 use crate::checks;
 use crate::drawing::Drawing;
 use crate::stillness::Panes;
-use crate::truth::{Rules, Truth};
+use crate::truth::{Rules, Truth, Wired};
 use calendar::micros::SECOND;
 use driver::{Driver, KubernetesSupport};
 use lesson::spotlight::Spotlight;
@@ -36,6 +36,7 @@ pub struct Session {
     diary: Vec<String>,
     paused: Vec<String>,
     is_worker_off: bool,
+    pub wired: Wired,
     pub checks: usize,
 }
 
@@ -58,6 +59,7 @@ impl Session {
             diary: vec![format!("seed {seed}")],
             paused: Vec::new(),
             is_worker_off: false,
+            wired: Wired { namespace: "default", name: checks::VISITED },
             checks: 0,
         };
         while !session.driver.is_ready() {
@@ -194,7 +196,14 @@ impl Session {
 
     fn truth(&self, rules: Rules) -> Truth<'_> {
         let unpowered = self.is_worker_off.then_some("worker1");
-        Truth { world: self.driver.world(), rules, paused: &self.paused, unpowered, diary: &self.diary }
+        Truth {
+            world: self.driver.world(),
+            rules,
+            paused: &self.paused,
+            unpowered,
+            diary: &self.diary,
+            wired: self.wired,
+        }
     }
 
     fn compare(&self, rules: Rules) -> Result<String, String> {

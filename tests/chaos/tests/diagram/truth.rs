@@ -21,8 +21,10 @@ impl Rules {
         let mut services: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for line in String::from_utf8_lossy(&job.stdout()).lines() {
             let after = |start: &str| line.split_once(start)?.1.split([':', '"', ' ']).next().map(str::to_owned);
-            if let Some((service, address)) = after("default/").zip(after("--to-destination ")) {
-                services.entry(service).or_default().insert(address);
+            for namespace in ["default", "shop"] {
+                if let Some((service, address)) = after(&format!("{namespace}/")).zip(after("--to-destination ")) {
+                    services.entry(format!("{namespace}/{service}")).or_default().insert(address);
+                }
             }
         }
         Self(services)
@@ -44,6 +46,15 @@ pub struct Truth<'a> {
     pub paused: &'a [String],
     pub unpowered: Option<&'a str>,
     pub diary: &'a [String],
+    /// The Service whose lines have to be drawn.
+    pub wired: Wired,
+}
+
+/// A Service that the test has changed last.
+#[derive(Clone, Copy)]
+pub struct Wired {
+    pub namespace: &'static str,
+    pub name: &'static str,
 }
 
 pub fn name(object: &Object) -> &str {
@@ -76,10 +87,15 @@ impl Truth<'_> {
 
     /// The names of the pods that the rules for a Service lead to, and the addresses in them that no pod has.
     pub fn destinations(&self, service: &str) -> (BTreeSet<String>, BTreeSet<String>) {
-        let pods = self.all("pods");
+        self.destinations_in("default", service)
+    }
+
+    /// The same for a Service in any namespace.
+    pub fn destinations_in(&self, namespace: &str, service: &str) -> (BTreeSet<String>, BTreeSet<String>) {
+        let pods = all(self.world, &format!("pods/{namespace}"));
         let mut found = (BTreeSet::new(), BTreeSet::new());
 
-        for address in self.rules.0.get(service).into_iter().flatten() {
+        for address in self.rules.0.get(&format!("{namespace}/{service}")).into_iter().flatten() {
             match pods.iter().find(|pod| !pod.is_over() && pod.text("/status/podIP") == address) {
                 Some(pod) => found.0.insert(name(pod).to_owned()),
                 None => found.1.insert(address.clone()),
