@@ -30,7 +30,7 @@ pub enum Cause {
         port: u16,
         listed: String,
     },
-    /// That URL is the default.
+    /// The peer URL that the cluster lists for a member is etcd's default.
     DefaultPeerUrl,
     /// The names of the servers in each cluster, the address of one, and the node from which only that address works.
     Separate {

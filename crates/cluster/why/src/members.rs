@@ -16,7 +16,7 @@ use protocol::{Fault as Press, Subject};
 pub enum Cause {
     NoServer,
     Fine,
-    /// The same for the members that vote, if a learner was never started.
+    /// The members that vote are fine, but a learner was never started.
     VotersFine,
     /// No server has joined for the learner with this peer URL.
     UnstartedLearner(String),

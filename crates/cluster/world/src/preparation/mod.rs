@@ -124,7 +124,7 @@ impl Preparation {
         Ok(Self::with_tasks([Task::Settle, Task::Place(components)].into(), false))
     }
 
-    /// The same for a cluster that then gets a StorageClass and a load balancer.
+    /// The preparation of a Kubernetes cluster with a StorageClass and a load balancer.
     ///
     /// # Errors
     /// If Kubernetes is not supported here.

@@ -207,7 +207,7 @@ fn is_flag(text: &str) -> bool {
 }
 
 impl Arguments {
-    /// Those of a program whose flags have no values that matter.
+    /// The arguments of a program whose flags have no values that matter.
     fn plain(words: &[Word]) -> Self {
         Self::parse(words, |_| false)
     }

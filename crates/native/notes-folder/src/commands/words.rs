@@ -44,12 +44,12 @@ impl Word {
         &self.values[0]
     }
 
-    /// The same word with a part of each value.
+    /// A word whose values are a part of each of this word's values.
     pub fn map(&self, part: impl Fn(&str) -> &str) -> Self {
         Self { values: self.values.iter().map(|value| part(value).to_owned()).collect(), form: self.form }
     }
 
-    /// The same word with each item of a list as a value, as in `-f a.yaml,b.yaml`.
+    /// A word whose values are the items of this word's list, as in `-f a.yaml,b.yaml`.
     pub fn items(&self) -> Self {
         if self.text().contains('{') {
             return self.clone();
